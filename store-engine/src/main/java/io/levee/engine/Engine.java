@@ -46,6 +46,10 @@ public interface Engine extends AutoCloseable {
   /**
    * Rewrites {@code range} so that deleted entries give their disk space back. May take seconds;
    * reads and writes go on meanwhile. A {@link #close} waits for it.
+   *
+   * @throws EngineException with {@link EngineException.Code#DISK_FULL} when there is no room to
+   *     begin (the engine goes on), with {@link EngineException.Code#FAILED} when writes cannot go
+   *     on
    */
   void compact(KeyRange range);
 

@@ -67,7 +67,8 @@ final class CompactChore implements Housekeeper.Chore {
     }
     long enough = System.nanoTime() + MAX_WORK_NANOS;
     while (!due.isEmpty() && !stopping.isAsked() && System.nanoTime() < enough) {
-      engine.compact(due.remove().range());
+      engine.compact(due.element().range());
+      due.remove(); // not before: a full disk refuses it
     }
   }
 

@@ -1,9 +1,12 @@
 package io.levee.leveldb.engine;
 
+import static io.levee.leveldb.engine.LogRecords.BLOCK_BYTES;
+import static io.levee.leveldb.engine.LogRecords.HEADER_BYTES;
 import static java.nio.file.StandardOpenOption.READ;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -30,12 +33,10 @@ import java.util.SortedMap;
  * (from 6.13) note the exact time of the next change, which dirties the block of the disk that has
  * the attributes of many files; and each force of one of them then writes it as well.
  *
- * <p>Used by one thread at a time.
+ * <p>Thread-safe; but each write has to be noted before the next begins.
  */
 final class CurrentLog implements AutoCloseable {
 
-  private static final int BLOCK_BYTES = 32 << 10;
-  private static final int HEADER_BYTES = 7;
   private static final int KIND_AT = 6;
 
   private final Path directory;
@@ -51,22 +52,38 @@ final class CurrentLog implements AutoCloseable {
     follow();
   }
 
-  /** Takes note of a write of {@code payloadBytes} that LevelDB has answered. */
-  void wrote(long payloadBytes) throws IOException {
+  /**
+   * Takes note of a write of {@code payloadBytes} that LevelDB has answered.
+   *
+   * @return whether it went to the log that was the current one before
+   */
+  synchronized boolean wrote(long payloadBytes) throws IOException {
     long end = endOffset(endOffset, payloadBytes);
     if (hasNext(end)) {
       endOffset = end;
-      return;
+      return true;
     }
     if (!follow() && endOffset > 0) {
       throw new IOException("log " + number + " was cut while it was in use");
     }
     // Nothing in it: a log before it received the write, and a compaction began this one since.
     endOffset = length() == 0 ? 0 : endOffset(0, payloadBytes);
+    return false;
+  }
+
+  /** The sequence in the first record of the log; 0, which no operation has, when there is none. */
+  synchronized long firstSequence() throws IOException {
+    ByteBuffer sequence = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    try {
+      file.read(sequence, HEADER_BYTES);
+      return sequence.getLong(0);
+    } catch (NoSuchFileException e) {
+      return 0; // deleted, and closed by an interrupt
+    }
   }
 
   /** Goes on with the newest log; whether another was begun, to which nothing is written yet. */
-  boolean follow() throws IOException {
+  synchronized boolean follow() throws IOException {
     SortedMap<Long, Path> logs = NumberedFiles.in(directory, NumberedFiles.LOG);
     while (!logs.isEmpty() && logs.lastKey() > number) {
       if (begin(logs.lastKey(), logs.get(logs.lastKey()))) {
@@ -110,17 +127,17 @@ final class CurrentLog implements AutoCloseable {
   }
 
   /** The number in the name of the log that receives what is written. */
-  long number() {
+  synchronized long number() {
     return number;
   }
 
   /** Where its records end. */
-  long endOffset() {
+  synchronized long endOffset() {
     return endOffset;
   }
 
   /** The bytes of the file behind its records, when it was written last. */
-  long aheadBytes() {
+  synchronized long aheadBytes() {
     return Math.max(0, length - endOffset);
   }
 
@@ -149,7 +166,7 @@ final class CurrentLog implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     if (file != null) {
       file.close();
     }

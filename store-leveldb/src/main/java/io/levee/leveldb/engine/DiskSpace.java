@@ -85,6 +85,13 @@ final class DiskSpace {
     }
   }
 
+  /** Refuses to finish an earlier write, which may go below the floor, without {@code bytes}. */
+  void requireFree(long bytes) {
+    if (usableBytes() < bytes) {
+      throw refusal(bytes);
+    }
+  }
+
   private EngineException refusal(long bytes) {
     return new EngineException(
         Code.DISK_FULL,

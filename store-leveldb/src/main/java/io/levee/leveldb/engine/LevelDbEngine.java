@@ -38,8 +38,11 @@ import org.fusesource.leveldbjni.internal.NativeWriteOptions;
  */
 public final class LevelDbEngine implements RawEngine {
 
-  /** What a batch weighs in LevelDB's log beside its operations: sequence u64 and count u32. */
-  private static final int BATCH_HEADER_BYTES = 12;
+  /** With less room above the floor, a write leaves nothing for later that needs any. */
+  private static final long ROOM_TO_DEFER_BYTES = 256 << 20;
+
+  /** What LevelDB's log may take when it is given the deferred writes, with what it maps ahead. */
+  private static final long ROOM_TO_CATCH_UP_BYTES = 2 << 20;
 
   /** Parts of a batch are handed over in native memory; taken from a pool, it costs nothing. */
   private static final int POOL_BYTES = 64 << 10;
@@ -58,6 +61,7 @@ public final class LevelDbEngine implements RawEngine {
   private final NativeCache cache;
   private final Held held;
   private final DurableLog log;
+  private final DeferredWrites deferred;
   private final ValueFiles values;
   private final DiskUsage usage;
   private boolean writeUnfinished; // one writer at a time, and a close after all of them
@@ -66,8 +70,16 @@ public final class LevelDbEngine implements RawEngine {
     this.db = db;
     this.cache = cache;
     this.held = held;
-    this.values = new ValueFiles(held, key -> Optional.ofNullable(db.get(reads, key)));
-    this.log = new DurableLog(held.epoch().door());
+    this.log =
+        new DurableLog(
+            held.epoch().door(), new NativeDatabase(), held.options().writeBufferBytes());
+    this.deferred = log.deferred();
+    try {
+      this.values = new ValueFiles(held, deferred::get);
+    } catch (IOException | RuntimeException e) {
+      log.close();
+      throw e;
+    }
     this.usage =
         new DiskUsage(
             held.directory(),
@@ -163,9 +175,8 @@ public final class LevelDbEngine implements RawEngine {
   public Optional<byte[]> get(byte[] key) {
     long reader = values.enter();
     try {
-      byte[] stored = db.get(reads, key);
-      return stored == null ? Optional.empty() : Optional.of(value(key, stored));
-    } catch (NativeDB.DBException e) {
+      return deferred.get(key).map(stored -> value(key, stored));
+    } catch (IOException e) {
       throw unreadable(key, key, e);
     } finally {
       values.leave(reader);
@@ -176,14 +187,23 @@ public final class LevelDbEngine implements RawEngine {
   public boolean scan(KeyRange range, ScanVisitor visitor) {
     long reader = values.enter();
     try {
-      return scanDatabase(range, visitor);
+      // LevelDB would look for the newest keys behind its own, among the dead ones of a neighbour.
+      catchUpIfPossible();
+      MergedScan merged;
+      NativeIterator iterator;
+      synchronized (deferred) { // both as of one moment
+        merged =
+            new MergedScan(
+                deferred.within(range), (key, stored) -> visitor.visit(key, value(key, stored)));
+        iterator = db.iterator(reads);
+      }
+      return scanAndRelease(iterator, range, merged) && merged.finish();
     } finally {
       values.leave(reader);
     }
   }
 
-  private boolean scanDatabase(KeyRange range, ScanVisitor visitor) {
-    NativeIterator iterator = db.iterator(reads);
+  private boolean scanAndRelease(NativeIterator iterator, KeyRange range, ScanVisitor visitor) {
     byte[] reached = range.first();
     try {
       iterator.seek(range.first());
@@ -192,7 +212,7 @@ public final class LevelDbEngine implements RawEngine {
         if (Arrays.compareUnsigned(key, range.end()) >= 0) {
           return true;
         }
-        if (!visitor.visit(key, value(key, iterator.value()))) {
+        if (!visitor.visit(key, iterator.value())) {
           return false;
         }
         reached = key;
@@ -229,7 +249,8 @@ public final class LevelDbEngine implements RawEngine {
     writeUnfinished = true;
     try {
       if (!batch.isEmpty()) {
-        log.wrote(BATCH_HEADER_BYTES + writeNative(batch));
+        LogBatch operations = toLog(batch);
+        log.write(operations, mayDefer());
       }
       boolean force = sync || values.waitsForForce();
       if (force) {
@@ -241,41 +262,57 @@ public final class LevelDbEngine implements RawEngine {
       }
       writeUnfinished = false;
     } catch (IOException e) {
-      throw held.epoch().explain(new EngineException(Code.FAILED, held.plain(e), e));
+      throw failed(e);
     }
   }
 
-  /**
-   * LevelDB does not force its log: {@link DurableLog} has a better way.
-   *
-   * @return how much the operations take in the log
-   */
-  private long writeNative(Batch batch) throws IOException {
-    NativeWriteBatch updates = new NativeWriteBatch();
-    Updates operations = new Updates(updates);
-    try {
-      NativeBuffer.pushMemoryPool(POOL_BYTES);
+  /** What LevelDB is to do for {@code batch}, whose large values are in their files then. */
+  private LogBatch toLog(Batch batch) throws IOException {
+    LogBatch operations = new LogBatch();
+    log.forcedWhileMoreWaits().ifPresent(end -> operations.delete(ForcedMark.key(end)));
+    values.write(batch, operations);
+    return operations;
+  }
+
+  /** LevelDB's own log shall name no file of values that is gone. */
+  private boolean mayDefer() {
+    return !values.waitsForForce() && held.space().hasRoomFor(ROOM_TO_DEFER_BYTES);
+  }
+
+  /** Gives LevelDB the deferred writes. */
+  private void catchUp() {
+    if (!deferred.isEmpty()) {
+      held.space().requireFree(ROOM_TO_CATCH_UP_BYTES);
       try {
-        log.forcedWhileMoreWaits().ifPresent(end -> operations.delete(ForcedMark.key(end)));
-        values.write(batch, operations);
-      } finally {
-        NativeBuffer.popMemoryPool();
+        deferred.handOver();
+      } catch (IOException e) {
+        throw failed(e);
       }
-      db.write(new NativeWriteOptions().sync(false), updates);
-      return operations.bytes;
-    } finally {
-      updates.delete();
     }
+  }
+
+  /** Where it is not, they stay in memory and in the mirror, and the next write tells why. */
+  private boolean catchUpIfPossible() {
+    try {
+      catchUp();
+      return true;
+    } catch (EngineException e) {
+      return false;
+    }
+  }
+
+  private EngineException failed(IOException e) {
+    return held.epoch().explain(new EngineException(Code.FAILED, held.plain(e), e));
   }
 
   @Override
   public void compact(KeyRange range) {
     held.epoch().requireCurrent(); // LevelDB would try for ever to write a table
-    db.compactRange(range.first(), range.end());
+    catchUp();
     try {
-      log.compacted();
+      log.compact(() -> db.compactRange(range.first(), range.end()));
     } catch (IOException e) {
-      throw held.epoch().explain(new EngineException(Code.FAILED, held.plain(e), e));
+      throw failed(e);
     }
     usage.forget();
   }
@@ -298,12 +335,23 @@ public final class LevelDbEngine implements RawEngine {
 
   @Override
   public void close() {
+    boolean logIsWhole = false;
+    try {
+      // Also after a write that failed: it may have been the mirror that did.
+      logIsWhole = catchUpIfPossible() && !writeUnfinished;
+    } finally {
+      close(logIsWhole);
+    }
+  }
+
+  /** Unless LevelDB's log is whole the mirrors stay, and are read as after a crash. */
+  private void close(boolean logIsWhole) {
     db.delete();
     cache.delete();
     try {
       letGo();
       log.close();
-      if (!writeUnfinished) { // after a write that failed the log may end in the middle of it
+      if (logIsWhole) {
         markClosed();
       }
     } catch (IOException e) {
@@ -349,7 +397,7 @@ public final class LevelDbEngine implements RawEngine {
     }
   }
 
-  private EngineException unreadable(byte[] from, byte[] through, NativeDB.DBException e) {
+  private EngineException unreadable(byte[] from, byte[] through, IOException e) {
     String place = SuspectTables.between(held.directory(), from, through).orElse(held.directory());
     return held.epoch()
         .explain(unreadable(place + " cannot be read: ", !isForNow(e.getMessage()), e));
@@ -371,25 +419,23 @@ public final class LevelDbEngine implements RawEngine {
         e);
   }
 
-  /** Adds each operation to a batch of LevelDB's, which lays them out as ours does. */
-  private static final class Updates implements Batch.Visitor {
-    private final NativeWriteBatch batch;
-    private long bytes;
-
-    Updates(NativeWriteBatch batch) {
-      this.batch = batch;
+  private final class NativeDatabase implements Database {
+    @Override
+    public Optional<byte[]> get(byte[] key) throws IOException {
+      return Optional.ofNullable(db.get(reads, key));
     }
 
     @Override
-    public void put(byte[] key, byte[] value) {
-      batch.put(key, value);
-      bytes += Batch.putBytes(key.length, value.length);
-    }
-
-    @Override
-    public void delete(byte[] key) {
-      batch.delete(key);
-      bytes += Batch.deleteBytes(key.length);
+    public void write(LogBatch batch) throws IOException {
+      NativeWriteBatch updates = new NativeWriteBatch();
+      NativeBuffer.pushMemoryPool(POOL_BYTES);
+      try {
+        batch.forEach(updates::put, updates::delete);
+        db.write(new NativeWriteOptions().sync(false), updates);
+      } finally {
+        NativeBuffer.popMemoryPool();
+        updates.delete();
+      }
     }
   }
 }

@@ -1,20 +1,18 @@
 package io.levee.leveldb.engine;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * A copy of one of LevelDB's logs, {@code 000012.mirror} of {@code 000012.log}, equal to it byte by
- * byte as far as records go. The copy is what is forced to the disk.
+ * What stands in for one of LevelDB's logs, {@code 000012.mirror} for {@code 000012.log}: a log of
+ * the same format that leads to the same keys and values. It is what is forced to the disk.
  *
  * <p>LevelDB writes its log through a memory map. To force that takes the pages away from every
  * processor and costs a fault for each that is written again; a file that is written with ordinary
@@ -39,37 +37,24 @@ final class LogMirror implements AutoCloseable {
   private static final int PAGE_BYTES = 4 << 10;
 
   private final Path path;
-  private final SteadyFile log;
   private final SteadyFile mirror;
-  private final ByteBuffer buffer;
+  private final LogWriter records;
   private final ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
-  private long copiedTo;
+  private long writtenTo;
   private long forcedTo;
   private long filledTo;
 
-  private LogMirror(Path path, SteadyFile log, SteadyFile mirror, ByteBuffer buffer) {
+  private LogMirror(Path path, SteadyFile mirror) {
     this.path = path;
-    this.log = log;
     this.mirror = mirror;
-    this.buffer = buffer;
+    this.records = new LogWriter(mirror::write);
   }
 
-  /**
-   * Begins an empty mirror of {@code log}. The log is read by way of {@code buffer}, which may be
-   * shared by mirrors that are used in turn, and stays readable when LevelDB deletes its file.
-   *
-   * @throws NoSuchFileException when the log is gone already: all of it lies in tables
-   */
-  static LogMirror begin(Path log, ByteBuffer buffer) throws IOException {
-    SteadyFile source = new SteadyFile(log, Set.of(READ));
-    try {
-      Path file = pathOf(log);
-      Files.deleteIfExists(file);
-      return new LogMirror(file, source, new SteadyFile(file, Set.of(CREATE, WRITE)), buffer);
-    } catch (IOException | RuntimeException e) {
-      source.close();
-      throw e;
-    }
+  /** Begins an empty mirror of {@code log}. */
+  static LogMirror begin(Path log) throws IOException {
+    Path file = pathOf(log);
+    Files.deleteIfExists(file);
+    return new LogMirror(file, new SteadyFile(file, Set.of(CREATE, WRITE)));
   }
 
   /** The file of the mirror that belongs to {@code log}. */
@@ -87,56 +72,40 @@ final class LogMirror implements AutoCloseable {
     return path;
   }
 
-  /** Copies what the log has up to {@code end}, where a record ends. */
-  void copyTo(long end) throws IOException {
-    if (copiedTo < end && copy(end) < end) {
-      throw new IOException("the log of " + path + " was cut while it was in use");
-    }
+  /** When this returns, {@code record} survives the death of the process. */
+  void append(LogWriter.Payload record) throws IOException {
+    records.append(record);
+    writtenTo = records.endOffset();
   }
 
-  /** Copies what is left of a log that LevelDB has ended, or is just cutting to its length. */
-  void copyAll() throws IOException {
-    copy(Long.MAX_VALUE);
+  /** Where its records end. */
+  long endOffset() {
+    return writtenTo;
   }
 
-  /** Copies up to {@code end}, or to the end of the log. */
-  private long copy(long end) throws IOException {
-    try {
-      do {
-        buffer.clear().limit((int) Math.min(buffer.capacity(), end - copiedTo));
-        log.read(buffer, copiedTo);
-        mirror.write(buffer.flip(), copiedTo);
-        copiedTo += buffer.limit();
-      } while (copiedTo < end && buffer.limit() > 0);
-      return copiedTo;
-    } catch (NoSuchFileException e) {
-      return end; // deleted, and closed by an interrupt: all of it lies in tables
-    }
-  }
-
-  /** What was copied survives a power cut when this returns; the file's name may not. */
+  /** What was appended survives a power cut when this returns; the file's name may not. */
   void force() throws IOException {
-    long written = copiedTo - forcedTo;
+    long written = writtenTo - forcedTo;
     if (written > 0) {
       mirror.force();
-      forcedTo = copiedTo;
-      if (copiedTo >= filledTo && written <= PIECE_BYTES / WRITES_THAT_PAY) {
+      forcedTo = writtenTo;
+      if (writtenTo >= filledTo && written <= PIECE_BYTES / WRITES_THAT_PAY) {
         fill();
       }
     }
   }
 
-  /** Up to where it is forced, when more was copied. */
+  /** Up to where it is forced, when more was appended. */
   OptionalLong forcedWhileMoreWaits() {
-    return forcedTo < copiedTo ? OptionalLong.of(forcedTo) : OptionalLong.empty();
+    return forcedTo < writtenTo ? OptionalLong.of(forcedTo) : OptionalLong.empty();
   }
 
   /** Where that fails, on a full disk, the mirror does without. */
   private void fill() throws IOException {
     try {
-      for (long at = copiedTo; at < copiedTo + PIECE_BYTES; ) {
+      for (long at = writtenTo; at < writtenTo + PIECE_BYTES; ) {
         long pageEnd = at - at % PAGE_BYTES + PAGE_BYTES;
-        zeros.clear().limit((int) (Math.min(copiedTo + PIECE_BYTES, pageEnd) - at));
+        zeros.clear().limit((int) (Math.min(writtenTo + PIECE_BYTES, pageEnd) - at));
         mirror.write(zeros, at);
         at += zeros.limit();
       }
@@ -144,19 +113,17 @@ final class LogMirror implements AutoCloseable {
       filledTo = Long.MAX_VALUE;
       return;
     }
-    filledTo = copiedTo + PIECE_BYTES;
+    filledTo = writtenTo + PIECE_BYTES;
     mirror.force();
   }
 
   /** The bytes of the file that hold no record yet. */
   long aheadBytes() {
-    return filledTo == Long.MAX_VALUE ? 0 : Math.max(0, filledTo - copiedTo);
+    return filledTo == Long.MAX_VALUE ? 0 : Math.max(0, filledTo - writtenTo);
   }
 
   @Override
   public void close() throws IOException {
-    try (log) {
-      mirror.close();
-    }
+    mirror.close();
   }
 }

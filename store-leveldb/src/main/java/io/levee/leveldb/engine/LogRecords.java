@@ -1,15 +1,15 @@
 package io.levee.leveldb.engine;
 
-import java.io.BufferedOutputStream;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -52,13 +52,14 @@ final class LogRecords {
 
   static final long NONE = -1;
 
-  private static final int BLOCK_BYTES = 32 << 10;
-  private static final int HEADER_BYTES = 7;
+  static final int BLOCK_BYTES = 32 << 10;
+  static final int HEADER_BYTES = 7;
+  static final int FULL = 1;
+  static final int FIRST = 2;
+  static final int MIDDLE = 3;
+  static final int LAST = 4;
+
   private static final int CRC_DELTA = 0xA282EAD8;
-  private static final int FULL = 1;
-  private static final int FIRST = 2;
-  private static final int MIDDLE = 3;
-  private static final int LAST = 4;
 
   private final Visitor visitor;
   private final int keptBytes;
@@ -92,40 +93,17 @@ final class LogRecords {
 
   /** Makes {@code log} a log of these records. */
   static void write(Path log, List<byte[]> records) throws IOException {
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(log))) {
-      int room = BLOCK_BYTES;
+    Files.deleteIfExists(log);
+    try (SteadyFile file = new SteadyFile(log, Set.of(CREATE, WRITE))) {
+      LogWriter writer = new LogWriter(file::write);
       for (byte[] record : records) {
-        room = write(record, room, out);
+        writer.append(payload -> payload.put(record));
       }
     }
   }
 
-  /** Answers what is left of the block in which the record ends. */
-  private static int write(byte[] record, int roomBefore, OutputStream out) throws IOException {
-    int room = roomBefore;
-    int at = 0;
-    boolean first = true; // the first part may be empty
-    do {
-      if (room < HEADER_BYTES) {
-        out.write(new byte[room]);
-        room = BLOCK_BYTES;
-      }
-      int length = Math.min(record.length - at, room - HEADER_BYTES);
-      boolean last = at + length == record.length;
-      int kind = first ? (last ? FULL : FIRST) : last ? LAST : MIDDLE;
-      ByteBuffer fragment = ByteBuffer.allocate(HEADER_BYTES + length);
-      fragment.order(ByteOrder.LITTLE_ENDIAN).position(4);
-      fragment.putShort((short) length).put((byte) kind).put(record, at, length);
-      fragment.putInt(0, crc(fragment.array(), 6, 1 + length));
-      out.write(fragment.array());
-      at += length;
-      first = false;
-      room -= fragment.capacity();
-    } while (at < record.length);
-    return room;
-  }
-
-  private static int crc(byte[] bytes, int offset, int length) {
+  /** The checksum of a fragment whose kind and payload stand there. */
+  static int crc(byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, offset, length);
     return Integer.rotateRight((int) crc.getValue(), 15) + CRC_DELTA;

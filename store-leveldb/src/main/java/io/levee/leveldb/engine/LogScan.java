@@ -54,8 +54,6 @@ final class LogScan {
   /** What there is to say of a directory without a store. */
   static final Result NOTHING = new Result(0, 0, 0, List.of());
 
-  private static final int BATCH_HEADER_BYTES = 12;
-
   /** The deletion of an empty key: its kind and a length. */
   private static final int LEAST_OPERATION_BYTES = 2;
 
@@ -80,7 +78,7 @@ final class LogScan {
     SortedMap<Long, Path> logs = NumberedFiles.in(directory, NumberedFiles.LOG);
     logs.keySet().removeIf(number -> !manifest.needsLog(number));
     if (manifest.logNumber() != 0 && !logs.containsKey(manifest.logNumber())) {
-      throw missing(String.format("%06d.log", manifest.logNumber()));
+      throw missing(NumberedFiles.logName(manifest.logNumber()));
     }
     List<Longer> longer = new ArrayList<>();
     long droppedBytes = 0;
@@ -100,7 +98,7 @@ final class LogScan {
   }
 
   private void batch(Path log, long offset, byte[] head, long gap) {
-    if (head.length < BATCH_HEADER_BYTES) {
+    if (head.length < LogBatch.HEADER_BYTES) {
       throw damaged(log, offset, "holds a record that is no batch");
     }
     ByteBuffer fields = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);

@@ -49,7 +49,7 @@ final class MirroredLogs {
 
   private static void emptyIfMissing(Path directory, long newestMirror) throws IOException {
     long needed = neededLog(directory);
-    Path log = directory.resolve(String.format("%06d.log", needed));
+    Path log = directory.resolve(NumberedFiles.logName(needed));
     if (needed > newestMirror && !Files.exists(log)) {
       empty(log);
     }
@@ -70,7 +70,7 @@ final class MirroredLogs {
       in.transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
       throw new IOException(
-          "%1$s cannot be read (%2$s). Its copy %3$s may be whole: to go on with that, move it to the name %1$s"
+          "%1$s cannot be read (%2$s). %3$s may have all but the last confirmed commits: to go on without those, move it to the name %1$s"
               .formatted(mirror, e.getMessage(), LogMirror.logOf(mirror)),
           e);
     }

@@ -3,6 +3,7 @@ package io.levee.leveldb.engine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -20,6 +21,11 @@ final class NumberedFiles {
   static final Pattern VALUES = Pattern.compile("(\\d+)\\.values");
 
   private NumberedFiles() {}
+
+  /** The name of the log with that number. */
+  static String logName(long number) {
+    return String.format(Locale.ROOT, "%06d.log", number);
+  }
 
   /** The files in {@code directory} whose name is {@code name}. */
   static SortedMap<Long, Path> in(Path directory, Pattern name) throws IOException {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   CURRENT  MANIFEST-n  n.log  n.sst            LevelDB's data
- *   n.mirror                                     ours, with the data of n.log, see DurableLog
+ *   n.mirror                                     ours, stands in for n.log, see DurableLog
  *   n.values                                     ours, with large values, see ValueFiles
  *   LOCK  LOG  LOG.old  n.dbtmp  lost            LevelDB's, without data
  *   levee.creating                               a store is being made here

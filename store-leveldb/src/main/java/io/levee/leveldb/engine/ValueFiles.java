@@ -56,6 +56,7 @@ final class ValueFiles implements AutoCloseable {
   private final DiskSpace space;
   private final ValueUse uses;
   private final DepartingFiles departing = new DepartingFiles();
+  private final boolean hadFiles; // when the database was opened
   private final Set<Long> notLookedAt;
   private final Set<Long> sparse = new LinkedHashSet<>();
   private final AtomicLong bytes = new AtomicLong();
@@ -74,6 +75,7 @@ final class ValueFiles implements AutoCloseable {
     this.space = held.space();
     this.uses = new ValueUse(directory, stored);
     SortedMap<Long, Path> files = NumberedFiles.in(directory, NumberedFiles.VALUES);
+    this.hadFiles = !files.isEmpty();
     // The newest first: a crash has left files among them that nobody needs.
     this.notLookedAt = new LinkedHashSet<>(new TreeMap<>(files).descendingKeySet());
     this.next =
@@ -139,8 +141,9 @@ final class ValueFiles implements AutoCloseable {
     }
   }
 
+  /** Without any file there is no former value to look for. */
   private void notInFile(byte[] key) {
-    if (keys.contains(key)) {
+    if ((current != null || hadFiles) && keys.contains(key)) {
       uses.replace(key, Optional.empty());
     }
   }
@@ -199,10 +202,13 @@ final class ValueFiles implements AutoCloseable {
 
   private void tidy(Batch.Visitor levelDb) {
     judge();
-    Optional<Long> first = sparse.stream().findFirst();
-    if (first.isPresent() && space.hasRoomFor(uses.of(first.get()).liveBytes())) {
-      sparse.remove(first.get());
-      moveRest(first.get(), levelDb);
+    if (sparse.isEmpty()) {
+      return;
+    }
+    long first = sparse.iterator().next();
+    if (space.hasRoomFor(uses.of(first).liveBytes())) {
+      sparse.remove(first);
+      moveRest(first, levelDb);
       judge();
     }
   }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -36,7 +37,10 @@ final class CloseMarkerTest {
     store = temporary.resolve("store");
     marker = store.resolve(CloseMarker.FILE);
     try (Engine engine = TestStore.open(store).engine()) {
-      TestStore.put(engine, 1, RECORDS);
+      for (int number = 1; number <= RECORDS; number++) {
+        TestStore.put(engine, number, number);
+        TestStore.handOver(engine);
+      }
     }
     log = newest(NumberedFiles.LOG);
   }
@@ -56,7 +60,7 @@ final class CloseMarkerTest {
   @Test
   void aLogThatWasCutBetweenTwoBatchesIsRefusedUntilTheMarkerIsDeleted() throws IOException {
     long whole = Files.size(log);
-    cut(log, whole - whole / RECORDS);
+    cut(log, Collections.max(recordEnds(log)));
     assertThat(LogScan.scan(store)).as("looks whole").isEqualTo(scanOf(0));
 
     String said = log + " has " + Files.size(log) + " bytes instead of the " + whole;

@@ -1,11 +1,14 @@
 package io.levee.leveldb.engine;
 
+import io.levee.engine.Engine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** What a crash leaves of a store: a copy of its files that is taken while it is open. */
@@ -27,6 +30,24 @@ final class CrashCopy {
         copyIfThere(file, crashed);
       }
     } while (!Arrays.equals(manifest, Files.readAllBytes(Manifest.current(store))));
+  }
+
+  /**
+   * Ends the engine of {@code store}, and leaves its logs as an opening reads them after a kill.
+   */
+  static void closeAsIfKilled(Engine engine, Path store) throws IOException {
+    Map<Path, byte[]> logs = new HashMap<>();
+    try (engine) {
+      for (Path mirror : NumberedFiles.in(store, NumberedFiles.MIRROR).values()) {
+        logs.put(
+            LogMirror.logOf(mirror),
+            Arrays.copyOf(Files.readAllBytes(mirror), (int) TestStore.endOfRecords(mirror)));
+      }
+    }
+    for (Map.Entry<Path, byte[]> log : logs.entrySet()) {
+      Files.write(log.getKey(), log.getValue());
+    }
+    CloseMarker.delete(store);
   }
 
   private static void copyIfThere(Path file, Path crashed) throws IOException {

@@ -1,6 +1,7 @@
 package io.levee.leveldb.engine;
 
 import static io.levee.leveldb.engine.TestStore.assertRefused;
+import static io.levee.leveldb.engine.TestStore.endOfRecords;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Batch;
@@ -33,7 +34,7 @@ final class CurrentLogTest {
   void theComputedEndOfALogIsWhereItsRecordsEnd() throws IOException {
     Random random = new Random(7);
     long end = 0;
-    try (Engine engine = open(64 << 20)) {
+    try (Engine engine = openWithEmptyLog(64 << 20)) {
       for (int i = 0; i < 300; i++) {
         Batch batch = batch(random.nextInt(1 << random.nextInt(17)), random.nextInt(5));
         engine.write(batch, Durability.SYNC);
@@ -57,10 +58,10 @@ final class CurrentLogTest {
   @Test
   void everyRotationIsNoticedWhateverTheDurability() throws IOException {
     Random random = new Random(8);
-    try (Engine engine = open(64 << 10)) {
+    try (Engine engine = openWithEmptyLog(1 << 20)) {
       CurrentLog log = new CurrentLog(store);
       boolean marked = false; // a batch that is written while an earlier one waits for a force
-      for (int i = 0; i < 3000; i++) {
+      for (int i = 0; i < 1000; i++) {
         Batch batch = batch(random.nextInt(2000), 1 + random.nextInt(3));
         long markBytes = marked ? Batch.deleteBytes(ForcedMark.key(0).length) : 0;
         engine.write(batch, i % 7 == 0 ? Durability.SYNC : Durability.BUFFERED);
@@ -81,12 +82,12 @@ final class CurrentLogTest {
   void aWriteIsNotCountedInTheLogThatACompactionBeganAfterIt() throws IOException {
     Batch large = batch(60_000, 1);
     Batch small = batch(500, 1);
-    try (Engine engine = open(64 << 20)) {
+    try (Engine engine = openWithEmptyLog(64 << 20)) {
       CurrentLog log = new CurrentLog(store);
       engine.write(large, Durability.BUFFERED);
       engine.compact(KeyRange.closedOpen(new byte[0], new byte[] {-1}));
       log.wrote(HEADER_BYTES + large.sizeBytes() - Batch.HEADER_BYTES);
-      for (int i = 0; i < 300; i++) {
+      for (int i = 0; i < 30; i++) {
         engine.write(small, Durability.SYNC);
         log.wrote(HEADER_BYTES + small.sizeBytes() - Batch.HEADER_BYTES);
         assertThat(log.endOffset()).isEqualTo(endOfRecords(newestLog()));
@@ -98,7 +99,7 @@ final class CurrentLogTest {
   @Test
   void aWriteIsNotMissedInALogThatWasFollowedBefore() throws IOException {
     Batch batch = batch(500, 1);
-    try (Engine engine = open(64 << 20)) {
+    try (Engine engine = openWithEmptyLog(64 << 20)) {
       CurrentLog log = new CurrentLog(store);
       engine.write(batch, Durability.BUFFERED);
       engine.compact(KeyRange.closedOpen(new byte[0], new byte[] {-1}));
@@ -135,9 +136,12 @@ final class CurrentLogTest {
     return logs.get(logs.lastKey());
   }
 
-  private static long endOfRecords(Path log) throws IOException {
-    LogRecords.End end = LogRecords.read(log, 0, (offset, head, gap) -> {});
-    return end.gap() == LogRecords.NONE ? Files.size(log) : end.gap();
+  /** The first write of an engine adds a record of its own, which these tests do not count. */
+  private Engine openWithEmptyLog(long writeBufferBytes) {
+    Engine engine = open(writeBufferBytes);
+    TestStore.put(engine, 0, 0);
+    engine.compact(KeyRange.closedOpen(new byte[0], new byte[] {-1}));
+    return engine;
   }
 
   private Engine open(long writeBufferBytes) {
@@ -145,10 +149,13 @@ final class CurrentLogTest {
         .engine();
   }
 
+  /** Empty, or too large to be deferred: LevelDB writes it as it is. */
   private static Batch batch(int valueBytes, int puts) {
     Batch batch = new Batch();
     for (int i = 0; i < puts; i++) {
-      batch.put(EngineProcess.key(valueBytes + i), new byte[valueBytes]);
+      batch.put(
+          EngineProcess.key(valueBytes + i),
+          new byte[valueBytes + (i == 0 ? DurableLog.MAX_DEFERRED_BYTES : 0)]);
     }
     return batch;
   }

@@ -8,11 +8,14 @@ import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
+import io.levee.store.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -36,17 +39,18 @@ final class DurableLogTest {
   }
 
   @Test
-  void aMirrorIsEqualToItsLogWhateverIsWritten() throws IOException {
+  void aMirrorHasTheRecordsThatLevelDbWritesOfTheSameBatches() throws IOException {
     Random random = new Random(11);
-    try (Engine engine = TestStore.open(store).engine()) {
+    try (Engine engine = open(store).engine()) {
       for (int i = 0; i < 2000; i++) {
         Batch batch = new Batch();
         for (int put = random.nextInt(4); put >= 0; put--) {
           byte[] value = new byte[random.nextInt(1 << random.nextInt(16))];
           random.nextBytes(value);
-          batch.put(EngineProcess.key(random.nextInt(1000)), value);
+          batch.put(EngineProcess.key(4 * random.nextInt(250) + put), value);
         }
         engine.write(batch, i % 5 == 0 ? Durability.SYNC : Durability.BUFFERED);
+        TestStore.handOver(engine);
         assertMirrored(i);
         if (i % 301 == 0) {
           engine.compact(ALL);
@@ -55,21 +59,22 @@ final class DurableLogTest {
     }
   }
 
-  /** The newest mirror is there, and equal to its log as far as the log is not zeros. */
   private void assertMirrored(int write) throws IOException {
     SortedMap<Long, Path> logs = NumberedFiles.in(store, NumberedFiles.LOG);
-    byte[] log = withoutZeros(logs.get(logs.lastKey()));
-    byte[] mirror = withoutZeros(LogMirror.pathOf(logs.get(logs.lastKey())));
-    assertThat(Arrays.mismatch(log, mirror)).as("after write %d", write).isEqualTo(-1);
+    Path log = logs.get(logs.lastKey());
+    assertThat(batches(LogMirror.pathOf(log)))
+        .as("after write %d", write)
+        .isNotEmpty()
+        .isEqualTo(batches(log));
   }
 
-  private static byte[] withoutZeros(Path file) throws IOException {
-    byte[] bytes = Files.readAllBytes(file);
-    int end = bytes.length;
-    while (end > 0 && bytes[end - 1] == 0) {
-      end--;
-    }
-    return Arrays.copyOf(bytes, end);
+  /** The records of a log that have operations. */
+  private static List<Bytes> batches(Path log) throws IOException {
+    List<Bytes> records = new ArrayList<>();
+    LogRecords.read(
+        log, Integer.MAX_VALUE, (offset, record, gap) -> records.add(Bytes.wrap(record)));
+    records.removeIf(record -> record.size() == LogBatch.HEADER_BYTES);
+    return records;
   }
 
   /** A power cut leaves any of LevelDB's own logs as it likes: they are never forced. */

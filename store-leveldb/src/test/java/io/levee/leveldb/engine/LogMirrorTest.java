@@ -1,13 +1,12 @@
 package io.levee.leveldb.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,126 +17,114 @@ final class LogMirrorTest {
   private static final int PIECE = 256 << 10;
 
   @TempDir private Path directory;
-  private final byte[] content = new byte[3 * PIECE];
+  private final Random random = new Random(5);
+  private final List<byte[]> records = new ArrayList<>();
   private Path log;
 
   @BeforeEach
-  void writeLog() throws IOException {
-    new Random(5).nextBytes(content);
-    log = Files.write(directory.resolve("000003.log"), content);
+  void nameLog() {
+    log = directory.resolve("000003.log");
   }
 
   @Test
-  void aMirrorHasWhatWasCopiedAndNothingElse() throws IOException {
-    try (LogMirror mirror = begin()) {
-      mirror.copyTo(700);
-      mirror.copyTo(2 * PIECE);
+  void aMirrorHasWhatWasAppendedAndNothingElse() throws IOException {
+    try (LogMirror mirror = LogMirror.begin(log)) {
+      append(mirror, 700);
+      append(mirror, 2 * PIECE);
 
-      assertThat(Files.readAllBytes(file(mirror)))
-          .isEqualTo(Arrays.copyOf(content, 2 * PIECE))
-          .hasSameSizeAs(new byte[2 * PIECE]);
-      mirror.copyAll();
-      assertThat(file(mirror)).hasBinaryContent(content);
+      assertHasRecordsAndZeros(mirror, 0);
+    }
+  }
+
+  @Test
+  void aRecordIsReadAgainHoweverLittleOfItsBlockWasLeft() throws IOException {
+    for (int left = 0; left < 20; left++) {
+      records.clear();
+      try (LogMirror mirror = LogMirror.begin(log)) {
+        append(mirror, LogRecords.BLOCK_BYTES - LogRecords.HEADER_BYTES - left);
+        append(mirror, 10);
+
+        assertHasRecordsAndZeros(mirror, 0);
+        assertThat(mirror.endOffset())
+            .isEqualTo(CurrentLog.endOffset(LogRecords.BLOCK_BYTES - left, 10));
+      }
     }
   }
 
   @Test
   void theSpaceBehindASmallWriteIsFilledWithZeros() throws IOException {
-    try (LogMirror mirror = begin()) {
-      mirror.copyTo(5000);
+    try (LogMirror mirror = LogMirror.begin(log)) {
+      append(mirror, 5000);
       mirror.force();
 
-      assertThat(file(mirror)).hasBinaryContent(filled(5000));
-      assertThat(mirror.aheadBytes()).isEqualTo(PIECE);
+      assertHasRecordsAndZeros(mirror, PIECE);
     }
   }
 
   @Test
   void theNextPieceIsFilledWhenThisOneIsUsedUp() throws IOException {
-    try (LogMirror mirror = begin()) {
-      mirror.copyTo(5000);
+    try (LogMirror mirror = LogMirror.begin(log)) {
+      append(mirror, 5000);
       mirror.force();
-      mirror.copyTo(PIECE);
+      long filledTo = Files.size(mirror.path());
+      append(mirror, PIECE - 5000);
       mirror.force();
-      assertThat(Files.size(file(mirror))).isEqualTo(5000 + PIECE);
+      assertThat(mirror.path()).hasSize(filledTo);
 
-      mirror.copyTo(PIECE + 6000);
+      append(mirror, 6000);
       mirror.force();
 
-      assertThat(file(mirror)).hasBinaryContent(filled(PIECE + 6000));
+      assertHasRecordsAndZeros(mirror, PIECE);
     }
   }
 
   @Test
   void aLargeWriteIsNotWrittenTwice() throws IOException {
-    try (LogMirror mirror = begin()) {
-      mirror.copyTo(100_000);
+    try (LogMirror mirror = LogMirror.begin(log)) {
+      append(mirror, 100_000);
       mirror.force();
 
-      assertThat(file(mirror)).hasBinaryContent(Arrays.copyOf(content, 100_000));
-      assertThat(mirror.aheadBytes()).isZero();
-    }
-  }
-
-  /** LevelDB deletes a log as soon as it is a table, also in the middle of our work. */
-  @Test
-  void aLogThatWasDeletedCanStillBeCopied() throws IOException {
-    try (LogMirror mirror = begin()) {
-      Files.delete(log);
-      mirror.copyAll();
-
-      assertThat(file(mirror)).hasBinaryContent(content);
-    }
-  }
-
-  @Test
-  void aLogThatIsCutToItsLengthIsCopiedAsFarAsItGoes() throws IOException {
-    try (LogMirror mirror = begin()) {
-      mirror.copyTo(9000);
-      Files.write(log, Arrays.copyOf(content, 12_000));
-      mirror.copyAll();
-      assertThat(file(mirror)).hasBinaryContent(Arrays.copyOf(content, 12_000));
-
-      assertThatIOException()
-          .isThrownBy(() -> mirror.copyTo(12_001))
-          .withMessageContaining("was cut while it was in use");
+      assertHasRecordsAndZeros(mirror, 0);
     }
   }
 
   @Test
   void anInterruptStopsNothing() throws IOException {
-    try (LogMirror mirror = begin()) {
+    try (LogMirror mirror = LogMirror.begin(log)) {
       Thread.currentThread().interrupt();
-      mirror.copyTo(3000);
-      mirror.force();
-      mirror.copyTo(9000);
+      append(mirror, 3000);
+      append(mirror, 6000);
       mirror.force();
 
       assertThat(Thread.interrupted()).isTrue();
-      assertThat(Arrays.copyOf(Files.readAllBytes(file(mirror)), 9000))
-          .isEqualTo(Arrays.copyOf(content, 9000));
+      assertHasRecordsAndZeros(mirror, PIECE);
     }
   }
 
   @Test
   void whatAFormerMirrorOfTheSameNameHeldIsGone() throws IOException {
     Files.write(LogMirror.pathOf(log), new byte[] {1, 2, 3});
-    try (LogMirror mirror = begin()) {
-      assertThat(file(mirror)).isEmptyFile().isEqualTo(directory.resolve("000003.mirror"));
-      assertThat(LogMirror.logOf(file(mirror))).isEqualTo(log);
+    try (LogMirror mirror = LogMirror.begin(log)) {
+      assertThat(mirror.path()).isEmptyFile().isEqualTo(directory.resolve("000003.mirror"));
+      assertThat(LogMirror.logOf(mirror.path())).isEqualTo(log);
     }
   }
 
-  private static Path file(LogMirror mirror) {
-    return mirror.path();
+  private void append(LogMirror mirror, int bytes) throws IOException {
+    byte[] record = new byte[bytes];
+    random.nextBytes(record);
+    records.add(record);
+    mirror.append(out -> out.put(record));
   }
 
-  private LogMirror begin() throws IOException {
-    return LogMirror.begin(log, ByteBuffer.allocate(10_000));
-  }
-
-  /** The content up to {@code end}, and a piece of zeros. */
-  private byte[] filled(int end) {
-    return Arrays.copyOf(Arrays.copyOf(content, end), end + PIECE);
+  private void assertHasRecordsAndZeros(LogMirror mirror, int zeros) throws IOException {
+    List<byte[]> found = new ArrayList<>();
+    LogRecords.End end =
+        LogRecords.read(
+            mirror.path(), Integer.MAX_VALUE, (offset, record, gap) -> found.add(record));
+    assertThat(found).containsExactlyElementsOf(records);
+    assertThat(end.droppedBytes()).isZero();
+    assertThat(mirror.path()).hasSize(mirror.endOffset() + zeros);
+    assertThat(mirror.aheadBytes()).isEqualTo(zeros);
   }
 }

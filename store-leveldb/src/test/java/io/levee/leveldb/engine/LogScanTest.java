@@ -47,8 +47,8 @@ final class LogScanTest {
     }
     try (Engine engine = open(4 << 20).engine()) {
       TestStore.put(engine, 31, 30 + RECORDS);
+      CrashCopy.closeAsIfKilled(engine, store);
     }
-    CloseMarker.delete(store);
     log = newest(NumberedFiles.LOG);
   }
 
@@ -181,8 +181,8 @@ final class LogScanTest {
       Batch batch = new Batch();
       batch.put(EngineProcess.key(102), older);
       engine.write(batch, Durability.SYNC);
+      CrashCopy.closeAsIfKilled(engine, store);
     }
-    CloseMarker.delete(store);
     Path newest = newest(NumberedFiles.LOG);
     byte[] bytes = Files.readAllBytes(newest);
     Files.write(newest, Arrays.copyOf(bytes, bytes.length - 10));

@@ -10,6 +10,8 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A small store to try things on: logs that rotate soon, no reserve on the disk. */
@@ -43,6 +45,16 @@ final class TestStore {
     Batch batch = new Batch();
     batch.put(EngineProcess.key(number), VALUE);
     engine.write(batch, durability);
+  }
+
+  static long endOfRecords(Path log) throws IOException {
+    LogRecords.End end = LogRecords.read(log, 0, (offset, head, gap) -> {});
+    return end.gap() == LogRecords.NONE ? Files.size(log) : end.gap();
+  }
+
+  /** Has LevelDB given what is deferred, as one batch of its log. */
+  static void handOver(Engine engine) {
+    engine.scan(ALL, (key, value) -> false);
   }
 
   static boolean has(Engine engine, int number) {
