@@ -73,7 +73,7 @@ final class BrokerTransaction {
   }
 
   synchronized Set<DurableAck> durableAcks() {
-    return Set.copyOf(durableAcks);
+    return durableAcks.isEmpty() ? Set.of() : Set.copyOf(durableAcks);
   }
 
   synchronized void updateHeader(Position position, Bytes header) {
@@ -119,10 +119,13 @@ final class BrokerTransaction {
 
   /** Called before the additions get their sequences. */
   void beforeStoring() {
-    additions.stream()
-        .map(Addition::destination)
-        .distinct()
-        .forEach(DestinationStore::beforeStoring);
+    DestinationStore told = null;
+    for (Addition addition : additions) {
+      if (!addition.destination().equals(told)) {
+        told = addition.destination();
+        told.beforeStoring();
+      }
+    }
   }
 
   /** Tells everybody who has to hear of it what became of the additions. */

@@ -15,6 +15,7 @@ public final class Bytes implements Comparable<Bytes> {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] bytes;
+  private int hash; // 0 until it is asked for; threads that race compute the same
 
   private Bytes(byte[] bytes) {
     this.bytes = bytes;
@@ -82,7 +83,12 @@ public final class Bytes implements Comparable<Bytes> {
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(bytes);
+    int known = hash;
+    if (known == 0) {
+      known = Arrays.hashCode(bytes);
+      hash = known;
+    }
+    return known;
   }
 
   /** All bytes in hexadecimal, lower case. */

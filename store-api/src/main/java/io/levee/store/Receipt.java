@@ -45,6 +45,10 @@ public record Receipt(long commitNumber, List<Outcome> outcomes) {
 
   /** How many operations were done. */
   public int appliedCount() {
-    return (int) outcomes.stream().filter(o -> o.status() == Status.APPLIED).count();
+    int applied = 0;
+    for (Outcome outcome : outcomes) {
+      applied += outcome.status() == Status.APPLIED ? 1 : 0;
+    }
+    return applied;
   }
 }

@@ -65,7 +65,7 @@ final class Branches implements DtxStore {
 
   private Receipt commit(BranchId branch, boolean forced, Consumer<Receipt> beforeVisible) {
     Objects.requireNonNull(beforeVisible, "beforeVisible");
-    long bytes = find(branch).map(BranchInfo::bytes).orElse(0L);
+    long bytes = visible.branch(nonNull(branch)).map(known -> known.record().bytes()).orElse(0L);
     return execute(new Intent.CommitBranch(branch, forced, bytes), beforeVisible);
   }
 

@@ -43,30 +43,13 @@ record Commit(
         Objects.requireNonNull(durability, "durability"),
         beforeVisible,
         new Answer(),
-        anyGrows(intents),
+        Intent.anyGrows(intents),
         usesReserve,
-        weightBytes(intents),
+        Intent.weightBytes(intents),
         System.nanoTime());
   }
 
   Commit(List<Intent> intents, CommitDurability durability) {
     this(intents, durability, receipt -> {});
-  }
-
-  private static boolean anyGrows(List<Intent> intents) {
-    for (Intent intent : intents) {
-      if (intent.grows()) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private static long weightBytes(List<Intent> intents) {
-    long sum = 0;
-    for (Intent intent : intents) {
-      sum += intent.weightBytes();
-    }
-    return sum;
   }
 }

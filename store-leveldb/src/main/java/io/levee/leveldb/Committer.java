@@ -381,9 +381,10 @@ final class Committer implements Runnable {
 
   private Image.Touched write(List<Planned> planned) {
     long now = System.nanoTime();
-    boolean sync =
-        planned.stream().anyMatch(p -> p.commit().durability() == CommitDurability.SYNC)
-            || flushing.isDueWith(planned.size(), now);
+    boolean sync = flushing.isDueWith(planned.size(), now);
+    for (Planned each : planned) {
+      sync |= each.commit().durability() == CommitDurability.SYNC;
+    }
     if (pending.isEmpty() && !image.isTouched()) {
       syncOrRefuse(planned, sync);
       return Image.Touched.NOTHING;

@@ -44,8 +44,10 @@ public record BranchPrepared(
   @Override
   public void applyTo(Image image) {
     image.addBranch(branch);
-    promises.values().stream()
-        .filter(promise -> promise.kind() == Kind.APPEND_LATER)
-        .forEach(promise -> image.usedContentId(promise.due().number()));
+    for (PromiseRecord promise : promises.values()) {
+      if (promise.kind() == Kind.APPEND_LATER) {
+        image.usedContentId(promise.due().number());
+      }
+    }
   }
 }

@@ -37,6 +37,25 @@ public sealed interface Intent {
     return 128;
   }
 
+  /** Whether one of them takes disk space for good. */
+  static boolean anyGrows(List<Intent> intents) {
+    for (Intent intent : intents) {
+      if (intent.grows()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** About how many bytes all of them add to a batch. */
+  static long weightBytes(List<Intent> intents) {
+    long sum = 0;
+    for (Intent intent : intents) {
+      sum += intent.weightBytes();
+    }
+    return sum;
+  }
+
   /** Declare a destination; {@code implied} by another that needs it, and then in any case. */
   record Declare(Destination destination, DestinationOptions options, boolean implied)
       implements Intent {
@@ -121,12 +140,12 @@ public sealed interface Intent {
     /** Not when it only holds messages: taking must work on a full disk, in branches too. */
     @Override
     public boolean grows() {
-      return work.stream().anyMatch(Intent::grows);
+      return anyGrows(work);
     }
 
     @Override
     public long weightBytes() {
-      return 512 + work.stream().mapToLong(Intent::weightBytes).sum();
+      return 512 + Intent.weightBytes(work);
     }
   }
 

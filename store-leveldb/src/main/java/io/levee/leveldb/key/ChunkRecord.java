@@ -11,7 +11,7 @@ public record ChunkRecord(Bytes bytes) {
 
   /** The stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
-    return Seal.close(key, bytes.toArray());
+    return new FieldWriter(bytes.size() + Seal.SEAL_BYTES).raw(bytes).sealed(key);
   }
 
   /** Reads the stored form. */

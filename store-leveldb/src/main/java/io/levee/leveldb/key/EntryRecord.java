@@ -166,7 +166,7 @@ public record EntryRecord(
   }
 
   /** Exactly as many as {@link #toBytes} needs, so that nothing is copied to fit. */
-  private int storedBytes() {
+  int storedBytes() {
     int fields =
         22
             + (expiresAtMillis != 0 ? 8 : 0)

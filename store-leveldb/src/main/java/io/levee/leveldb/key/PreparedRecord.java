@@ -16,7 +16,7 @@ public record PreparedRecord(int destinationId, int lane, EntryRecord entry) {
 
   /** The stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
-    FieldWriter out = new FieldWriter(64 + entry.header().size()).u32(destinationId).u8(lane);
+    FieldWriter out = new FieldWriter(5 + entry.storedBytes()).u32(destinationId).u8(lane);
     entry.writeTo(out);
     return out.sealed(key);
   }

@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  */
 public final class Seal {
 
-  private static final int SEAL_BYTES = 4;
+  static final int SEAL_BYTES = 4;
 
   private Seal() {}
 

@@ -24,6 +24,7 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -90,7 +91,7 @@ final class BranchPlanner {
             0,
             intent.work().size(),
             commitBytes,
-            destinations.stream().toList());
+            List.copyOf(destinations));
     Map<Integer, Promised> promised = new TreeMap<>();
     promises.forEach((ordinal, promise) -> promised.put(ordinal, Promised.of(promise)));
     BranchImage branch =
