@@ -117,7 +117,7 @@ final class BrokerTransaction {
     bodies.clear();
   }
 
-  /** Called before the additions get their sequences. */
+  /** Called before the additions get their sequences; a destination may be told repeatedly. */
   void beforeStoring() {
     DestinationStore told = null;
     for (Addition addition : additions) {

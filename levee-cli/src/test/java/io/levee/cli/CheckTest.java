@@ -125,6 +125,7 @@ final class CheckTest {
     try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
       file.truncate(file.size() - 1);
     }
+    Files.copy(log, log.resolveSibling(log.getFileName().toString().replace(".log", ".mirror")));
 
     Levee.Result result = Levee.run(command, directory);
     assertThat(result.err())

@@ -1,6 +1,7 @@
 package io.levee.leveldb;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.DeadSpace.Stretch;
 import io.levee.leveldb.Housekeeper.Stop;
 import io.levee.leveldb.Visible.DestinationView;
@@ -52,7 +53,13 @@ final class CompactChore implements Housekeeper.Chore {
       return;
     }
     long begin = System.nanoTime();
-    compactWhatIsDue(stopping);
+    try {
+      compactWhatIsDue(stopping);
+    } catch (EngineException e) {
+      if (e.code() != EngineException.Code.DISK_FULL) { // of which each refused commit tells
+        throw e;
+      }
+    }
     workedUntil = System.nanoTime();
     workedNanos = workedUntil - begin;
   }

@@ -85,7 +85,9 @@ final class DiskSpace {
     }
   }
 
-  /** Refuses to finish an earlier write, which may go below the floor, without {@code bytes}. */
+  /**
+   * Refuses work on what was written before, which may go below the floor, without {@code bytes}.
+   */
   void requireFree(long bytes) {
     if (usableBytes() < bytes) {
       throw refusal(bytes);

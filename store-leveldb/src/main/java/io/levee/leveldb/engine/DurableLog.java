@@ -257,6 +257,11 @@ final class DurableLog implements AutoCloseable {
     }
   }
 
+  /** How much was written since the current log began. */
+  synchronized long lengthBytes() {
+    return mirror.endOffset();
+  }
+
   /** The bytes of log and mirror that hold no record yet. */
   long aheadBytes() {
     return current.aheadBytes() + mirrorAheadBytes;

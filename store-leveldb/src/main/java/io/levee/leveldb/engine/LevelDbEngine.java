@@ -187,14 +187,15 @@ public final class LevelDbEngine implements RawEngine {
   public boolean scan(KeyRange range, ScanVisitor visitor) {
     long reader = values.enter();
     try {
-      // LevelDB would look for the newest keys behind its own, among the dead ones of a neighbour.
-      catchUpIfPossible();
+      ScanVisitor withValues = (key, stored) -> visitor.visit(key, value(key, stored));
+      // Merging is the last resort: LevelDB would seek keys that it lacks among a neighbour's dead.
+      if (catchUpIfPossible()) {
+        return scanAndRelease(db.iterator(reads), range, withValues);
+      }
       MergedScan merged;
       NativeIterator iterator;
       synchronized (deferred) { // both as of one moment
-        merged =
-            new MergedScan(
-                deferred.within(range), (key, stored) -> visitor.visit(key, value(key, stored)));
+        merged = new MergedScan(deferred.within(range), withValues);
         iterator = db.iterator(reads);
       }
       return scanAndRelease(iterator, range, merged) && merged.finish();
@@ -279,24 +280,18 @@ public final class LevelDbEngine implements RawEngine {
     return !values.waitsForForce() && held.space().hasRoomFor(ROOM_TO_DEFER_BYTES);
   }
 
-  /** Gives LevelDB the deferred writes. */
-  private void catchUp() {
-    if (!deferred.isEmpty()) {
-      held.space().requireFree(ROOM_TO_CATCH_UP_BYTES);
-      try {
-        deferred.handOver();
-      } catch (IOException e) {
-        throw failed(e);
-      }
-    }
-  }
-
-  /** Where it is not, they stay in memory and in the mirror, and the next write tells why. */
+  /**
+   * Gives LevelDB the deferred writes, and answers whether it has all. Where that is not possible
+   * they stay in memory and in the mirror, and the next write tells why.
+   */
   private boolean catchUpIfPossible() {
     try {
-      catchUp();
+      if (!deferred.isEmpty()) {
+        held.space().requireFree(ROOM_TO_CATCH_UP_BYTES);
+        deferred.handOver();
+      }
       return true;
-    } catch (EngineException e) {
+    } catch (IOException | EngineException e) {
       return false;
     }
   }
@@ -308,7 +303,7 @@ public final class LevelDbEngine implements RawEngine {
   @Override
   public void compact(KeyRange range) {
     held.epoch().requireCurrent(); // LevelDB would try for ever to write a table
-    catchUp();
+    held.space().requireFree(log.lengthBytes() + ROOM_TO_CATCH_UP_BYTES); // for that table
     try {
       log.compact(() -> db.compactRange(range.first(), range.end()));
     } catch (IOException e) {
@@ -353,6 +348,8 @@ public final class LevelDbEngine implements RawEngine {
       log.close();
       if (logIsWhole) {
         markClosed();
+      } else if (!writeUnfinished) {
+        log.requireThere(); // it alone has the last writes
       }
     } catch (IOException e) {
       throw new EngineException(Code.DIRECTORY, held.plain(e), e);

@@ -26,11 +26,13 @@ final class MirroredLogs {
    * mirror is as good as one where it is older than a mirror: then it is one, and this was
    * interrupted before. What is newer than all mirrors was never answered; nor is its log missed
    * where a power cut has taken the name, and left the manifest that knows it.
+   *
+   * @return whether there was any mirror
    */
-  static void restore(Path directory) throws IOException {
+  static boolean restore(Path directory) throws IOException {
     SortedMap<Long, Path> mirrors = NumberedFiles.in(directory, NumberedFiles.MIRROR);
     if (mirrors.isEmpty()) {
-      return;
+      return false;
     }
     for (Path mirror : mirrors.values()) {
       requireReadable(mirror);
@@ -45,6 +47,7 @@ final class MirroredLogs {
       Files.move(mirror, LogMirror.logOf(mirror), ATOMIC_MOVE);
       DurableFiles.force(directory); // before the next: of those that are left, the newest tells
     }
+    return true;
   }
 
   private static void emptyIfMissing(Path directory, long newestMirror) throws IOException {

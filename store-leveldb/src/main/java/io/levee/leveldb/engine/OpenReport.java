@@ -17,13 +17,16 @@ import java.util.Optional;
  * @param ballastReleased whether the disk was below its floor and the ballast file was deleted
  * @param ignoredMarker why the marker of the last close was not believed, so that a log cut off
  *     between two batches would not have been noticed; empty when it was, or there was none
+ * @param mirrorMissing whether there was neither the marker of a close nor the mirror that a crash
+ *     leaves, so that the last writes may be missing unnoticed
  */
 public record OpenReport(
     boolean created,
     long droppedTailBytes,
     long missingOperations,
     boolean ballastReleased,
-    Optional<String> ignoredMarker) {
+    Optional<String> ignoredMarker,
+    boolean mirrorMissing) {
 
   /** What an operator has to know of the store in {@code directory}; nothing, as a rule. */
   public List<String> warnings(Path directory) {
@@ -44,6 +47,14 @@ public record OpenReport(
                     + reason
                     + ". Whether the store's log was cut off since is unknown; if files were"
                     + " copied, compare with a backup."));
+    if (mirrorMissing) {
+      warnings.add(
+          String.format(
+              "The store in %s has neither the marker of a close nor the mirror of its log."
+                  + " That is harmless after an opening that did not end; if a .mirror file was"
+                  + " deleted or not copied, the last confirmed commits may be missing.",
+              directory));
+    }
     if (ballastReleased) {
       warnings.add(
           String.format(

@@ -93,8 +93,9 @@ final class Opening {
       throws IOException {
     boolean fresh = store.isFresh();
     CloseMarker marker = CloseMarker.read(store.path());
+    boolean mirrorMissing = false;
     if (!fresh && !marker.isBelieved()) {
-      MirroredLogs.restore(epoch.door());
+      mirrorMissing = !MirroredLogs.restore(epoch.door()) && marker.distrust().isEmpty();
     }
     LogScan.Result found =
         fresh ? requireNothing(marker) : scan(marker, store.path(), epoch.door());
@@ -119,7 +120,8 @@ final class Opening {
             found.droppedTailBytes(),
             found.missingOperations(),
             released,
-            marker.distrust()));
+            marker.distrust(),
+            mirrorMissing));
   }
 
   private Ballast ballast(StoreDirectory store, DiskSpace space) {

@@ -188,7 +188,7 @@ final class CloseMarkerTest {
   void aStoreWithoutAMarkerIsNotRefused() throws IOException {
     Files.delete(marker);
 
-    assertThat(reopen()).isEqualTo(new OpenReport(false, 0, 0, false, Optional.empty()));
+    assertThat(reopen()).isEqualTo(new OpenReport(false, 0, 0, false, Optional.empty(), true));
   }
 
   @Test

@@ -131,6 +131,23 @@ final class DeferredWritesTest {
     }
   }
 
+  @Test
+  void aMirrorThatIsMissingAfterACrashIsToldOf() throws IOException {
+    try (Engine engine = open(store).engine()) {
+      write(engine, Map.of("a", "answered"));
+      CrashCopy.take(store, crashed);
+      Files.delete(crashed.resolve(newest(NumberedFiles.MIRROR).getFileName()));
+    }
+
+    OpenedEngine opened = open(crashed);
+    opened.engine().close();
+
+    assertThat(opened.report().warnings(crashed))
+        .singleElement()
+        .asString()
+        .contains("the last confirmed commits may be missing");
+  }
+
   /** One batch; an empty value deletes its key. */
   private void write(Engine engine, Map<String, String> values) {
     Batch batch = new Batch();
@@ -152,8 +169,7 @@ final class DeferredWritesTest {
     OpenedEngine opened = open(crashed);
     try (Engine engine = opened.engine()) {
       assertThat(contents(engine)).isEqualTo(written);
-      assertThat(opened.report().missingOperations()).isZero();
-      assertThat(opened.report().droppedTailBytes()).isZero();
+      assertThat(opened.report().warnings(crashed)).isEmpty();
     }
   }
 

@@ -32,7 +32,8 @@ final class DirectoryTest {
     OpenedEngine opened = TestStore.open(deep);
     opened.engine().close();
 
-    assertThat(opened.report()).isEqualTo(new OpenReport(true, 0, 0, false, Optional.empty()));
+    assertThat(opened.report())
+        .isEqualTo(new OpenReport(true, 0, 0, false, Optional.empty(), false));
     assertThat(deep.resolve("CURRENT")).exists();
   }
 
