@@ -348,7 +348,7 @@ public final class LevelDbEngine implements RawEngine {
       log.close();
       if (logIsWhole) {
         markClosed();
-      } else if (!writeUnfinished) {
+      } else if (!writeUnfinished && log.isLogThere()) { // not deleted whole, nor taken over
         log.requireThere(); // it alone has the last writes
       }
     } catch (IOException e) {
