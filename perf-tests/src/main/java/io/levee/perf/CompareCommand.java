@@ -32,7 +32,10 @@ final class CompareCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    System.out.println(new Comparison(Run.read(before), Run.read(after)).table(figure));
+    Comparison comparison = new Comparison(Run.read(before), Run.read(after));
+    System.out.println(comparison.table(figure));
+    comparison.goals().ifPresent(System.out::println);
+    comparison.conditions().ifPresent(System.out::println);
     return 0;
   }
 }

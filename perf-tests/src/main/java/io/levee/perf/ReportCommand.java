@@ -25,14 +25,13 @@ import picocli.CommandLine.Parameters;
       "Shows what 'run' has kept: as a page with charts, and as tables in Markdown.",
       "Without an option the tables are printed."
     },
-    mixinStandardHelpOptions = true,
-    showDefaultValues = true)
+    mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
 
   @Parameters(
       arity = "0..*",
       paramLabel = "RUN",
-      description = "Files in their order, or directories with files.",
+      description = "Files in their order, or directories with files. Default: ${DEFAULT-VALUE}",
       defaultValue = "target/levee-perf/results")
   private List<Path> files;
 
@@ -73,8 +72,8 @@ final class ReportCommand implements Callable<Integer> {
   }
 
   /**
-   * The runs in these files and directories, with what is known by now of goals that do not hold.
-   * Those of a directory are in the order of the workloads.
+   * The runs in these files and directories, judged by what their workloads ask by now. Those of a
+   * directory are in the order of the workloads.
    */
   static List<Run> runs(List<Path> places) throws IOException {
     List<Run> runs = new ArrayList<>();

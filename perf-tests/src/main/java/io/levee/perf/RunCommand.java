@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -58,16 +59,23 @@ final class RunCommand implements Callable<Integer> {
       description = "Leaves out workloads that have a file there, and takes that.")
   private boolean resume;
 
-  @Option(names = "--rounds", description = "Turns of each contestant, instead of the workload's.")
+  @Option(
+      names = "--rounds",
+      description = "Turns of each contestant, instead of the workload's.",
+      showDefaultValue = Visibility.NEVER)
   private Optional<Integer> rounds = Optional.empty();
 
-  @Option(names = "--seconds", description = "Length of a turn, instead of the workload's.")
+  @Option(
+      names = "--seconds",
+      description = "Length of a turn, instead of the workload's.",
+      showDefaultValue = Visibility.NEVER)
   private Optional<Double> seconds = Optional.empty();
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "Length of the turn that is not measured, instead of the workload's.")
+      description = "Length of the turn that is not measured, instead of the workload's.",
+      showDefaultValue = Visibility.NEVER)
   private Optional<Double> warmUp = Optional.empty();
 
   @Option(
@@ -75,7 +83,7 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "OPTION",
       split = " ",
       description = "Options for the process of each contestant.",
-      defaultValue = "-Xms1g -Xmx1g")
+      defaultValue = "-Xms1g -Xmx1g -XX:+AlwaysPreTouch")
   private List<String> jvmOptions;
 
   @Override

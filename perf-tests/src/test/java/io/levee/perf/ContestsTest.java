@@ -34,7 +34,9 @@ class ContestsTest {
     for (Result result : run.results()) {
       for (String contestant : result.turns().keySet()) {
         Turn turn = result.turns().get(contestant).get(0);
-        assertThat(turn.figures()).as(result.title() + " " + contestant).containsKey("p999_ms");
+        assertThat(turn.figures())
+            .as(result.title() + " " + contestant)
+            .containsKeys("p999_ms", "live_heap_mb", "native_mb", "settled_per_second");
         assertThat(turn.figures().get(Turn.PER_SECOND)).isPositive();
         assertThat(turn.latencies()).isNotEmpty();
       }
@@ -60,6 +62,21 @@ class ContestsTest {
     assertThat(compared.lines().filter(line -> line.contains("raw-log")).toList())
         .hasSize(2)
         .allMatch(line -> line.endsWith(" 1.00 |"));
+  }
+
+  @Test
+  void aBrokerThatIsKilledAtWorkHasAMessageForItsNextStart() throws IOException {
+    Path workload =
+        Files.writeString(
+            directory.resolve("kills.json"),
+            """
+            {"title": "own", "rounds": 1, "seconds": 0.9, "warmUpSeconds": 0, "restSeconds": 0,
+             "trials": [{"name": "killed", "work": "restarts", "between": "killed-at-work",
+                         "contestants": ["levee"], "settings": {"waiting": [1], "bytes": [10]}}]}
+            """);
+
+    assertThat(run("run", workload.toString(), "--results=" + directory.resolve("kept")))
+        .contains("first_delivery_ms");
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
-import io.levee.perf.result.Verdict;
 import io.levee.perf.work.StoredFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +17,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -70,25 +70,23 @@ public final class Contest {
       throws IOException, InterruptedException {
     Instant startedAt = Instant.now();
     List<Result> results = new ArrayList<>();
-    List<Verdict> verdicts = new ArrayList<>();
+
     for (Trial trial : workload.trials()) {
       for (String each : trial.contestants()) {
         Participation.obstacle(each).ifPresent(why -> observer.leftOut(trial.name(), each, why));
       }
-      List<Result> ofTrial = new ArrayList<>();
       for (List<Setting> settings : trial.groups()) {
-        ofTrial.addAll(sideBySide(trial, settings));
+        results.addAll(sideBySide(trial, settings));
       }
-      trial.goals().forEach(goal -> verdicts.addAll(goal.judge(ofTrial)));
-      results.addAll(ofTrial);
     }
     return new Run(
         name,
         workload.title(),
+        workload.about(),
         startedAt.toString(),
         Environment.here(directory, conditions(versions)),
         results,
-        verdicts);
+        workload.judge(results));
   }
 
   /** What another run needs to be the same. */
@@ -96,6 +94,8 @@ public final class Contest {
     Map<String, String> all = new LinkedHashMap<>(versions);
     all.put("java options", String.join(" ", jvmOptions));
     all.put("seed of the bodies", Long.toString(Payload.SEED));
+    all.put("seconds of a turn", Double.toString(workload.seconds()));
+    all.put("seconds to warm up", Double.toString(workload.warmUpSeconds()));
     return all;
   }
 
@@ -145,6 +145,7 @@ public final class Contest {
     private final int number;
     private final Path files;
     private final List<Turn> turns = new ArrayList<>();
+    private final Random moments = new Random(Payload.SEED); // the same for all contestants
     private WorkerProcess process;
 
     Place(Trial trial, Setting setting, String contestant, int number) {
@@ -168,10 +169,14 @@ public final class Contest {
 
     /** Between turns. */
     private void end() throws IOException, InterruptedException {
-      if (trial.between() == Between.KILLED) {
-        process.kill();
-      } else if (trial.between() == Between.CLOSED) {
-        process.close();
+      switch (trial.between()) {
+        case NOTHING -> {}
+        case CLOSED -> process.close();
+        case KILLED -> process.kill();
+        case KILLED_AT_WORK -> {
+          process.workOn(workload.seconds() * moments.nextDouble(0.1, 1));
+          process.kill();
+        }
       }
     }
 

@@ -58,7 +58,7 @@ public record Goal(
                     result.setting().fill(name),
                     "%s: %s of %s%s".formatted(result.title(), figure, of, measure),
                     value,
-                    measure.isEmpty() ? figure.substring(figure.lastIndexOf('_') + 1) : "x",
+                    measure.isEmpty() ? "" : "x",
                     bound(),
                     holds(value.median()),
                     why));

@@ -15,10 +15,12 @@ final class Order {
   enum Kind {
     PREPARE,
     TURN,
+    /** Is answered after its seconds, while the work goes on. */
+    WORK_ON,
     CLOSE
   }
 
-  /** {@code seconds} is how long a turn takes; nothing else has any. */
+  /** {@code seconds} is how long the work takes; 0 for what is none. */
   record Request(Kind kind, double seconds) {}
 
   /** Either what came of it, or why nothing did; both are missing when there is nothing to tell. */

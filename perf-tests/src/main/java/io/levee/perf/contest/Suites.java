@@ -20,7 +20,10 @@ public final class Suites {
   /** All suites: the names of their workloads, by their own names. */
   public static Map<String, List<String>> all() throws IOException {
     try (InputStream file = Suites.class.getResourceAsStream("/workloads/suites.json")) {
-      return JSON.readValue(file, new TypeReference<LinkedHashMap<String, List<String>>>() {});
+      Map<String, List<String>> suites =
+          JSON.readValue(file, new TypeReference<LinkedHashMap<String, List<String>>>() {});
+      suites.put("all", Workload.names());
+      return suites;
     }
   }
 

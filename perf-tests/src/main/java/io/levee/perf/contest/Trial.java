@@ -2,11 +2,12 @@ package io.levee.perf.contest;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.levee.perf.peer.Participation;
+import io.levee.perf.result.Result;
 import io.levee.perf.result.Setting;
+import io.levee.perf.result.Verdict;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * One kind of work in some settings, and who does it.
@@ -34,9 +35,12 @@ public record Trial(
     /** It is closed, and another one opens what it stored. */
     @JsonProperty("closed")
     CLOSED,
-    /** It is killed, and another one opens what it stored. */
+    /** It is killed when it has come to rest, and another one opens what it stored. */
     @JsonProperty("killed")
-    KILLED
+    KILLED,
+    /** It works on, is killed at some moment, and another one opens what it stored. */
+    @JsonProperty("killed-at-work")
+    KILLED_AT_WORK
   }
 
   public Trial {
@@ -64,13 +68,10 @@ public record Trial(
     return Setting.combinations(choices);
   }
 
-  /** What is known of the goal that a verdict of that name is about; empty without such a goal. */
-  Optional<String> why(String verdict) {
-    return settings().stream()
-        .flatMap(
-            setting -> goals.stream().filter(goal -> setting.fill(goal.name()).equals(verdict)))
-        .map(Goal::why)
-        .findFirst();
+  /** What its goals make of those results that are its own. */
+  List<Verdict> judge(List<Result> results) {
+    List<Result> own = results.stream().filter(each -> each.trial().equals(name)).toList();
+    return goals.stream().flatMap(goal -> goal.judge(own).stream()).toList();
   }
 
   /**

@@ -25,59 +25,71 @@ import org.HdrHistogram.Histogram;
  * @param writtenBytes given to the disk, or waiting for it. What was deleted while it waited never
  *     reached the disk, and does not count
  * @param flushes how often the disk was told to forget nothing; by all processes that use it
- * @param heapBytes in use now
- * @param residentBytes of memory that the process has now
  * @param diskBytes of the files below the directory now
  */
-record Usage(
-    long processorNanos,
-    long writtenBytes,
-    long flushes,
-    long heapBytes,
-    long residentBytes,
-    long diskBytes) {
+record Usage(long processorNanos, long writtenBytes, long flushes, long diskBytes) {
 
   /** Those that are about all that a process did in a turn. */
   static final List<String> OF_WHOLE_TURN =
-      List.of("processor_us", "written_per_byte", "flushes_per_operation");
+      List.of("processor_us", "written_per_byte", "flushes_per_operation", "settled_per_second");
+
+  /** Those that only a process has that comes to rest. */
+  static final List<String> OF_SETTLING = List.of("settling_ms", "settled_per_second");
 
   /** Those that only a store in this process has. */
-  static final List<String> OF_THIS_PROCESS = List.of("heap_mb", "resident_mb", "disk_mb");
+  static final List<String> OF_THIS_PROCESS = List.of(Memory.LIVE_HEAP, Memory.NATIVE, "disk_mb");
 
   private static final int UNKNOWN = -1;
   private static final long LOOK_NANOS = 250_000_000;
   private static final long LONGEST_WORK_NANOS = 10_000_000_000L;
 
   static Usage now(Path directory) throws IOException {
+    Usage process = ofProcess();
+    return new Usage(
+        process.processorNanos,
+        process.writtenBytes,
+        Flushes.of(directory),
+        StoredFiles.bytes(directory));
+  }
+
+  /** Without a look at the files: that of a large store would pass for its work. */
+  private static Usage ofProcess() throws IOException {
     return new Usage(
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime(),
         fromProc("/proc/self/io", "write_bytes:")
             - Math.max(0, fromProc("/proc/self/io", "cancelled_write_bytes:")),
-        Flushes.of(directory),
-        ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed(),
-        fromProc("/proc/self/status", "VmRSS:") << 10,
-        StoredFiles.bytes(directory));
+        UNKNOWN,
+        UNKNOWN);
   }
 
   /**
    * Waits until this process has nothing left to do of what it was asked for. A store may go on to
    * rewrite its files: that belongs to its turn, and must not disturb the next one.
+   *
+   * @return for how many seconds it went on, in steps of a quarter; after ten nobody waits
    */
-  static void awaitQuiet(Path directory) throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + LONGEST_WORK_NANOS;
-    Usage before = now(directory);
-    boolean quiet = false;
-    while (!quiet && System.nanoTime() < deadline) {
+  static double awaitQuiet() throws IOException, InterruptedException {
+    long begin = System.nanoTime();
+    long busyNanos = 0;
+    Usage before = ofProcess();
+    while (busyNanos < LONGEST_WORK_NANOS) {
       TimeUnit.NANOSECONDS.sleep(LOOK_NANOS);
-      Usage now = now(directory);
-      quiet =
-          now.processorNanos - before.processorNanos < LOOK_NANOS / 10
-              && now.writtenBytes == before.writtenBytes;
+      Usage now = ofProcess();
+      if (now.since(before).isIdle()) {
+        break;
+      }
+      busyNanos = System.nanoTime() - begin;
       before = now;
     }
+    return busyNanos / 1e9;
   }
 
-  private static long fromProc(String file, String name) throws IOException {
+  private boolean isIdle() {
+    return processorNanos < LOOK_NANOS / 10 && writtenBytes == 0;
+  }
+
+  /** The number in the line that begins with {@code name}; negative without one. */
+  static long fromProc(String file, String name) throws IOException {
     if (!Files.isReadable(Path.of(file))) {
       return UNKNOWN;
     }
@@ -90,22 +102,22 @@ record Usage(
     }
   }
 
-  /** What was used since then; of memory and disk, what is in use now. */
+  /** What was used since then; of the disk, what is in use now. */
   Usage since(Usage before) {
     return new Usage(
         processorNanos - before.processorNanos,
         writtenBytes - before.writtenBytes,
         flushes - before.flushes,
-        heapBytes,
-        residentBytes,
         diskBytes);
   }
 
-  /** The turn in which it was used. */
-  Turn tell(Done done) {
+  /** The turn in which it was used, after which the process worked on for so many seconds. */
+  Turn tell(Done done, double settlingSeconds) {
     Map<String, Double> figures = new LinkedHashMap<>();
     double operations = Math.max(1, done.operations());
     figures.put(Turn.PER_SECOND, done.operations() / done.seconds());
+    figures.put("settling_ms", settlingSeconds * 1e3);
+    figures.put("settled_per_second", done.operations() / (done.seconds() + settlingSeconds));
     if (done.nanos().getTotalCount() > 0) {
       figures.put("p50_ms", done.nanos().getValueAtPercentile(50) / 1e6);
       figures.put("p99_ms", done.nanos().getValueAtPercentile(99) / 1e6);
@@ -118,10 +130,6 @@ record Usage(
     }
     if (flushes > UNKNOWN) {
       figures.put("flushes_per_operation", flushes / operations);
-    }
-    figures.put("heap_mb", heapBytes / 1e6);
-    if (residentBytes > UNKNOWN) {
-      figures.put("resident_mb", residentBytes / 1e6);
     }
     figures.put("disk_mb", diskBytes / 1e6);
     figures.putAll(done.figures());

@@ -18,6 +18,10 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The process of one contestant. It does what its standard input says, a line each, and answers on
@@ -82,6 +86,10 @@ final class Worker {
               yield null;
             }
             case TURN -> turn(request.seconds());
+            case WORK_ON -> {
+              workOn(request.seconds());
+              yield null;
+            }
             case CLOSE -> {
               work.close();
               yield null;
@@ -95,17 +103,37 @@ final class Worker {
     }
   }
 
+  private void workOn(double seconds) throws ExecutionException, InterruptedException {
+    FutureTask<Void> endless =
+        new FutureTask<>(
+            () -> {
+              work.workOn();
+              return null;
+            });
+    new Thread(endless, "perf-work").start();
+    try {
+      endless.get((long) (seconds * 1_000), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException expected) {
+      // It has not failed, and goes on.
+    }
+  }
+
   private Turn turn(double seconds) throws Exception {
-    work.ready();
+    boolean settles = seconds >= LEAST_MEASURED_SECONDS && work.rests();
+    if (work.ready() && settles) {
+      Usage.awaitQuiet();
+    }
     Usage before = Usage.now(directory);
     Done done = work.turn(seconds);
-    if (seconds >= LEAST_MEASURED_SECONDS) {
-      Usage.awaitQuiet(directory);
-    }
+    double settlingSeconds = settles ? Usage.awaitQuiet() : 0;
     Usage used = Usage.now(directory).since(before);
+    done = done.with(Memory.figures());
+    if (!work.rests()) {
+      done = done.without(Usage.OF_SETTLING);
+    }
     if (!work.isCountedWhole() || elsewhere) {
       done = done.without(Usage.OF_WHOLE_TURN);
     }
-    return used.tell(elsewhere ? done.without(Usage.OF_THIS_PROCESS) : done);
+    return used.tell(elsewhere ? done.without(Usage.OF_THIS_PROCESS) : done, settlingSeconds);
   }
 }

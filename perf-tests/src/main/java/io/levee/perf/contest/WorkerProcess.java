@@ -66,6 +66,11 @@ final class WorkerProcess implements AutoCloseable {
     return ask(new Request(Kind.TURN, seconds)).turn();
   }
 
+  /** Returns after so many seconds of work that never ends; only {@link #kill} may follow. */
+  void workOn(double seconds) throws IOException {
+    ask(new Request(Kind.WORK_ON, seconds));
+  }
+
   private Answer ask(Request request) throws IOException {
     requests.write(JSON.writeValueAsString(request));
     requests.newLine();

@@ -2,6 +2,7 @@ package io.levee.perf.contest;
 
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Verdict;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.List;
  * What is measured, as its file says it.
  *
  * @param title what it is about, for people
+ * @param about what somebody has to know to read its figures; may be missing
  * @param rounds how many turns each contestant has
  * @param seconds how long a turn is; work with an end of its own ends when it is done
  * @param warmUpSeconds how long each works before the first turn, for servers run for days; 0 for
@@ -26,6 +28,7 @@ import java.util.List;
  */
 public record Workload(
     String title,
+    String about,
     int rounds,
     double seconds,
     double warmUpSeconds,
@@ -40,6 +43,7 @@ public record Workload(
   private static final String INDEX = "index.txt";
 
   public Workload {
+    about = about == null ? "" : about;
     trials = List.copyOf(trials);
     if (rounds < 1 || seconds <= 0 || trials.isEmpty()) {
       throw new IllegalArgumentException(
@@ -88,7 +92,7 @@ public record Workload(
   /** The same with other lengths, for a quick look or a thorough one. */
   public Workload withLengths(int newRounds, double newSeconds, double newWarmUpSeconds) {
     return new Workload(
-        title, newRounds, newSeconds, newWarmUpSeconds, restSeconds, besideSeconds, trials);
+        title, about, newRounds, newSeconds, newWarmUpSeconds, restSeconds, besideSeconds, trials);
   }
 
   /** About how long it takes. */
@@ -98,17 +102,16 @@ public record Workload(
     return Duration.ofSeconds((long) (places() * ofEach + besideSeconds));
   }
 
-  /** The run with what its workload says by now of goals that do not hold. */
+  /**
+   * The run with what this workload says and asks by now; its figures stay. That of another
+   * workload, which only has the same name, is left as it is.
+   */
   public Run explain(Run run) {
-    return run.withVerdicts(
-        run.verdicts().stream().map(verdict -> verdict.because(why(verdict))).toList());
+    return run.title().equals(title) ? run.explained(about, judge(run.results())) : run;
   }
 
-  private String why(Verdict verdict) {
-    return trials.stream()
-        .flatMap(trial -> trial.why(verdict.name()).stream())
-        .findFirst()
-        .orElse(verdict.why());
+  List<Verdict> judge(List<Result> results) {
+    return trials.stream().flatMap(trial -> trial.judge(results).stream()).toList();
   }
 
   /** How many turns there are, those to warm up included. */

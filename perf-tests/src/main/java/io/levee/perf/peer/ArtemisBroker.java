@@ -42,11 +42,13 @@ final class ArtemisBroker implements BrokerPeer {
     queues.setAutoCreateDeadLetterResources(true);
     queues.setExpiryAddress(SimpleString.of("ExpiryQueue"));
     queues.setAutoCreateExpiryResources(true);
+    int forceNanos = forcedWriteNanos(directory);
     return new ConfigurationImpl()
         .setSecurityEnabled(false)
         .setJMXManagementEnabled(false)
         .setJournalType(JournalType.NIO)
-        .setJournalBufferTimeout_NIO(forcedWriteNanos(directory))
+        .setJournalBufferTimeout_NIO(forceNanos)
+        .setPageSyncTimeout(forceNanos)
         .setJournalDirectory(directory.resolve("journal").toString())
         .setBindingsDirectory(directory.resolve("bindings").toString())
         .setLargeMessagesDirectory(directory.resolve("large").toString())
@@ -56,8 +58,9 @@ final class ArtemisBroker implements BrokerPeer {
 
   /**
    * How long a write takes that is forced to this disk, into space that a file has already. The
-   * journal waits so long for others that share a force. Whoever installs the broker has it
-   * measured and noted; the value that it has without is that of a slow disk.
+   * journal, and the pages of a long queue, wait so long for others that share a force. Whoever
+   * installs the broker has it measured and noted; the value that it has without is that of a slow
+   * disk.
    */
   private static int forcedWriteNanos(Path directory) throws IOException {
     Path probe = Files.createDirectories(directory).resolve("probe");

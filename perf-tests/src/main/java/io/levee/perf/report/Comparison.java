@@ -4,12 +4,16 @@ import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Spread;
 import io.levee.perf.result.Turn;
+import io.levee.perf.result.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Two runs side by side: what the same contestants did in the same settings. */
 public final class Comparison {
@@ -29,8 +33,8 @@ public final class Comparison {
           List.of(
               before.title(),
               contestant,
-              Tables.number(from),
-              Tables.number(to),
+              Tables.spread(then.get(), ""),
+              Tables.spread(now.get(), ""),
               Tables.number(to / from)));
     }
 
@@ -49,6 +53,8 @@ public final class Comparison {
   }
 
   private final List<Pair> pairs = new ArrayList<>();
+  private final Run before;
+  private final Run after;
 
   /**
    * Prepares the comparison.
@@ -56,6 +62,8 @@ public final class Comparison {
    * @throws IllegalArgumentException when no contestant did the same in both
    */
   public Comparison(Run before, Run after) {
+    this.before = before;
+    this.after = after;
     for (Result then : before.results()) {
       for (Result now : after.results()) {
         if (then.title().equals(now.title())) {
@@ -92,6 +100,43 @@ public final class Comparison {
           "the runs do not both have the figure '%s'; both have %s".formatted(figure, common()));
     }
     return Tables.table(rows);
+  }
+
+  /** What differs in where and how they were measured: the commit, the machine, the versions. */
+  public Optional<String> conditions() {
+    Map<String, String> then = before.environment().facts();
+    Map<String, String> now = after.environment().facts();
+    return sideBySide(
+        "what differs",
+        Stream.concat(then.keySet().stream(), now.keySet().stream())
+            .distinct()
+            .filter(name -> !Objects.equals(then.get(name), now.get(name)))
+            .map(name -> List.of(name, then.getOrDefault(name, ""), now.getOrDefault(name, "")))
+            .toList());
+  }
+
+  /** The goals that both have. A ratio within a run says more than the speeds of two days. */
+  public Optional<String> goals() {
+    List<List<String>> rows = new ArrayList<>();
+    for (Verdict then : before.verdicts()) {
+      after.verdicts().stream()
+          .filter(now -> now.about().equals(then.about()))
+          .findFirst()
+          .ifPresent(
+              now ->
+                  rows.add(
+                      List.of(
+                          then.about(),
+                          Tables.spread(then.value(), ""),
+                          Tables.spread(now.value(), ""))));
+    }
+    return sideBySide("goal", rows);
+  }
+
+  private static Optional<String> sideBySide(String title, List<List<String>> rows) {
+    List<List<String>> all = new ArrayList<>(rows);
+    all.add(0, List.of(title, "before", "after"));
+    return rows.isEmpty() ? Optional.empty() : Optional.of(Tables.table(all));
   }
 
   private String common() {

@@ -59,26 +59,32 @@ final class Contents {
                 + " Speeds differ from machine to machine, so what counts is how the contestants"
                 + " compare, and that within a workload: those with many sizes have turns of a"
                 + " second, after which a broker is not as fast yet as in longer ones."
-                + " `./levee perf run goals goals-long` measures it again, and"
-                + " `./levee perf report` makes this report of it."));
+                + " `./levee perf run goals goals-long` measures the goals again, `./levee perf run all`"
+                + " everything, and `./levee perf report` makes this report of it; with `--html`, in charts."));
+    blocks.add(
+        new Text(
+            "Clients run in the process of their broker, and count in its processor time and memory."
+                + " Waits for the disk are those of the whole machine. A store may go on to rewrite its"
+                + " files after a turn: that counts in processor time and bytes written, and not in the"
+                + " operations a second. What it can keep up lies between these and the operations a second"
+                + " until it is at rest."));
   }
 
   private void goals(List<Run> runs) {
     List<Verdict> all = runs.stream().flatMap(run -> run.verdicts().stream()).toList();
-    List<Verdict> asked = all.stream().filter(each -> !each.bound().isEmpty()).toList();
-    List<Verdict> told = all.stream().filter(each -> each.bound().isEmpty()).toList();
+    List<Verdict> asked = all.stream().filter(Verdict::isAsked).toList();
     if (!asked.isEmpty()) {
       blocks.add(new Heading(2, "Goals"));
       blocks.add(
           new Text(
               "%d of %d goals hold."
                   .formatted(asked.stream().filter(Verdict::held).count(), asked.size())));
-      blocks.add(new Grid("What must hold", verdicts(asked, true), false));
+      blocks.add(new Grid("What must hold", verdicts(runs, true), false));
       asked.stream().filter(each -> !each.held()).forEach(this::explain);
     }
-    if (!told.isEmpty()) {
+    if (asked.size() < all.size()) {
       blocks.add(new Heading(2, "At a glance"));
-      blocks.add(new Grid("How the contestants compare", verdicts(told, false), false));
+      blocks.add(new Grid("How the contestants compare", verdicts(runs, false), false));
     }
   }
 
@@ -89,20 +95,30 @@ final class Contents {
     }
   }
 
-  private List<List<String>> verdicts(List<Verdict> verdicts, boolean asked) {
+  private List<List<String>> verdicts(List<Run> runs, boolean asked) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(asked ? List.of("What", "Found", "Asked", "Result") : List.of("What", "Found"));
-    for (Verdict each : verdicts) {
-      List<String> row = new ArrayList<>();
-      row.add(Words.verdict(each.about(), contestants));
-      row.add(spread(each.value(), each.unit().equals("x") ? "×" : " " + each.unit()));
-      if (asked) {
-        row.add(each.bound().replace(">=", "at least").replace("<=", "at most"));
-        row.add(each.held() ? HOLDS : FAILS);
-      }
-      rows.add(row);
+    rows.add(
+        asked
+            ? List.of("What", "Found", "Asked", "Result", "Run")
+            : List.of("What", "Found", "Run"));
+    for (Run run : runs) {
+      run.verdicts().stream()
+          .filter(each -> each.isAsked() == asked)
+          .forEach(each -> rows.add(row(each, run)));
     }
     return rows;
+  }
+
+  private List<String> row(Verdict verdict, Run run) {
+    List<String> row = new ArrayList<>();
+    row.add(Words.verdict(verdict.about(), contestants));
+    row.add(Tables.spread(verdict.value(), verdict.unit().equals("x") ? "×" : ""));
+    if (verdict.isAsked()) {
+      row.add(verdict.bound().replace(">=", "at least").replace("<=", "at most"));
+      row.add(verdict.held() ? HOLDS : FAILS);
+    }
+    row.add(run.label());
+    return row;
   }
 
   private void whoIsWho() {
@@ -115,10 +131,13 @@ final class Contents {
 
   private void run(Run run) {
     blocks.add(new Heading(2, run.title()));
+    String day = run.startedAt().substring(0, "2026-01-01".length());
+    String rounds = Words.setting("rounds", run.rounds());
     blocks.add(
         new Text(
-            "Workload `%s`, measured on %s."
-                .formatted(run.workload(), run.startedAt().substring(0, "2026-01-01".length()))));
+            "Workload `%s`, measured on %s in %s. %s"
+                .formatted(run.workload(), day, rounds, run.about())
+                .strip()));
     List<Sweep> trials = Sweep.of(run);
     for (Sweep trial : trials) {
       if (trials.size() > 1) {
@@ -156,7 +175,8 @@ final class Contents {
       result
           .turns()
           .keySet()
-          .forEach(who -> row.add(result.figure(who, figure).map(s -> spread(s, "")).orElse("")));
+          .forEach(
+              who -> row.add(result.figure(who, figure).map(s -> Tables.spread(s, "")).orElse("")));
       rows.add(row);
     }
     Charts.series(result).forEach(name -> rows.add(overTime(result, name)));
@@ -179,12 +199,5 @@ final class Contents {
               .orElse(""));
     }
     return row;
-  }
-
-  private static String spread(Spread found, String unit) {
-    String median = Tables.number(found.median()) + unit;
-    return found.min() == found.max()
-        ? median
-        : "%s (%s–%s)".formatted(median, Tables.number(found.min()), Tables.number(found.max()));
   }
 }

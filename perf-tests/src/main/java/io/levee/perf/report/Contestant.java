@@ -45,7 +45,8 @@ record Contestant(String name, String title, String about, int colour, boolean d
               new Contestant(
                   "leveldb",
                   "LevelDB alone",
-                  "the library below this store, written in large groups",
+                  "the library below this store, with our keys. One thread writes a message for each of the"
+                      + " threads asked for, and forces them together: the best case, in which nobody is woken",
                   7,
                   false),
               new Contestant(
@@ -59,8 +60,8 @@ record Contestant(String name, String title, String about, int colour, boolean d
               new Contestant(
                   "kahadb",
                   "KahaDB",
-                  "the store that ActiveMQ comes with, as it comes: what is consumed at once is not"
-                      + " written, and each other message is forced to the disk by itself",
+                  "the store that ActiveMQ comes with, as it comes: outside of transactions it forces each"
+                      + " message by itself, unless that was consumed before its turn came",
                   1,
                   false),
               new Contestant(

@@ -2,10 +2,8 @@ package io.levee.perf.report;
 
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
-import io.levee.perf.result.Stall;
 import io.levee.perf.result.Turn;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,16 +16,16 @@ import java.util.Map;
 public final class ShortForm {
 
   private static final int POINTS = 40;
-  private static final int STALLS = 3;
   private static final double TENTHS = 10;
 
   private ShortForm() {}
 
-  /** That of a run; a report on it has the same tables, apart from short stalls. */
+  /** That of a run; a report on it has the same tables. */
   public static Run of(Run run) {
     return new Run(
         run.workload(),
         run.title(),
+        run.about(),
         run.startedAt(),
         run.environment(),
         run.results().stream().map(ShortForm::of).toList(),
@@ -46,7 +44,7 @@ public final class ShortForm {
       String latencies = shorter.isEmpty() ? Latencies.together(turns) : "";
       Map<String, List<double[]>> series = new LinkedHashMap<>();
       turn.series().forEach((name, points) -> series.put(name, thinned(points)));
-      shorter.add(new Turn(rounded(turn.figures()), latencies, longest(turn.stalls()), series));
+      shorter.add(new Turn(rounded(turn.figures()), latencies, turn.stalls(), series));
     }
     return shorter;
   }
@@ -58,13 +56,6 @@ public final class ShortForm {
         (name, value) ->
             rounded.put(name, Double.valueOf(String.format(Locale.ROOT, "%.5e", value))));
     return rounded;
-  }
-
-  private static List<Stall> longest(List<Stall> stalls) {
-    return stalls.stream()
-        .sorted(Comparator.comparingDouble(Stall::millis).reversed())
-        .limit(STALLS)
-        .toList();
   }
 
   /** The first, the last and the highest are among them. */

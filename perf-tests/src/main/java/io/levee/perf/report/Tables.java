@@ -1,6 +1,7 @@
 package io.levee.perf.report;
 
 import io.levee.perf.result.Result;
+import io.levee.perf.result.Spread;
 import io.levee.perf.result.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,14 @@ public final class Tables {
               each.bound().isEmpty() ? "" : each.held() ? "holds" : "DOES NOT HOLD"));
     }
     return table(rows);
+  }
+
+  /** The median, and behind it the lowest and the highest. */
+  static String spread(Spread found, String unit) {
+    String median = number(found.median()) + unit;
+    return found.min() == found.max()
+        ? median
+        : "%s (%s–%s)".formatted(median, number(found.min()), number(found.max()));
   }
 
   /** With as many digits as tell something. */

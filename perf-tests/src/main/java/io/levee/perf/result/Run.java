@@ -13,6 +13,7 @@ import java.util.List;
  *
  * @param workload the workload's name
  * @param title what it is about, for people
+ * @param about what somebody has to know to read its figures; may be empty
  * @param startedAt when, as ISO 8601 has it
  * @param environment where
  * @param results one for each setting of each trial
@@ -21,6 +22,7 @@ import java.util.List;
 public record Run(
     String workload,
     String title,
+    String about,
     String startedAt,
     Environment environment,
     List<Result> results,
@@ -30,13 +32,28 @@ public record Run(
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
   public Run {
+    about = about == null ? "" : about;
     results = List.copyOf(results);
     verdicts = List.copyOf(verdicts);
   }
 
-  /** The same with other verdicts. */
-  public Run withVerdicts(List<Verdict> others) {
-    return new Run(workload, title, startedAt, environment, results, others);
+  /** The same figures, otherwise described and judged. */
+  public Run explained(String newAbout, List<Verdict> newVerdicts) {
+    return new Run(workload, title, newAbout, startedAt, environment, results, newVerdicts);
+  }
+
+  /** Workload and commit: what tells it from other runs. */
+  public String label() {
+    return (workload + " " + environment.facts().getOrDefault("levee", "")).strip();
+  }
+
+  /** How many turns of each contestant were measured. */
+  public int rounds() {
+    return results.stream()
+        .flatMap(result -> result.turns().values().stream())
+        .mapToInt(List::size)
+        .max()
+        .orElse(0);
   }
 
   /** Writes it; an older file of that name is replaced. */

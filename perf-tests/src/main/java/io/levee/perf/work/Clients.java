@@ -39,8 +39,7 @@ final class Clients {
    */
   static Done run(List<? extends Client> clients, Plan plan, int bodyBytes) throws Exception {
     ExecutorService pool =
-        Executors.newFixedThreadPool(
-            clients.size(), task -> new Thread(task, StallWatch.CLIENT_THREAD));
+        Executors.newFixedThreadPool(clients.size(), task -> new Thread(task, "perf-client"));
     LongAdder progress = new LongAdder();
     try (StallWatch stalls = new StallWatch(progress)) {
       CyclicBarrier start = new CyclicBarrier(clients.size());

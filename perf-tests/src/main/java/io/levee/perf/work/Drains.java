@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A consumer that takes the messages of a queue in which {@code waiting} wait. They are as many
- * again when the next turn begins.
+ * A consumer that takes the messages of a queue in which {@code waiting} wait: for the time of a
+ * turn, or so many {@code messages}. They are as many again when the next turn begins.
  */
 final class Drains extends BrokerWork {
 
@@ -25,11 +25,12 @@ final class Drains extends BrokerWork {
   }
 
   @Override
-  public void ready() throws Exception {
+  public boolean ready() throws Exception {
     if (left < waiting) {
       fill(QUEUE, waiting - left);
       left = waiting;
     }
+    return true;
   }
 
   @Override
@@ -43,13 +44,19 @@ final class Drains extends BrokerWork {
       new Receiver(session, List.of(session.createQueue(QUEUE)), received, 1, 0);
       connection.start();
       Receiver.await(received, 1);
-      while (received.sum() < waiting && System.nanoTime() - begin < seconds * 1e9) {
-        Thread.sleep(1);
-      }
+      awaitEnd(received, begin + (long) (seconds * 1e9));
       stalls = watch.found();
     }
     double took = (System.nanoTime() - begin) / 1e9;
     left -= received.sum();
     return Done.of(received.sum(), took, 0).stalling(stalls);
+  }
+
+  private void awaitEnd(LongAdder received, long endNanos) throws InterruptedException {
+    int messages = setting().get("messages", 0);
+    Receiver.await(received, Math.min(messages, waiting));
+    while (messages == 0 && received.sum() < waiting && System.nanoTime() < endNanos) {
+      Thread.sleep(1);
+    }
   }
 }

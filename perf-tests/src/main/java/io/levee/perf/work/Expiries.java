@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Many messages expire at the same moment, with one behind them that does not. What is measured is
- * how long a consumer that comes then waits for that one.
+ * how many are passed in a second while a consumer that comes then waits for that one.
  */
 final class Expiries extends BrokerWork {
 
@@ -31,7 +31,12 @@ final class Expiries extends BrokerWork {
     long begin = System.nanoTime();
     receiveTheOneThatLives();
     double took = (System.nanoTime() - begin) / 1e9;
-    return Done.of(expiring, took, expiring * bodyBytes()).with("first_delivery_ms", took * 1e3);
+    return Done.of(expiring, took, expiring * bodyBytes());
+  }
+
+  @Override
+  public boolean isCountedWhole() {
+    return false;
   }
 
   /** Answers how many will expire. */

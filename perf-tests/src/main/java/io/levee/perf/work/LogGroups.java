@@ -31,8 +31,9 @@ final class LogGroups implements Work {
   }
 
   @Override
-  public void ready() throws Exception {
+  public boolean ready() throws Exception {
     log.clear();
+    return true;
   }
 
   @Override

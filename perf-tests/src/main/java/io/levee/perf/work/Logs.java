@@ -35,8 +35,9 @@ final class Logs implements Work {
   }
 
   @Override
-  public void ready() throws Exception {
+  public boolean ready() throws Exception {
     log.clear();
+    return true;
   }
 
   @Override

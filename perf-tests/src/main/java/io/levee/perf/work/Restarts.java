@@ -3,8 +3,10 @@ package io.levee.perf.work;
 import io.levee.perf.result.Setting;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * A broker starts in which {@code waiting} messages wait; measured is the time until a consumer has
@@ -15,6 +17,7 @@ final class Restarts extends BrokerWork {
 
   private static final String QUEUE = "orders";
   private static final int TRAFFIC = 10_000;
+  private static final int TOGETHER = 10;
   private static final long PATIENCE_MILLIS = 300_000;
 
   Restarts(String contestant, Path directory, Setting setting) {
@@ -42,6 +45,21 @@ final class Restarts extends BrokerWork {
         take(consumer);
       }
       return Done.of(1, took, 0).with("first_delivery_ms", took * 1e3);
+    }
+  }
+
+  /** Sends before it takes, so that no fewer wait wherever the kill comes. */
+  @Override
+  public void workOn() throws Exception {
+    Session session = session(Session.SESSION_TRANSACTED);
+    Queue queue = session.createQueue(QUEUE);
+    Sender sender = new Sender(session, List.of(queue), payload(), TOGETHER);
+    MessageConsumer consumer = session.createConsumer(queue);
+    while (true) {
+      for (int sent = sender.work(); sent > 0; sent--) {
+        take(consumer);
+      }
+      session.commit();
     }
   }
 

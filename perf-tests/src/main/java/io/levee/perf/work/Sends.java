@@ -80,6 +80,11 @@ final class Sends extends BrokerWork {
     return turn(messages > 0 ? Plan.messages(messages) : Plan.seconds(seconds));
   }
 
+  @Override
+  public boolean rests() {
+    return setting().get("waiting", 0) == 0;
+  }
+
   Done turn(Plan plan) throws Exception {
     long begin = System.nanoTime();
     Done sent = Clients.run(producers, plan, bodyBytes());

@@ -6,16 +6,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
  * Notices when no operation ends for a while, and what the process does then. It looks every few
- * milliseconds, so a stall is told as a little shorter than it was.
+ * milliseconds, so a stall is told to within these.
  */
 final class StallWatch implements AutoCloseable {
 
-  /** The name of the threads whose calls are not told: they wait for what is looked for. */
-  static final String CLIENT_THREAD = "perf-client";
+  /** A collection of garbage, or a machine that was taken away, holds up the watch as well. */
+  private static final String UNSEEN = "not seen: it ended before the watch had its turn";
 
   private static final long LOOK_MILLIS = 10;
   private static final double STALL_MILLIS = 100;
@@ -24,21 +25,28 @@ final class StallWatch implements AutoCloseable {
 
   private final LongAdder progress;
   private final List<Stall> stalls = new ArrayList<>();
-  private final long begin = System.nanoTime();
+  private final LongSupplier nanoTime;
+  private final long begin;
   private final Thread thread = new Thread(this::watch, "perf-stall-watch");
 
   StallWatch(LongAdder progress) {
+    this(progress, System::nanoTime);
+  }
+
+  StallWatch(LongAdder progress, LongSupplier nanoTime) {
     this.progress = progress;
+    this.nanoTime = nanoTime;
+    this.begin = nanoTime.getAsLong();
     thread.setDaemon(true);
     thread.start();
   }
 
   private void watch() {
     long seen = 0;
-    long since = System.nanoTime();
+    long since = begin;
     String doing = "";
     while (!Thread.interrupted()) {
-      long now = System.nanoTime();
+      long now = nanoTime.getAsLong();
       double millis = (now - since) / 1e6;
       if (progress.sum() != seen) {
         tell(since, millis, doing);
@@ -54,13 +62,13 @@ final class StallWatch implements AutoCloseable {
         break;
       }
     }
-    tell(since, (System.nanoTime() - since) / 1e6, doing);
+    tell(since, (nanoTime.getAsLong() - since) / 1e6, doing);
   }
 
   private void tell(long since, double millis, String doing) {
-    if (!doing.isEmpty()) {
+    if (millis > STALL_MILLIS) {
       synchronized (stalls) {
-        stalls.add(new Stall((since - begin) / 1e9, millis, doing));
+        stalls.add(new Stall((since - begin) / 1e9, millis, doing.isEmpty() ? UNSEEN : doing));
       }
     }
   }
@@ -82,12 +90,12 @@ final class StallWatch implements AutoCloseable {
     return thread.getState() == Thread.State.RUNNABLE
         && calls.length > 0
         && thread != Thread.currentThread()
-        && !thread.getName().equals(CLIENT_THREAD)
-        && !waitsForInput(calls[0].getMethodName());
+        && !waitsForInput(calls[0]);
   }
 
-  private static boolean waitsForInput(String method) {
-    return method.startsWith("read")
+  private static boolean waitsForInput(StackTraceElement call) {
+    String method = call.getMethodName();
+    return (method.startsWith("read") && call.getClassName().contains("Socket"))
         || method.startsWith("accept")
         || method.startsWith("poll")
         || method.equals("wait")

@@ -20,6 +20,7 @@ final class StoreBacklogs implements Work {
   private final Setting setting;
   private StorePeer store;
   private StorePeer.Backlog backlog;
+  private boolean openedInTurn;
 
   StoreBacklogs(String contestant, Path directory, Setting setting) {
     this.contestant = contestant;
@@ -39,11 +40,17 @@ final class StoreBacklogs implements Work {
     if (store != null) {
       return work(seconds);
     }
+    openedInTurn = true;
     long begin = System.nanoTime();
     prepare();
     backlog.pass();
     double opening = (System.nanoTime() - begin) / 1e6;
     return work(seconds).with("open_ms", opening);
+  }
+
+  @Override
+  public boolean isCountedWhole() {
+    return !openedInTurn;
   }
 
   private Done work(double seconds) throws Exception {

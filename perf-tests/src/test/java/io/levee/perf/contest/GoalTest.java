@@ -3,7 +3,9 @@ package io.levee.perf.contest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.levee.perf.result.Environment;
 import io.levee.perf.result.Result;
+import io.levee.perf.result.Run;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
@@ -72,6 +74,21 @@ class GoalTest {
         List.of("levee", "kahadb"),
         null,
         List.of(goal));
+  }
+
+  @Test
+  void aKeptRunIsJudgedByWhatItsOwnWorkloadAsksByNow() {
+    Workload workload =
+        new Workload("Ours", "", 1, 1, 0, 0, 0, List.of(trial(goal("kahadb", null, null))));
+
+    assertThat(workload.explain(unjudged("Ours")).verdicts())
+        .extracting(Verdict::held)
+        .containsExactly(false, true, true);
+    assertThat(workload.explain(unjudged("Of somebody else")).verdicts()).isEmpty();
+  }
+
+  private static Run unjudged(String title) {
+    return new Run("store", title, "", "", new Environment(Map.of()), RESULTS, List.of());
   }
 
   @Test

@@ -12,12 +12,12 @@ class SuitesTest {
   @Test
   void aSuiteStandsForItsWorkloadsEachOnce() throws IOException {
     assertThat(Suites.expand(List.of("own.json", "xa", "goals-long", "growth")))
-        .containsExactly("own.json", "xa", "stored", "topics", "growth", "steady");
+        .containsExactly("own.json", "xa", "drain", "stored", "topics", "growth", "steady");
   }
 
   @Test
   void everyGoalIsInASuite() throws IOException {
-    List<String> inSuites = Suites.all().values().stream().flatMap(List::stream).toList();
+    List<String> inSuites = Suites.expand(List.of("goals", "goals-long"));
 
     assertThat(Workload.names()).containsAll(inSuites);
     for (String name : Workload.names()) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,26 @@ class WorkloadsTest {
       }
     }
     return tests;
+  }
+
+  @Test
+  void aDrainOfSoManyMessagesTakesThemAllHoweverShortItsTurnIs() throws Exception {
+    Setting setting = new Setting(Map.of("waiting", 5_000L, "messages", 5_000L));
+    try (Work drain = Works.open("drains", "levee", directory, setting)) {
+      drain.prepare();
+      drain.ready();
+
+      assertThat(drain.turn(0).operations()).isEqualTo(5_000);
+    }
+  }
+
+  @Test
+  void whatAStoreDoesAfterItsTurnLowersTheSettledRateAlone() {
+    Turn turn = new Usage(0, 0, 0, 0).tell(Done.of(600, 2, 0), 1);
+
+    assertThat(turn.figures())
+        .containsEntry("per_second", 300.0)
+        .containsEntry("settled_per_second", 200.0);
   }
 
   private static void work(Trial trial, String contestant, Path place, Setting setting)
@@ -78,7 +99,7 @@ class WorkloadsTest {
     work.ready();
     Usage before = Usage.now(place);
     Done done = work.turn(SECONDS);
-    return Usage.now(place).since(before).tell(done);
+    return Usage.now(place).since(before).tell(done, 0);
   }
 
   /** For those who need options of the JVM. */

@@ -25,6 +25,11 @@ class MarkdownTest {
   }
 
   @Test
+  void aRunSaysUnderWhichConditionsItWasMade() {
+    assertThat(markdown).contains("measured on 2026-01-02 in 3 rounds. Nothing is forced.");
+  }
+
+  @Test
   void onlyAGoalThatDoesNotHoldIsExplained() {
     assertThat(markdown).containsOnlyOnce("1 KiB messages does not hold. The disk is slow.");
   }
@@ -35,8 +40,8 @@ class MarkdownTest {
 
     assertThat(Words.verdict(about, Contestant.all(List.of("levee-store"))))
         .isEqualTo(
-            "Time to open the store (ms), Levee without adapter; work, 1,000,000 messages waiting,"
-                + " 128 B messages, against 1,000 messages waiting");
+            "Time to open the store (ms), Levee without adapter; work, a backlog of 1,000,000,"
+                + " 128 B messages, against a backlog of 1,000");
   }
 
   @Test

@@ -22,6 +22,7 @@ final class Runs {
     return new Run(
         "own",
         "A workload",
+        "Nothing is forced.",
         "2026-01-02T03:04:05Z",
         new Environment(Map.of("cores", "2")),
         List.of(result(trial, 1, first, second), result(trial, 16, first, second)),

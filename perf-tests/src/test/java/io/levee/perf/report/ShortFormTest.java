@@ -29,7 +29,7 @@ class ShortFormTest {
     Run whole = Runs.of("store", "levee", "kahadb");
     Result result = new Result("store", whole.results().get(0).setting(), Map.of("levee", turns));
     Run run =
-        new Run("own", "", whole.startedAt(), whole.environment(), List.of(result), List.of());
+        new Run("own", "", "", whole.startedAt(), whole.environment(), List.of(result), List.of());
 
     List<Turn> shorter = ShortForm.of(run).results().get(0).turns().get("levee");
 

@@ -21,6 +21,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,16 @@ class StallWatchTest {
     assertThat(stalls).hasSize(1);
     assertThat(stalls.get(0).millis()).isGreaterThan(100);
     assertThat(stalls.get(0).doing()).contains("compactor: ");
+  }
+
+  @Test
+  void aStallIsToldThatHeldUpTheWatchAsWell() throws Exception {
+    AtomicLong nanos = new AtomicLong();
+    LongAdder progress = new LongAdder();
+    progress.increment(); // before the watch has its first look
+    StallWatch watch = new StallWatch(progress, () -> nanos.getAndSet(2_000_000_000L));
+
+    assertThat(watch.found()).extracting(Stall::millis).containsExactly(2_000.0);
   }
 
   /** Nothing goes on for a while. */

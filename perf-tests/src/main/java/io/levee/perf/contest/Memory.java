@@ -1,0 +1,42 @@
+package io.levee.perf.contest;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** What this process needs of the memory. */
+final class Memory {
+
+  /** The heap without its garbage. */
+  static final String LIVE_HEAP = "live_heap_mb";
+
+  /** All beside the heap that no file backs: the JVM's own, buffers, and that of libraries. */
+  static final String NATIVE = "native_mb";
+
+  private Memory() {}
+
+  /** Collects the garbage, so nothing may be timed meanwhile. */
+  static Map<String, Double> figures() throws IOException {
+    ManagementFactory.getMemoryMXBean().gc();
+    MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+    Map<String, Double> figures = new LinkedHashMap<>();
+    figures.put(LIVE_HEAP, heap.getUsed() / 1e6);
+    long nativeBytes =
+        (Usage.fromProc("/proc/self/status", "RssAnon:") << 10) - heap.getCommitted();
+    if (isHeapResident() && nativeBytes > 0) {
+      figures.put(NATIVE, nativeBytes / 1e6);
+    }
+    return figures;
+  }
+
+  /** Otherwise nobody knows how much of the process's memory is the heap's. */
+  private static boolean isHeapResident() {
+    return Boolean.parseBoolean(
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+            .getVMOption("AlwaysPreTouch")
+            .getValue());
+  }
+}
