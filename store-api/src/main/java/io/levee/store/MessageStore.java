@@ -200,6 +200,8 @@ public interface MessageStore extends AutoCloseable {
    * Answers the commits that were asked for, makes everything durable, then releases everything.
    * Closing again does nothing. Never called on the committing thread ({@link
    * StoreTransaction#beforeVisible}).
+   *
+   * @throws StoreException when its files cannot be left in order; it is closed all the same
    */
   @Override
   void close();

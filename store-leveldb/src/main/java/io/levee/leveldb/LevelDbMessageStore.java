@@ -414,8 +414,16 @@ public final class LevelDbMessageStore implements MessageStore {
       try {
         turnLogIntoTable();
       } finally {
-        engine.close();
+        closeEngine();
       }
+    }
+  }
+
+  private void closeEngine() {
+    try {
+      engine.close();
+    } catch (EngineException e) {
+      throw Errors.of(e);
     }
   }
 

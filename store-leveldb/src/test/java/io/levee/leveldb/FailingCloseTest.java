@@ -1,0 +1,33 @@
+package io.levee.leveldb;
+
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.engine.ForwardingEngine;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.testkit.MemoryEngine;
+import org.junit.jupiter.api.Test;
+
+class FailingCloseTest {
+
+  @Test
+  void aCloseThatFailsIsToldOnceAndAsAnyOtherFailureOfTheStore() {
+    Engine engine =
+        new ForwardingEngine(MemoryEngine.open()) {
+          @Override
+          public void close() {
+            super.close();
+            throw new EngineException(EngineException.Code.DIRECTORY, "the mirror is gone");
+          }
+        };
+    MessageStore store = LevelDbMessageStore.open(engine, StoreOptions.DEFAULT);
+
+    assertThatThrownBy(store::close)
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("the mirror is gone");
+    assertThatNoException().isThrownBy(store::close);
+  }
+}
