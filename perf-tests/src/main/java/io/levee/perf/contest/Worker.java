@@ -32,7 +32,7 @@ final class Worker {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** What is shorter is only tried out. */
-  private static final double LEAST_MEASURED_SECONDS = 1;
+  private static final double LEAST_MEASURED_SECONDS = 0.5;
 
   private final Work work;
   private final Path directory;
