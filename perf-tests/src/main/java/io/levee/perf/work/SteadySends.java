@@ -4,6 +4,7 @@ import io.levee.perf.result.Setting;
 import io.levee.perf.result.Stall;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.HdrHistogram.Histogram;
 
 /**
  * {@link Sends} at {@code percent} of the most that the contestant can do, which the second third
@@ -15,6 +16,7 @@ final class SteadySends implements Work {
   private final Sends sends;
   private final double share;
   private double mostPerSecond;
+  private Histogram nanosAtMost;
 
   SteadySends(String contestant, Path directory, Setting setting) {
     this.sends = new Sends(contestant, directory, setting);
@@ -39,6 +41,7 @@ final class SteadySends implements Work {
     sends.turn(Plan.seconds(seconds / 3));
     Done most = sends.turn(Plan.seconds(seconds / 3));
     mostPerSecond = most.operations() / most.seconds();
+    nanosAtMost = most.nanos();
     return steadily(seconds / 3);
   }
 
@@ -47,10 +50,19 @@ final class SteadySends implements Work {
   }
 
   private Done tell(Done done) {
-    double middle = Math.max(1, done.nanos().getValueAtPercentile(50));
     return done.with("most_per_second", mostPerSecond)
-        .with("p999_to_p50", done.nanos().getValueAtPercentile(99.9) / middle)
+        .with("p999_to_p50", tail(done.nanos(), nanosAtMost))
         .with("gap_ms", done.stalls().stream().mapToDouble(Stall::millis).max().orElse(0));
+  }
+
+  /**
+   * The 99.9th percentile to the median, for which no more counts than that at the highest speed:
+   * who falls behind for half of the time has a median of seconds, beside which any tail looks
+   * short.
+   */
+  static double tail(Histogram nanos, Histogram nanosAtMost) {
+    long median = Math.min(nanos.getValueAtPercentile(50), nanosAtMost.getValueAtPercentile(50));
+    return (double) nanos.getValueAtPercentile(99.9) / Math.max(1, median);
   }
 
   @Override
