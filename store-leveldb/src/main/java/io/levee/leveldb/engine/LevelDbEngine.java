@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.fusesource.hawtjni.runtime.Library;
@@ -64,6 +65,7 @@ public final class LevelDbEngine implements RawEngine {
   private final DeferredWrites deferred;
   private final ValueFiles values;
   private final DiskUsage usage;
+  private final AtomicBoolean scanned = new AtomicBoolean(); // since the last write
   private boolean writeUnfinished; // one writer at a time, and a close after all of them
 
   private LevelDbEngine(NativeDB db, NativeCache cache, Held held) throws IOException {
@@ -185,6 +187,7 @@ public final class LevelDbEngine implements RawEngine {
 
   @Override
   public boolean scan(KeyRange range, ScanVisitor visitor) {
+    scanned.set(true);
     long reader = values.enter();
     try {
       ScanVisitor withValues = (key, stored) -> visitor.visit(key, value(key, stored));
@@ -275,9 +278,14 @@ public final class LevelDbEngine implements RawEngine {
     return operations;
   }
 
-  /** LevelDB's own log shall name no file of values that is gone. */
+  /**
+   * LevelDB's own log shall name no file of values that is gone. And where scans and writes take
+   * turns, each reader would have to do what the writer left.
+   */
   private boolean mayDefer() {
-    return !values.waitsForForce() && held.space().hasRoomFor(ROOM_TO_DEFER_BYTES);
+    return !scanned.getAndSet(false)
+        && !values.waitsForForce()
+        && held.space().hasRoomFor(ROOM_TO_DEFER_BYTES);
   }
 
   /**

@@ -46,6 +46,17 @@ final class DeferredWritesTest {
   }
 
   @Test
+  void onlyTheWriteAfterAScanReachesLevelDbAtOnce() throws IOException {
+    try (Engine engine = open(store).engine()) {
+      assertThat(contents(engine)).isEmpty();
+      write(engine, Map.of("a", "first"));
+      write(engine, Map.of("b", "second"));
+
+      assertThat(newest(NumberedFiles.LOG)).content().contains("first").doesNotContain("second");
+    }
+  }
+
+  @Test
   void aCrashAtAnyMomentLeavesAllThatWasWritten() throws IOException {
     long seed = Seeds.next();
     int operations = Seeds.operations(3_000);
