@@ -53,6 +53,9 @@ final class ReportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     List<Run> runs = runs(files);
+    if (runs.isEmpty()) {
+      throw new IOException("there is no run in " + files + "; 'levee perf run' makes one");
+    }
     if (kept.isPresent()) {
       Files.createDirectories(kept.get());
       for (Run run : runs) {

@@ -92,6 +92,7 @@ final class RunCommand implements Callable<Integer> {
     for (String name : Suites.expand(names)) {
       workloads.put(name, withLengths(Workload.named(name)));
     }
+    Files.createDirectories(results); // before there is anything to lose
     announce(workloads);
     List<Verdict> verdicts = new ArrayList<>();
     List<String> failures = new ArrayList<>();
@@ -125,7 +126,7 @@ final class RunCommand implements Callable<Integer> {
         all = all.plus(each.getValue().duration());
       }
     }
-    System.out.printf("%-16s about %s%n", "all", told(all));
+    System.out.printf("%-16s about %s%n", "together", told(all));
   }
 
   static String told(Duration duration) {
@@ -142,11 +143,10 @@ final class RunCommand implements Callable<Integer> {
 
   private Run run(String name, Workload workload) throws IOException, InterruptedException {
     if (isThere(name)) {
-      return Run.read(file(name));
+      return workload.explain(Run.read(file(name)));
     }
     long begin = System.nanoTime();
     Run run = contest(name, workload);
-    Files.createDirectories(results);
     run.write(file(name));
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
     System.out.printf("%s took %s; all of it is in %s%n", name, told(took), file(name));

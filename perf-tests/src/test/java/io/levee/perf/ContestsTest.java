@@ -36,7 +36,7 @@ class ContestsTest {
         Turn turn = result.turns().get(contestant).get(0);
         assertThat(turn.figures())
             .as(result.title() + " " + contestant)
-            .containsKeys("p999_ms", "live_heap_mb", "native_mb", "settled_per_second");
+            .containsKeys("p999_ms", "live_heap_mb", "native_mb");
         assertThat(turn.figures().get(Turn.PER_SECOND)).isPositive();
         assertThat(turn.latencies()).isNotEmpty();
       }

@@ -41,12 +41,23 @@ public record Goal(
 
   /** What came of it in each setting that it is about, and in which nobody needed is missing. */
   List<Verdict> judge(List<Result> results) {
+    results.forEach(this::requireMeasured);
     return results.stream()
         .filter(result -> result.setting().has(when))
         .filter(result -> against.isEmpty() || !result.setting().has(against))
         .map(result -> judge(result, results))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /** Refuses a figure that its contestant's turns lack: the goal would vanish, and seem to hold. */
+  private void requireMeasured(Result result) {
+    boolean asked = !bound().isEmpty() && result.setting().has(when);
+    if (asked && result.turns().containsKey(of) && result.figure(of, figure).isEmpty()) {
+      throw new IllegalArgumentException(
+          "the goal '%s' is about '%s', which was not measured; there is %s"
+              .formatted(name, figure, result.turns().get(of).get(0).figures().keySet()));
+    }
   }
 
   private Optional<Verdict> judge(Result result, List<Result> all) {

@@ -5,6 +5,7 @@ import io.levee.perf.peer.Participation;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Verdict;
+import io.levee.perf.work.Works;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +46,15 @@ public record Trial(
 
   public Trial {
     choices = choices == null ? Map.of() : new LinkedHashMap<>(choices);
+    if (name == null || work == null || contestants == null) {
+      throw new IllegalArgumentException("a trial has a name, a work and contestants");
+    }
     contestants = List.copyOf(contestants);
     between = between == null ? Between.NOTHING : between;
+    if (between != Between.NOTHING && !Works.REOPENING.contains(work)) {
+      throw new IllegalArgumentException(
+          "'%s' cannot go on in a new process; only %s can".formatted(work, Works.REOPENING));
+    }
     goals = goals == null ? List.of() : List.copyOf(goals);
     for (Goal goal : goals) {
       if (!contestants.contains(goal.of())

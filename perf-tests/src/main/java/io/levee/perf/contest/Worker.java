@@ -113,6 +113,7 @@ final class Worker {
     new Thread(endless, "perf-work").start();
     try {
       endless.get((long) (seconds * 1_000), TimeUnit.MILLISECONDS);
+      throw new IllegalStateException("the work has ended before its process was killed");
     } catch (TimeoutException expected) {
       // It has not failed, and goes on.
     }
@@ -128,7 +129,7 @@ final class Worker {
     double settlingSeconds = settles ? Usage.awaitQuiet() : 0;
     Usage used = Usage.now(directory).since(before);
     done = done.with(Memory.figures());
-    if (!work.rests()) {
+    if (!settles) {
       done = done.without(Usage.OF_SETTLING);
     }
     if (!work.isCountedWhole() || elsewhere) {

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What is measured, as its file says it.
@@ -44,7 +45,11 @@ public record Workload(
 
   public Workload {
     about = about == null ? "" : about;
-    trials = List.copyOf(trials);
+    trials = trials == null ? List.of() : List.copyOf(trials);
+    List<String> names = trials.stream().map(Trial::name).toList();
+    if (names.stream().distinct().count() < names.size()) {
+      throw new IllegalArgumentException("each trial needs a name of its own; there are " + names);
+    }
     if (rounds < 1 || seconds <= 0 || trials.isEmpty()) {
       throw new IllegalArgumentException(
           "a workload has trials, and rounds with a length; %d trials, %d rounds of %s s"
@@ -107,7 +112,7 @@ public record Workload(
    * workload, which only has the same name, is left as it is.
    */
   public Run explain(Run run) {
-    return run.title().equals(title) ? run.explained(about, judge(run.results())) : run;
+    return Objects.equals(run.title(), title) ? run.explained(about, judge(run.results())) : run;
   }
 
   List<Verdict> judge(List<Result> results) {

@@ -56,7 +56,11 @@ final class LeveeStore implements StorePeer {
       @Override
       public void pass() {
         load.send();
-        store.browse(QUEUE, PageRequest.after(taken, 1)).items().get(0);
+        if (store.browse(QUEUE, PageRequest.after(taken, 1)).items().isEmpty()) {
+          throw new IllegalArgumentException(
+              "a backlog of %d is used up before more is committed; let 1,000 wait"
+                  .formatted(messages));
+        }
         load.acknowledge(++taken);
       }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /**
@@ -58,7 +59,9 @@ public record Run(
 
   /** Writes it; an older file of that name is replaced. */
   public void write(Path file) throws IOException {
-    JSON.writeValue(file.toFile(), this);
+    Path unfinished = file.resolveSibling(file.getFileName() + ".new");
+    JSON.writeValue(unfinished.toFile(), this);
+    Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   /**

@@ -2,12 +2,16 @@ package io.levee.perf.work;
 
 import io.levee.perf.result.Setting;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
 /** The kinds of work by the names that workloads give them. */
 public final class Works {
+
+  /** The kinds whose turn opens what an earlier process stored. */
+  public static final List<String> REOPENING = List.of("restarts", "store-backlogs");
 
   /** Makes the work for a contestant in a directory that does not exist yet, or was worked in. */
   @FunctionalInterface

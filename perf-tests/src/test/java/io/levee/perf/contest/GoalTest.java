@@ -92,6 +92,23 @@ class GoalTest {
   }
 
   @Test
+  void aGoalAboutWhatWasNotMeasuredDoesNotVanish() {
+    Goal goal = new Goal("goal", "speed", "levee", null, null, null, 5.0, null, null);
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> goal.judge(RESULTS))
+        .withMessageContainingAll("'speed'", "per_second");
+  }
+
+  @Test
+  void workThatOpensNothingIsNotGivenToANewProcess() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> new Trial("own", "sends", null, List.of("levee"), Trial.Between.KILLED, null))
+        .withMessageContaining("restarts");
+  }
+
+  @Test
   void nobodyIsJudgedWhoDoesNotTakePart() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> trial(goal("somebody", null, null)))
