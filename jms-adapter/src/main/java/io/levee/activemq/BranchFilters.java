@@ -40,6 +40,7 @@ final class BranchFilters implements BrokerPlugin {
   public Broker installPlugin(Broker broker) {
     Broker guarded =
         new NeededDestinations(new AcknowledgedRanges(new JobsAfterStart(broker)), adapter);
-    return new XaOutcomes(new WholeTransactions(new DeadLetterSends(guarded)), adapter);
+    return new XaOutcomes(
+        new ReplayedTransactions(new WholeTransactions(new DeadLetterSends(guarded))), adapter);
   }
 }
