@@ -181,9 +181,6 @@ public final class LeveePersistenceAdapter extends AdapterSettings
                 options().skipDamagedMessages()),
             inDoubt(),
             earlyBodyBytes());
-    if (brokerService != null) {
-      BranchFilters.install(brokerService, this); // before a former store asks for the broker
-    }
     if (copyFrom().isPresent()) {
       copy =
           new StoreCopy(
@@ -259,7 +256,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       }
     }
     if (brokerService != null) {
-      BranchFilters.uninstall(brokerService);
+      AdapterFilters.uninstall(brokerService);
     }
     if (mbean != null) {
       mbean.unregister();
@@ -324,9 +321,15 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     return store;
   }
 
+  /** May be called before the adapter is started. */
   @Override
   public TransactionStore createTransactionStore() throws IOException {
-    return opened().transactions();
+    if (brokerService != null) {
+      // The broker calls this just before it installs its plug-ins, whether it has started or not.
+      AdapterFilters.install(brokerService, this);
+    }
+    BrokerStores open = stores;
+    return open == null ? new LazyTransactionStore(this) : open.transactions();
   }
 
   /** Scheduled messages in the same store; it may be made before the adapter is started. */

@@ -1,65 +1,26 @@
 package io.levee.activemq;
 
-import java.io.IOException;
+import io.levee.store.StoreException;
+import jakarta.jms.JMSException;
 import java.util.Optional;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.ConsumerBrokerExchange;
-import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransactionBroker;
-import org.apache.activemq.command.Command;
-import org.apache.activemq.command.Message;
-import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Transaction;
 
 /**
- * Has the broker commit a transaction with everything that its client put into it, or not at all.
+ * Rolls back a transaction of which a part was refused, and tells the client why.
  *
- * <p>Clients send, and acknowledge, in a transaction without waiting for an answer. When the store
- * refuses that, the broker ends their connection, and would still do a commit that comes before the
- * end. What the broker refuses itself, as a message for a queue that has no memory left, it only
- * tells them, and would commit a distributed transaction without it.
+ * <p>The broker alone would report "COMMIT FAILED" without the reason, leave a rollback-only
+ * transaction open, and commit an XA transaction whose only operation was refused.
  */
 final class WholeTransactions extends BrokerFilter {
 
   WholeTransactions(Broker next) {
     super(next);
-  }
-
-  @Override
-  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
-    try {
-      super.acknowledge(consumer, ack);
-    } catch (Exception e) {
-      doNotCommit(consumer.getConnectionContext(), ack, ack.getTransactionId(), e);
-      throw e;
-    }
-  }
-
-  @Override
-  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    try {
-      super.send(producer, message);
-    } catch (Exception e) {
-      doNotCommit(producer.getConnectionContext(), message, message.getTransactionId(), e);
-      throw e;
-    }
-  }
-
-  /**
-   * A client that waits for the answer is told, and decides itself what to commit. What else a
-   * local transaction was refused the broker looks after, as it is configured.
-   */
-  private void doNotCommit(
-      ConnectionContext context, Command refused, TransactionId id, Exception cause) {
-    if (id != null
-        && !refused.isResponseRequired()
-        && (id.isXATransaction() || cause instanceof IOException)) {
-      find(context, id).ifPresent(transaction -> transaction.setRollbackOnly(cause));
-    }
   }
 
   @Override
@@ -72,32 +33,50 @@ final class WholeTransactions extends BrokerFilter {
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
     requireWhole(context, id);
-    super.commitTransaction(context, id, onePhase);
-  }
-
-  /** The broker looks at that for a local transaction, and not for each distributed one. */
-  private void requireWhole(ConnectionContext context, TransactionId id) throws Exception {
-    if (id.isXATransaction()
-        && find(context, id)
-            .filter(transaction -> transaction.isRollbackOnly() && !transaction.isPrepared())
-            .isPresent()) {
-      super.rollbackTransaction(context, id);
-      throw Transaction.newXAException(
-          id + " is rolled back: a part of it was refused", XAException.XA_RBROLLBACK);
+    try {
+      super.commitTransaction(context, id, onePhase);
+    } catch (XAException e) {
+      // Another XAException inside comes from a step after the store's commit.
+      boolean rolledBack =
+          e.errorCode >= XAException.XA_RBBASE
+              && e.errorCode <= XAException.XA_RBEND
+              && !(e.getCause() instanceof XAException);
+      Optional<StoreException> refusal = Refusals.find(e);
+      throw rolledBack && refusal.isPresent() ? Refusals.rolledBack(id, refusal.get()) : e;
     }
   }
 
-  /** Empty for one that is gone. */
-  private Optional<Transaction> find(ConnectionContext context, TransactionId id) {
+  private void requireWhole(ConnectionContext context, TransactionId id) throws Exception {
+    Optional<Transaction> marked =
+        find(this, context, id).filter(open -> open.isRollbackOnly() && !open.isPrepared());
+    if (marked.isEmpty()) {
+      return;
+    }
     try {
-      return Optional.of(transaction(context, id));
-    } catch (Exception e) {
+      marked.get().prePrepare(); // throws, and is the only way to read the cause
+    } catch (XAException e) {
+      Optional<StoreException> refusal = Refusals.find(e);
+      if (refusal.isEmpty() && !id.isXATransaction()) {
+        throw e; // as on any other store
+      }
+      super.rollbackTransaction(context, id);
+      throw Refusals.rolledBack(id, refusal.isPresent() ? refusal.get() : rootCause(e));
+    }
+  }
+
+  private static Throwable rootCause(Throwable failure) {
+    return failure.getCause() == null ? failure : rootCause(failure.getCause());
+  }
+
+  /** The broker's transaction; empty if it has ended or never began. */
+  static Optional<Transaction> find(Broker broker, ConnectionContext context, TransactionId id) {
+    TransactionBroker transactions = (TransactionBroker) broker.getAdaptor(TransactionBroker.class);
+    try {
+      return context.getTransactions() == null && id.isLocalTransaction()
+          ? Optional.empty()
+          : Optional.of(transactions.getTransaction(context, id, true));
+    } catch (JMSException | XAException unknown) {
       return Optional.empty();
     }
-  }
-
-  private Transaction transaction(ConnectionContext context, TransactionId id) throws Exception {
-    return ((TransactionBroker) getAdaptor(TransactionBroker.class))
-        .getTransaction(context, id, true);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.TransactionRolledBackException;
@@ -154,11 +155,11 @@ final class WholeTransactionsTest extends XaBrokerCase {
     LocalTransactionId transaction = StartedAdapter.transaction(1);
     inside.beginTransaction(context, transaction);
     assertThatThrownBy(() -> inside.send(exchange(context), large(transaction)))
-        .isInstanceOf(IOException.class)
+        .isInstanceOf(ResourceAllocationException.class)
         .hasMessageContaining("DISK_RESERVE");
     assertThatThrownBy(() -> inside.commitTransaction(context, transaction, true))
-        .isInstanceOf(XAException.class)
-        .hasMessageContaining("rollback only");
+        .isInstanceOf(TransactionRolledBackException.class)
+        .hasMessageContaining("DISK_RESERVE");
   }
 
   /** Nobody waits for the answer to what is sent in a transaction. */

@@ -175,7 +175,7 @@ final class XaBrokerTest extends XaBrokerCase {
 
   @Test
   void aStoppedAdapterLeavesNothingOfItselfInTheBroker() throws Exception {
-    assertThat(broker.getPlugins()).hasSize(1);
+    assertThat(broker.getPlugins()).hasSize(2);
     adapter.stop();
     assertThat(broker.getPlugins()).isEmpty();
   }

@@ -1,0 +1,54 @@
+package io.levee.activemq;
+
+import io.levee.activemq.chain.BrokerChain;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerService;
+
+/** Adds the adapter's filters to the broker, below and above the user's plug-ins. */
+final class AdapterFilters {
+
+  /** Marks the plug-ins that {@link #uninstall} removes. */
+  private interface Own extends BrokerPlugin {}
+
+  private AdapterFilters() {}
+
+  /** Replaces an earlier installation. Takes effect when the broker builds its filter chain. */
+  static void install(BrokerService broker, LeveePersistenceAdapter adapter) {
+    List<BrokerPlugin> all = new ArrayList<>();
+    all.add((Own) next -> belowPlugins(next, adapter));
+    all.addAll(userPlugins(broker));
+    all.add((Own) AdapterFilters::abovePlugins);
+    broker.setPlugins(all.toArray(BrokerPlugin[]::new));
+  }
+
+  /** The broker may be started again with another store. */
+  static void uninstall(BrokerService broker) {
+    broker.setPlugins(userPlugins(broker).toArray(BrokerPlugin[]::new));
+  }
+
+  private static List<BrokerPlugin> userPlugins(BrokerService broker) {
+    return broker.getPlugins() == null
+        ? List.of()
+        : Arrays.stream(broker.getPlugins()).filter(plugin -> !(plugin instanceof Own)).toList();
+  }
+
+  /** These filters act on requests, so security plug-ins must see each request first. */
+  private static Broker belowPlugins(Broker next, LeveePersistenceAdapter adapter) {
+    Broker chain = new BrokerChain(next);
+    chain = new JobsAfterStart(chain);
+    chain = new AcknowledgedRanges(chain);
+    chain = new NeededDestinations(chain, adapter);
+    chain = new WholeTransactions(chain);
+    chain = new ReplayedTransactions(chain);
+    return new XaOutcomes(chain, adapter);
+  }
+
+  /** These filters only react to failures, and must see those of plug-ins too. */
+  private static Broker abovePlugins(Broker next) {
+    return new RefusalFilter(new DeadLetterSends(next));
+  }
+}
