@@ -2,6 +2,7 @@ package io.levee.activemq;
 
 import io.levee.leveldb.StoreOptions;
 import java.util.Optional;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.LockableServiceSupport;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
@@ -12,12 +13,16 @@ import org.apache.activemq.util.DefaultIOExceptionHandler;
  */
 abstract class AdapterSettings extends LockableServiceSupport {
 
+  private static final long MIN_TRANSACTION_BYTES = 8 << 20;
+  private static final long MAX_TRANSACTION_BYTES = 512 << 20;
+
   // Names and properties are chosen by clients, who know no limit of a store.
   private StoreOptions options =
       StoreOptions.DEFAULT
           .withMaxNameBytes(65_535)
           .withMaxHeaderBytes(64 << 20)
-          .withMaxValueBytes(64 << 20);
+          .withMaxValueBytes(64 << 20)
+          .withMaxTransactionBytes(MAX_TRANSACTION_BYTES);
 
   private Optional<PersistenceAdapter> copyFrom = Optional.empty();
   private InDoubt inDoubt = InDoubt.KEEP;
@@ -28,6 +33,14 @@ abstract class AdapterSettings extends LockableServiceSupport {
 
   final StoreOptions options() {
     return options;
+  }
+
+  final TransactionLimits limits() {
+    BrokerService broker = brokerService;
+    return new TransactionLimits(
+        options.maxBodyBytes(),
+        options.maxTransactionBytes(),
+        () -> broker == null ? 0 : broker.getSystemUsage().getMemoryUsage().getUsage());
   }
 
   final InDoubt inDoubt() {
@@ -98,6 +111,20 @@ abstract class AdapterSettings extends LockableServiceSupport {
   public void setMaxMessageSize(String size) {
     maxMessageBytes = ByteSize.parse("maxMessageSize", size);
     options = options.withMaxBodyBytes(maxMessageBytes);
+  }
+
+  /**
+   * The largest batch that commits a transaction, from {@code 8mb} to {@code 512mb} (the default).
+   * Bodies are written ahead and do not count; a typical send counts 300 to 500 bytes and an
+   * acknowledgement 128. A larger transaction is rolled back, and its client is told why.
+   */
+  public void setMaxTransactionSize(String size) {
+    long bytes = ByteSize.parse("maxTransactionSize", size);
+    if (bytes < MIN_TRANSACTION_BYTES || bytes > MAX_TRANSACTION_BYTES) {
+      throw new IllegalArgumentException(
+          "maxTransactionSize must be between 8mb and 512mb, not " + size);
+    }
+    options = options.withMaxTransactionBytes(bytes);
   }
 
   /**

@@ -6,6 +6,7 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,8 +37,8 @@ final class BrokerStores implements AutoCloseable {
   private final Map<Destination, DestinationStore> stores = new HashMap<>();
   private final Set<Destination> foreign = new HashSet<>();
 
-  BrokerStores(StoreGate gate, InDoubt inDoubt, long earlyBodyBytes) {
-    session = StoreSession.over(gate, inDoubt, earlyBodyBytes);
+  BrokerStores(StoreGate gate, InDoubt inDoubt, TransactionLimits limits, long earlyBodyBytes) {
+    session = StoreSession.over(gate, inDoubt, limits, earlyBodyBytes);
   }
 
   synchronized QueueStoreAdapter queue(ActiveMQQueue queue) throws IOException {
@@ -90,7 +91,7 @@ final class BrokerStores implements AutoCloseable {
       return session.gate().ask(store -> store.declare(place, options, CommitDurability.BUFFERED));
     }
     if (!there.get().options().equals(options)) {
-      throw new IOException(place + FOREIGN);
+      throw Refusals.of(Code.OPTIONS_DIFFER, place + FOREIGN);
     }
     return there.get();
   }

@@ -3,14 +3,12 @@ package io.levee.activemq;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
-import io.levee.store.Content;
 import io.levee.store.Destination;
 import io.levee.store.DtxStore.Vote;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.StoreException;
-import io.levee.store.StoreException.Category;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import java.util.ArrayList;
@@ -18,7 +16,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import org.apache.activemq.command.MessageId;
 
 /**
  * Additions and removals that become visible together, and who has to hear of the additions before
@@ -29,13 +28,19 @@ final class BrokerTransaction {
   private record Addition(
       DestinationStore destination, int operation, Consumer<Receipt.Outcome> announcement) {}
 
-  private final StoreTransaction operations;
+  private final MessageStore store;
+  private final TransactionLimits limits;
+  private final WriteAheadBodies messages;
   private final List<Addition> additions = new ArrayList<>();
-  private final List<Content> bodies = new ArrayList<>();
   private final Set<DurableAck> durableAcks = new HashSet<>();
 
-  BrokerTransaction(StoreTransaction operations) {
-    this.operations = operations;
+  // Applied at the end, because a message changes when its body is written ahead.
+  private final List<Consumer<StoreTransaction>> steps = new ArrayList<>();
+
+  BrokerTransaction(MessageStore store, TransactionLimits limits) {
+    this.store = store;
+    this.limits = limits;
+    this.messages = new WriteAheadBodies(store, limits.maxBodyBytes());
   }
 
   /**
@@ -45,26 +50,29 @@ final class BrokerTransaction {
    */
   synchronized void add(
       DestinationStore destination,
+      MessageId id,
       io.levee.store.Message message,
       Consumer<Receipt.Outcome> announcement) {
-    additions.add(new Addition(destination, operations.size(), announcement));
-    if (message.body() instanceof Content streamed) {
-      bodies.add(streamed);
-    }
-    operations.enqueue(destination.place(), message, OnDuplicate.KEEP_STORED);
+    int index = messages.size();
+    messages.add(id, message);
+    steps.add(
+        tx -> {
+          additions.add(new Addition(destination, tx.size(), announcement));
+          tx.enqueue(destination.place(), messages.get(index), OnDuplicate.KEEP_STORED);
+        });
   }
 
-  /** Adds what is not a message of the broker. */
+  /** Adds what is not a message of the broker; {@code more} runs at the commit or prepare. */
   synchronized void join(Consumer<StoreTransaction> more) {
-    more.accept(operations);
+    steps.add(more);
   }
 
   synchronized void remove(Position position) {
-    operations.acknowledge(position);
+    steps.add(tx -> tx.acknowledge(position));
   }
 
   synchronized void settle(Destination topic, Bytes subscription, long sequence) {
-    operations.settle(topic, subscription, sequence);
+    steps.add(tx -> tx.settle(topic, subscription, sequence));
   }
 
   /** Notes whose acknowledgement a settlement was. */
@@ -77,16 +85,17 @@ final class BrokerTransaction {
   }
 
   synchronized void updateHeader(Position position, Bytes header) {
-    operations.updateHeader(position, header);
+    steps.add(tx -> tx.updateHeader(position, header));
   }
 
-  synchronized void commit(MessageStore store, CommitDurability durability) {
-    if (operations.size() == 0) {
-      return;
+  synchronized void commit(CommitDurability durability) {
+    if (!steps.isEmpty()) {
+      end(
+          tx -> {
+            tx.beforeVisible(this::announce);
+            return tx.commit(durability);
+          });
     }
-    operations.beforeVisible(this::announce);
-    beforeStoring();
-    discardingWhenRefused(store, () -> operations.commit(durability));
   }
 
   /**
@@ -94,27 +103,29 @@ final class BrokerTransaction {
    *
    * @return whether there is anything to commit
    */
-  synchronized boolean prepare(MessageStore store, BranchId id) {
-    beforeStoring();
-    return operations.size() > 0
-        && discardingWhenRefused(store, () -> store.dtx().prepare(id, operations)) == Vote.PREPARED;
+  synchronized boolean prepare(BranchId id) {
+    return !steps.isEmpty() && end(tx -> store.dtx().prepare(id, tx)) == Vote.PREPARED;
   }
 
-  private <T> T discardingWhenRefused(MessageStore store, Supplier<T> end) {
+  private <T> T end(Function<StoreTransaction, T> write) {
     try {
-      return end.get();
+      limits.requireRoom(messages.size(), steps.size() - messages.size(), messages.heapBytes());
+      StoreTransaction operations = store.begin();
+      steps.forEach(step -> step.accept(operations));
+      steps.clear();
+      beforeStoring();
+      T result = write.apply(operations);
+      messages.clear();
+      return result;
     } catch (StoreException e) {
-      if (e.category() != Category.FATAL) {
-        discardBodies(store);
-      }
+      messages.discard();
       throw e;
     }
   }
 
-  /** Gives up large bodies that were streamed into the store for messages that do not come. */
-  synchronized void discardBodies(MessageStore store) {
-    bodies.forEach(store::discard);
-    bodies.clear();
+  /** Deletes the bodies that were written ahead for a commit that will not come. */
+  synchronized void discardBodies() {
+    messages.discard();
   }
 
   /** Called before the additions get their sequences; a destination may be told repeatedly. */

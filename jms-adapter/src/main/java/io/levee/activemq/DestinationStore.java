@@ -116,20 +116,29 @@ abstract class DestinationStore extends AbstractMessageStore {
 
   @Override
   public final void addMessage(ConnectionContext context, Message message) throws IOException {
+    addMessage(context, message, tx -> {});
+  }
+
+  /** Adds a message, and runs {@code also} in the same store transaction if there is one. */
+  final void addMessage(
+      ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
+      throws IOException {
     Optional<FiredJob> job = FiredJob.of(context, message);
     if (job.isPresent() && message.getTransactionId() == null) {
       synchronized (job.get()) {
-        addOf(job.get(), context, message);
+        addOf(job.get(), context, message, also);
       }
     } else if (DeadLetterSends.isUnderWay()) {
-      add(null, context, message, tx -> tx.join(StoreTransaction::useReserve));
+      add(null, context, message, also.andThen(tx -> tx.join(StoreTransaction::useReserve)));
     } else {
-      add(message.getTransactionId(), context, message, tx -> {});
+      add(message.getTransactionId(), context, message, also);
     }
   }
 
   /** Adds the message of a scheduled job, once however often the job is fired. */
-  private void addOf(FiredJob job, ConnectionContext context, Message message) throws IOException {
+  private void addOf(
+      FiredJob job, ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
+      throws IOException {
     if (job.wasStoredIn(id())) {
       message.getMessageId().setFutureOrSequenceLong(SEQUENCE_OF_DUPLICATE);
       added(context, message, true);
@@ -139,7 +148,11 @@ abstract class DestinationStore extends AbstractMessageStore {
       if (!job.hasRoom()) {
         throw new IOException("the store is as large as storeUsage lets it be");
       }
-      add(null, context, message, tx -> tx.join(more -> job.noteStoredIn(id(), more)));
+      add(
+          null,
+          context,
+          message,
+          also.andThen(tx -> tx.join(more -> job.noteStoredIn(id(), more))));
       job.storedIn(id());
     } catch (IOException | RuntimeException e) {
       job.refused(e);
@@ -160,6 +173,7 @@ abstract class DestinationStore extends AbstractMessageStore {
   }
 
   private io.levee.store.Message toStored(Message message) throws IOException {
+    session.limits().requireSize(message);
     mark(message);
     return session.messages().toStored(message, laneOf(message));
   }
@@ -184,7 +198,11 @@ abstract class DestinationStore extends AbstractMessageStore {
             transaction,
             durability(message.isResponseRequired()),
             tx -> {
-              tx.add(this, stored, outcome -> announce(context, message, outcome));
+              tx.add(
+                  this,
+                  message.getMessageId(),
+                  stored,
+                  outcome -> announce(context, message, outcome));
               more.accept(tx);
             });
   }

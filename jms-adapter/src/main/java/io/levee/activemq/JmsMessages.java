@@ -33,12 +33,16 @@ import org.apache.activemq.util.ByteSequence;
  *
  * and the content is the stored body. A header can so be read and replaced without the body. Only a
  * message without content, and one whose content was changed since, have a whole header.
+ *
+ * <p>In a large transaction the body may hold the whole marshalled message. The offset is then 0,
+ * and the rest of the header is the message id in UTF-8, for tools; unmarshalling never reaches it.
  */
 final class JmsMessages {
 
   static final byte FORMAT = 1;
   static final int PREFIX_BYTES = 7;
   static final int CONTENT_AT = 3;
+  static final int ALL_IN_BODY = 0;
   private static final int PRIORITY_AT = 2;
 
   /** From here on a content is streamed into the store, so that no commit has to carry it. */
@@ -88,6 +92,27 @@ final class JmsMessages {
         Optional.of(identity(message.getMessageId())),
         Math.max(0, message.getExpiration()),
         lane);
+  }
+
+  /** The same message with all of its marshalled form in the body, which must be inline. */
+  static io.levee.store.Message withHeaderInBody(MessageId name, io.levee.store.Message message) {
+    ByteBuffer header = message.header().asBuffer();
+    int contentAt = header.getInt(CONTENT_AT);
+    int split = contentAt == HeaderOutput.NO_CONTENT ? header.limit() : PREFIX_BYTES + contentAt;
+    Bytes content = ((Inline) message.body()).bytes();
+    ByteBuffer whole = ByteBuffer.allocate(header.limit() - PREFIX_BYTES + content.size());
+    whole.put(header.slice(PREFIX_BYTES, split - PREFIX_BYTES)).put(content.asBuffer());
+    whole.put(header.slice(split, header.limit() - split));
+
+    Bytes id = Bytes.utf8(name.toString());
+    ByteBuffer rest = ByteBuffer.allocate(PREFIX_BYTES + id.size());
+    rest.put(header.slice(0, CONTENT_AT)).putInt(ALL_IN_BODY).put(id.asBuffer());
+    return new io.levee.store.Message(
+        Bytes.wrap(rest.array()),
+        new Inline(Bytes.wrap(whole.array())),
+        message.identity(),
+        message.expiresAtMillis(),
+        message.lane());
   }
 
   /** The header of {@code message}, which is left in the state in which a transport leaves it. */

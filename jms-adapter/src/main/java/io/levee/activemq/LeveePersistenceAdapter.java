@@ -180,6 +180,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
                 this::reportFailure,
                 options().skipDamagedMessages()),
             inDoubt(),
+            limits(),
             earlyBodyBytes());
     if (copyFrom().isPresent()) {
       copy =

@@ -62,7 +62,7 @@ final class PreparedBranches {
 
   /** Promises {@code work}; when nothing of it is left to commit the branch is not remembered. */
   void prepare(BranchId id, BrokerTransaction work) throws IOException {
-    if (gate.ask(store -> work.prepare(store, id))) {
+    if (gate.ask(store -> work.prepare(id))) {
       known.put(id, new Branch(work::beforeStoring, work::announce, List.of(), work.durableAcks()));
     }
   }

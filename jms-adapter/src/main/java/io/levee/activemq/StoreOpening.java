@@ -76,9 +76,12 @@ final class StoreOpening {
     return open(LevelDbMessageStore::openExisting);
   }
 
-  private MessageStore open(BiFunction<Path, StoreOptions, MessageStore> how) throws IOException {
+  private MessageStore open(BiFunction<Path, StoreOptions, LevelDbMessageStore> how)
+      throws IOException {
     try {
-      return how.apply(place, options);
+      LevelDbMessageStore store = how.apply(place, options);
+      store.makeWritesUninterruptible(); // the broker treats any exception as "not stored"
+      return store;
     } catch (StoreException e) {
       throw new IOException("the store in " + place + " does not open: " + e.getMessage(), e);
     }

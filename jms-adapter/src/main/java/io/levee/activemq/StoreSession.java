@@ -8,6 +8,7 @@ package io.levee.activemq;
  * @param transactions the open and the prepared transactions
  * @param cursors how far the queues have read
  * @param room whether the store takes new messages
+ * @param limits the size limits of messages and transactions
  * @param earlyBodyBytes the largest body of a message that consumers may have while it is being
  *     stored; negative when all are stored first
  */
@@ -17,13 +18,22 @@ record StoreSession(
     TransactionStoreAdapter transactions,
     QueueCursors cursors,
     DiskRoom room,
+    TransactionLimits limits,
     long earlyBodyBytes) {
 
-  static StoreSession over(StoreGate gate, InDoubt inDoubt, long earlyBodyBytes) {
+  static StoreSession over(
+      StoreGate gate, InDoubt inDoubt, TransactionLimits limits, long earlyBodyBytes) {
     QueueCursors cursors = new QueueCursors();
     PreparedBranches prepared = new PreparedBranches(gate, cursors);
-    TransactionStoreAdapter transactions = new TransactionStoreAdapter(gate, prepared, inDoubt);
+    TransactionStoreAdapter transactions =
+        new TransactionStoreAdapter(gate, prepared, inDoubt, limits);
     return new StoreSession(
-        gate, new JmsMessages(gate), transactions, cursors, new DiskRoom(gate), earlyBodyBytes);
+        gate,
+        new JmsMessages(gate),
+        transactions,
+        cursors,
+        new DiskRoom(gate),
+        limits,
+        earlyBodyBytes);
   }
 }

@@ -1,5 +1,7 @@
 package io.levee.activemq;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -28,6 +30,10 @@ public final class StoredHeader {
     if (header.size() <= JmsMessages.PREFIX_BYTES
         || header.asBuffer().get() != JmsMessages.FORMAT) {
       return Optional.empty();
+    }
+    if (header.asBuffer().getInt(JmsMessages.CONTENT_AT) == JmsMessages.ALL_IN_BODY) {
+      String id = UTF_8.decode(header.asBuffer().position(JmsMessages.PREFIX_BYTES)).toString();
+      return Optional.of(id).filter(text -> text.startsWith("ID:"));
     }
     try {
       return Optional.of(withoutContent(header).getMessageId().toString());

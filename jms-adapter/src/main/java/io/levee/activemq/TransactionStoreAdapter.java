@@ -2,7 +2,6 @@ package io.levee.activemq;
 
 import io.levee.store.BranchId;
 import io.levee.store.CommitDurability;
-import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +14,7 @@ import org.apache.activemq.store.TransactionStore;
 /**
  * The transactions of JMS sessions, local and distributed (XA). What a transaction sends and
  * acknowledges is collected, on all its destinations, and committed as one. Until it is prepared
- * nothing of it is in the store, so that a broker that dies leaves nothing of it behind; what is
+ * only bodies that were written ahead are in the store, and a restart reclaims them; what is
  * prepared is a branch in the store until somebody ends it.
  */
 final class TransactionStoreAdapter implements TransactionStore {
@@ -23,10 +22,13 @@ final class TransactionStoreAdapter implements TransactionStore {
   private final StoreGate gate;
   private final PreparedBranches prepared;
   private final InDoubt inDoubt;
+  private final TransactionLimits limits;
   private final Map<TransactionId, BrokerTransaction> open = new ConcurrentHashMap<>();
   private final Set<BranchId> unlisted = ConcurrentHashMap.newKeySet();
 
-  TransactionStoreAdapter(StoreGate gate, PreparedBranches prepared, InDoubt inDoubt) {
+  TransactionStoreAdapter(
+      StoreGate gate, PreparedBranches prepared, InDoubt inDoubt, TransactionLimits limits) {
+    this.limits = limits;
     this.gate = gate;
     this.prepared = prepared;
     this.inDoubt = inDoubt;
@@ -49,7 +51,7 @@ final class TransactionStoreAdapter implements TransactionStore {
     BrokerTransaction transaction = id == null ? fresh() : begun(id);
     gate.tell(store -> step.accept(transaction));
     if (id == null) {
-      gate.tell(store -> transaction.commit(store, durability));
+      gate.tell(store -> transaction.commit(durability));
     }
   }
 
@@ -64,7 +66,7 @@ final class TransactionStoreAdapter implements TransactionStore {
   private void passOver(Consumer<BrokerTransaction> step) throws IOException {
     BrokerTransaction again = fresh();
     gate.tell(store -> step.accept(again));
-    gate.tell(again::discardBodies);
+    again.discardBodies();
   }
 
   private BrokerTransaction begun(TransactionId id) throws IOException {
@@ -78,7 +80,7 @@ final class TransactionStoreAdapter implements TransactionStore {
   }
 
   private BrokerTransaction fresh() throws IOException {
-    return new BrokerTransaction(gate.ask(MessageStore::begin));
+    return gate.ask(store -> new BrokerTransaction(store, limits));
   }
 
   /** Promises what the transaction collected, durably; nothing when it has nothing to store. */
@@ -103,14 +105,28 @@ final class TransactionStoreAdapter implements TransactionStore {
       commitCollected(id);
     }
     if (postCommit != null) {
+      runUninterrupted(postCommit);
+    }
+  }
+
+  /**
+   * An interrupted thread would not get the queue's lock, and the queue would miss the messages.
+   */
+  private static void runUninterrupted(Runnable postCommit) {
+    boolean interrupted = Thread.interrupted();
+    try {
       postCommit.run();
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 
   private void commitCollected(TransactionId id) throws IOException {
     BrokerTransaction ended = open.remove(id);
     if (ended != null) {
-      gate.tell(store -> ended.commit(store, CommitDurability.SYNC));
+      gate.tell(store -> ended.commit(CommitDurability.SYNC));
     }
   }
 
@@ -118,7 +134,7 @@ final class TransactionStoreAdapter implements TransactionStore {
   public void rollback(TransactionId id) throws IOException {
     BrokerTransaction ended = open.remove(id);
     if (ended != null) {
-      gate.tell(ended::discardBodies);
+      ended.discardBodies();
     }
     if (id.isXATransaction()) {
       endForOperator(id, PreparedBranches::forceRollback);

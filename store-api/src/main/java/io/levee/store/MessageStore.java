@@ -2,6 +2,7 @@ package io.levee.store;
 
 import io.levee.store.topic.Topics;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -99,6 +100,36 @@ public interface MessageStore extends AutoCloseable {
    * given up before, stays as it is.
    */
   void discard(Content content);
+
+  /**
+   * Writes several payloads, each as {@link #newContent} would. Use it to write the bodies of a
+   * large transaction ahead of its commit, a few MiB per call. They become durable with the commit
+   * that takes them. If the call is refused, none of them is kept.
+   *
+   * @return one content per payload, in the same order
+   * @throws StoreException {@code MESSAGE_TOO_LARGE}, {@code TRANSACTION_TOO_LARGE}, {@code
+   *     DISK_RESERVE}
+   */
+  default List<Content> writeContents(List<Bytes> payloads) {
+    List<Content> contents = new ArrayList<>();
+    try {
+      for (Bytes payload : payloads) {
+        try (ContentWriter writer = newContent()) {
+          writer.write(payload.toArray(), 0, payload.size());
+          contents.add(writer.finish());
+        }
+      }
+    } catch (StoreException e) {
+      discardAll(contents);
+      throw e;
+    }
+    return contents;
+  }
+
+  /** {@linkplain #discard Discards} any number of payloads, not atomically. */
+  default void discardAll(List<Content> contents) {
+    contents.forEach(this::discard);
+  }
 
   /**
    * A page of a destination's messages, in the order of their sequences.

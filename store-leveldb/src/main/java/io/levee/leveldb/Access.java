@@ -21,6 +21,7 @@ final class Access {
 
   private final Committer committer;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile boolean uninterruptible;
 
   Access(Committer committer) {
     this.committer = committer;
@@ -38,13 +39,19 @@ final class Access {
 
   /** Waits for a transaction, or does the work itself when nobody else is committing. */
   Receipt commit(Commit commit) {
-    return await(begin(commit));
+    if (uninterruptible) {
+      return commitThroughInterrupts(commit);
+    }
+    return await(commitHere(commit) ? commit.answer() : submit(commit));
   }
 
-  private CompletableFuture<Receipt> begin(Commit commit) {
+  void makeUninterruptible() {
+    uninterruptible = true;
+  }
+
+  private boolean commitHere(Commit commit) {
     requireMayWait();
-    boolean done = !closed.get() && committer.commitHere(commit);
-    return done ? commit.answer() : submit(commit);
+    return !closed.get() && committer.commitHere(commit);
   }
 
   /**
@@ -52,20 +59,17 @@ final class Access {
    * The thread is interrupted again afterwards.
    */
   Receipt executeThroughInterrupts(List<Intent> intents, CommitDurability durability) {
+    return commitThroughInterrupts(new Commit(intents, durability));
+  }
+
+  private Receipt commitThroughInterrupts(Commit commit) {
     boolean interrupted = Thread.interrupted();
     try {
-      while (true) {
-        CompletableFuture<Receipt> answer = begin(new Commit(intents, durability));
-        answer.handle((receipt, refusal) -> receipt).join();
-        interrupted |= Thread.interrupted();
-        try {
-          return await(answer);
-        } catch (StoreException e) {
-          if (e.code() != Code.INTERRUPTED) {
-            throw e;
-          } // it waited to be handed over, and was not
-        }
+      if (!commitHere(commit)) {
+        interrupted |= handOverThroughInterrupts(commit);
       }
+      commit.answer().handle((receipt, refusal) -> receipt).join();
+      return await(commit.answer());
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -73,13 +77,34 @@ final class Access {
     }
   }
 
+  /** Returns whether the thread was interrupted while it waited for room in the queue. */
+  private boolean handOverThroughInterrupts(Commit commit) {
+    boolean interrupted = false;
+    while (true) {
+      try {
+        handOver(commit);
+        return interrupted;
+      } catch (StoreException e) {
+        if (e.code() != Code.INTERRUPTED) {
+          commit.answer().completeExceptionally(e);
+          return interrupted;
+        }
+        interrupted |= Thread.interrupted();
+      }
+    }
+  }
+
+  private void handOver(Commit commit) {
+    if (closed.get()) {
+      throw closed();
+    }
+    committer.submit(commit);
+  }
+
   /** Hands a transaction to the committer; a refusal comes through the future too. */
   CompletableFuture<Receipt> submit(Commit commit) {
     try {
-      if (closed.get()) {
-        throw closed();
-      }
-      committer.submit(commit);
+      handOver(commit);
     } catch (StoreException e) {
       commit.answer().completeExceptionally(e);
     }

@@ -81,7 +81,7 @@ final class Committer implements Runnable {
   private final PendingView pending;
   private final DueMessages dueMessages;
   private final Batch batch = new Batch();
-  private final List<WrittenKey> writtenKeys = new ArrayList<>();
+  private List<WrittenKey> writtenKeys = new ArrayList<>();
   private final FlushPolicy flushing;
   private final Thread thread;
   private final ReentrantLock committing = new ReentrantLock();
@@ -391,10 +391,9 @@ final class Committer implements Runnable {
     }
     Trimming.run(image, pending);
     Image.Touched touched = image.writeTouched(pending);
-    batch.clear();
-    writtenKeys.clear();
     pending.drainTo(batch, (key, deleted) -> writtenKeys.add(new WrittenKey(key, deleted)));
     engine.write(batch, sync ? Durability.SYNC : Durability.BUFFERED);
+    batch.clear(); // now, so that an idle store keeps no large buffer
     writtenKeys.forEach(written -> image.outlines().written(written.key(), written.deleted()));
     image.outlines().endBatch();
     buffered = !sync;
@@ -442,7 +441,7 @@ final class Committer implements Runnable {
     visible.publish(touched, !buffered);
     // After the readers can see them: whoever is told of a key finds it.
     writtenKeys.forEach(written -> observer.written(written.key(), written.deleted()));
-    writtenKeys.clear();
+    writtenKeys = new ArrayList<>();
     measure(planned);
     answers.forEach(Runnable::run);
   }

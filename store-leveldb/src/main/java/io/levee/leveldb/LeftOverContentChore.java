@@ -4,6 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.Housekeeper.Stop;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.key.Keys;
+import io.levee.store.CommitDurability;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,7 +36,10 @@ final class LeftOverContentChore implements Housekeeper.Chore {
 
   /** What cannot be erased now stays, and comes up again. */
   private void erase(long contentId) {
-    access.execute(new Intent.AbandonContent(contentId, chunkCount(contentId)));
+    // No sync: a killed transaction may leave many bodies, and the next open repeats a lost erase.
+    access.execute(
+        List.of(new Intent.AbandonContent(contentId, chunkCount(contentId))),
+        CommitDurability.BUFFERED);
     contents.remove(contentId);
   }
 

@@ -68,6 +68,7 @@ public final class LevelDbMessageStore implements MessageStore {
   private final Housekeeper housekeeper;
   private final MessageReader messages;
   private final BodyReader bodies;
+  private final ContentBatches contentBatches;
   private final ExpiryChore expiry;
   private final DeadLetters deadLetters;
   private final Subscriptions subscriptions;
@@ -171,6 +172,7 @@ public final class LevelDbMessageStore implements MessageStore {
     DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
     messages = new MessageReader(engine, visible, options.inlineBytes(), damaged, image.outlines());
     bodies = new BodyReader(engine, messages);
+    contentBatches = new ContentBatches(access, image::takeContentId, options.chunkBytes());
     expiry = new ExpiryChore(access, engine, visible, watermark, options.clock());
     deadLetters = new DeadLetterReader(access, engine, visible, messages);
     subscriptions = new SubscriptionReader(access, visible, messages);
@@ -260,6 +262,25 @@ public final class LevelDbMessageStore implements MessageStore {
   @Override
   public void discard(Content content) {
     access.execute(new Intent.DiscardContent(content));
+  }
+
+  @Override
+  public List<Content> writeContents(List<Bytes> payloads) {
+    return contentBatches.write(payloads);
+  }
+
+  @Override
+  public void discardAll(List<Content> contents) {
+    contentBatches.discard(contents);
+  }
+
+  /**
+   * From now on, an interrupted thread keeps waiting for its write instead of failing with {@code
+   * INTERRUPTED}, and keeps its interrupt status. For callers that cannot handle an unknown
+   * outcome.
+   */
+  public void makeWritesUninterruptible() {
+    access.makeUninterruptible();
   }
 
   @Override

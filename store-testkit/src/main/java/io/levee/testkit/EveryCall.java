@@ -15,6 +15,7 @@ import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions.Start;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
@@ -58,6 +59,8 @@ final class EveryCall {
     calls.put("begin", store::begin);
     calls.put("newContent", store::newContent);
     calls.put("discard", () -> store.discard(new Content(1, 1, 1024)));
+    calls.put("writeContents", () -> store.writeContents(List.of(Bytes.EMPTY)));
+    calls.put("discardAll", () -> store.discardAll(List.of(new Content(1, 1, 1024))));
     calls.put("flush", store::flush);
     calls.put("diskUse", () -> store.diskUse(1));
     calls.put("retained", () -> store.retained(QUEUE));

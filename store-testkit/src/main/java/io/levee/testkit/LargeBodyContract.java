@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -334,6 +335,25 @@ abstract class LargeBodyContract extends StoreContractCase {
 
     assertThat(refusalOf(tx -> tx.enqueue(ORDERS, Message.of(Bytes.EMPTY, content))))
         .isEqualTo(CONTENT_NOT_READY);
+  }
+
+  @Test
+  void bodiesThatAreWrittenTogetherAreTakenOrDiscardedOneByOne() {
+    List<Bytes> bodies = List.of(Bytes.EMPTY, bytes(1), body, bytes(3000));
+    List<Content> contents = store.writeContents(bodies);
+    List<Position> positions =
+        contents.subList(0, 3).stream()
+            .map(content -> put(ORDERS, Message.of(Bytes.EMPTY, content)))
+            .toList();
+
+    store.discardAll(contents);
+
+    assertThat(refusalOf(tx -> tx.enqueue(ORDERS, Message.of(Bytes.EMPTY, contents.get(3)))))
+        .isEqualTo(CONTENT_NOT_READY);
+    reopen();
+    assertThat(positions)
+        .map(position -> wholeBody(store, position))
+        .isEqualTo(bodies.subList(0, 3));
   }
 
   @Test

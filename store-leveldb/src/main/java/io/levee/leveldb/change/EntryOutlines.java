@@ -69,8 +69,10 @@ public final class EntryOutlines {
 
   /** The batch under construction stores this message, or stores it anew. */
   void stored(Position position, EntryRecord entry) {
-    if (isSmall(entry)) {
+    if (isSmall(entry) && stored.size() < PLACES) {
       stored.put(position, EntryOutline.of(entry));
+    } else {
+      stored.remove(position);
     }
   }
 

@@ -454,6 +454,19 @@ public sealed interface Intent {
     }
   }
 
+  /** Write a whole body that a message will take later. */
+  record WriteContent(Content content, Bytes bytes) implements Intent {
+    @Override
+    public boolean grows() {
+      return true;
+    }
+
+    @Override
+    public long weightBytes() {
+      return 128L + bytes.size();
+    }
+  }
+
   /** Write a piece of a streamed body. */
   record WriteChunk(long contentId, int ordinal, Bytes bytes, boolean last) implements Intent {
     @Override

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class UnfinishedContents {
 
-  private final Map<Long, UnfinishedContent> byId = new LinkedHashMap<>();
+  private Map<Long, UnfinishedContent> byId = new LinkedHashMap<>();
   private final AtomicLong count = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
 
@@ -37,6 +37,9 @@ public final class UnfinishedContents {
     if (removed != null) {
       count.decrementAndGet();
       bytes.addAndGet(-removed.size());
+      if (byId.isEmpty()) {
+        byId = new LinkedHashMap<>(); // a hash table never shrinks
+      }
     }
   }
 

@@ -96,6 +96,28 @@ final class ContentPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
+  static void writeWhole(Intent.WriteContent intent, Draft draft) {
+    if (intent.bytes().size() > draft.limits().maxBodyBytes()) {
+      throw new StoreException(
+          Code.MESSAGE_TOO_LARGE,
+          "Cannot write a body of %d bytes: the limit is %d."
+              .formatted(intent.bytes().size(), draft.limits().maxBodyBytes()));
+    }
+    Content content = intent.content();
+    draft.add(new ContentOpened(content.contentId(), content.chunkBytes()));
+    int at = 0;
+    int ordinal = 0;
+    do {
+      byte[] chunk = new byte[Math.min(content.chunkBytes(), intent.bytes().size() - at)];
+      intent.bytes().copyTo(at, chunk, 0, chunk.length);
+      at += chunk.length;
+      draft.add(
+          new ChunkWritten(
+              content.contentId(), ordinal++, Bytes.wrap(chunk), at == content.size()));
+    } while (at < content.size());
+    draft.outcome(Status.APPLIED, null);
+  }
+
   static void abandon(Intent.AbandonContent intent, Draft draft) {
     if (draft.image().unfinished(intent.contentId()).isEmpty()) {
       draft.outcome(Status.ABSENT, null);

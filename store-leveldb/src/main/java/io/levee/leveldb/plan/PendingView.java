@@ -6,6 +6,7 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.change.WriteSet;
 import io.levee.store.Bytes;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -58,9 +59,13 @@ public final class PendingView implements WriteSet {
     return new PackSearch(engine, topicId);
   }
 
-  /** Takes over what one transaction writes. */
+  /** Takes over what one transaction writes. The caller must not use the map again. */
   public void absorb(Map<Bytes, Optional<byte[]>> writes) {
-    written.putAll(writes);
+    if (written.isEmpty()) {
+      written = writes;
+    } else {
+      written.putAll(writes);
+    }
   }
 
   @Override
@@ -80,12 +85,14 @@ public final class PendingView implements WriteSet {
 
   /** Moves everything that is pending into {@code batch}, each key once. */
   public void drainTo(Batch batch, KeyObserver observer) {
-    written.forEach(
-        (wrapped, value) -> {
-          byte[] key = wrapped.toArray();
-          value.ifPresentOrElse(bytes -> batch.put(key, bytes), () -> batch.delete(key));
-          observer.written(key, value.isEmpty());
-        });
+    Iterator<Map.Entry<Bytes, Optional<byte[]>>> entries = written.entrySet().iterator();
+    while (entries.hasNext()) {
+      Map.Entry<Bytes, Optional<byte[]>> entry = entries.next();
+      byte[] key = entry.getKey().toArray();
+      entry.getValue().ifPresentOrElse(bytes -> batch.put(key, bytes), () -> batch.delete(key));
+      observer.written(key, entry.getValue().isEmpty());
+      entries.remove(); // a large transaction is not held twice
+    }
     written = new LinkedHashMap<>(); // a large one would be cleared slowly ever after
   }
 }

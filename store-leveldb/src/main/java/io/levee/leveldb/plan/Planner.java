@@ -125,6 +125,8 @@ public final class Planner {
       CompactionPlanner.end(end, draft);
     } else if (intent instanceof Intent.OpenContent open) {
       ContentPlanner.open(open, draft);
+    } else if (intent instanceof Intent.WriteContent whole) {
+      ContentPlanner.writeWhole(whole, draft);
     } else if (intent instanceof Intent.WriteChunk chunk) {
       ContentPlanner.write(chunk, draft);
     } else if (intent instanceof Intent.DiscardContent discard) {

@@ -1,0 +1,76 @@
+package io.levee.activemq;
+
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.util.function.LongSupplier;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.util.ByteSequence;
+
+/**
+ * The size limits of messages and transactions.
+ *
+ * @param maxBodyBytes the {@code maxMessageSize} property
+ * @param maxBatchBytes the {@code maxTransactionSize} property
+ * @param brokerMemoryBytes the memory that the broker accounts to messages at the moment
+ */
+record TransactionLimits(long maxBodyBytes, long maxBatchBytes, LongSupplier brokerMemoryBytes) {
+
+  /** What the store counts for an enqueue besides header and body. Others count half. */
+  private static final long ENQUEUE_BYTES = 256;
+
+  /** Measured peak heap of a commit, per byte counted above. */
+  private static final long HEAP_PER_BATCH_BYTE = 4;
+
+  /** The broker's own heap, apart from messages. */
+  private static final long BASE_HEAP_BYTES = 32 << 20;
+
+  /** A batch up to the size of an ordinary group commit is never refused for lack of heap. */
+  private static final long ORDINARY_BATCH_BYTES = 4 << 20;
+
+  /** Checked at the send, so that the sender hears of it and not only the commit. */
+  void requireSize(Message message) throws IOException {
+    message.beforeMarshall(null);
+    ByteSequence content = message.getContent();
+    if (content != null && content.getLength() > maxBodyBytes) {
+      throw Refusals.of(
+          Code.MESSAGE_TOO_LARGE,
+          "Cannot store a body of %d bytes in %s: the limit is %d. Send less, or raise maxMessageSize."
+              .formatted(content.getLength(), message.getDestination(), maxBodyBytes));
+    }
+  }
+
+  /**
+   * Refuses a final batch that is over the limit or would exhaust the heap. An {@link
+   * OutOfMemoryError} in the committer would stop the broker.
+   *
+   * @param payloadBytes the headers and bodies that were not written ahead
+   */
+  void requireRoom(int sends, int otherOperations, long payloadBytes) {
+    long bytes = sends * ENQUEUE_BYTES + otherOperations * ENQUEUE_BYTES / 2 + payloadBytes;
+    if (bytes > maxBatchBytes) {
+      throw new StoreException(
+          Code.TRANSACTION_TOO_LARGE,
+          "Committing %d operations needs a batch of %d bytes; the limit is %d. Commit more often, or raise maxTransactionSize."
+              .formatted(sends + otherOperations, bytes, maxBatchBytes));
+    }
+    if (bytes > ORDINARY_BATCH_BYTES) {
+      requireHeap(sends + otherOperations, bytes * HEAP_PER_BATCH_BYTE);
+    }
+  }
+
+  private void requireHeap(int operations, long needed) {
+    // Each estimate can be too high: the JVM counts garbage, the broker counts shared bodies twice.
+    Runtime jvm = Runtime.getRuntime();
+    long used =
+        Math.min(
+            jvm.totalMemory() - jvm.freeMemory(), BASE_HEAP_BYTES + brokerMemoryBytes.getAsLong());
+    long free = jvm.maxMemory() - used;
+    if (needed > free) {
+      throw new StoreException(
+          Code.TRANSACTION_TOO_LARGE,
+          "Committing %d operations needs about %d MiB of heap; the broker has %d MiB free. Commit more often, or raise the broker's -Xmx."
+              .formatted(operations, needed >> 20, free >> 20));
+    }
+  }
+}
