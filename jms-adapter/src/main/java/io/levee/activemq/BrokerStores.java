@@ -171,7 +171,7 @@ final class BrokerStores implements AutoCloseable {
    * asks has lost a connection, and what came over it may be on its way.
    */
   long lastProducerSequence(ProducerId id) throws IOException {
-    awaitAll();
+    session.sends().await(id);
     return session
         .gate()
         .ask(store -> store.lastProducerSequence(JmsMessages.producer(id)))

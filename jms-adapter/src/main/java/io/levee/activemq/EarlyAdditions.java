@@ -47,6 +47,7 @@ final class EarlyAdditions {
   private final DiskRoom room;
   private final long maxBodyBytes;
   private final CommitsInFlight inFlight;
+  private final SendsInFlight sends;
   private final Acknowledgements acknowledgements;
   private final PendingAdditions pending;
   private final Hesitation hesitation = new Hesitation();
@@ -63,6 +64,7 @@ final class EarlyAdditions {
     this.room = store.session().room();
     this.maxBodyBytes = store.session().earlyBodyBytes();
     this.inFlight = store.inFlight();
+    this.sends = store.session().sends();
     this.acknowledgements = store.acknowledgements();
     this.pending = pending;
   }
@@ -128,6 +130,7 @@ final class EarlyAdditions {
     synchronized (this) {
       dropConsumed();
       notBegun.add(addition);
+      sends.add(id.getProducerId(), addition, this);
       listener.onAdd(new MessageContext(context, message, entry::entered));
     }
     if (!message.isResponseRequired()) {

@@ -7,6 +7,7 @@ package io.levee.activemq;
  * @param messages turns the broker's messages into stored ones and back
  * @param transactions the open and the prepared transactions
  * @param cursors how far the queues have read
+ * @param sends the sends that are not written yet
  * @param room whether the store takes new messages
  * @param limits the size limits of messages and transactions
  * @param earlyBodyBytes the largest body of a message that consumers may have while it is being
@@ -17,6 +18,7 @@ record StoreSession(
     JmsMessages messages,
     TransactionStoreAdapter transactions,
     QueueCursors cursors,
+    SendsInFlight sends,
     DiskRoom room,
     TransactionLimits limits,
     long earlyBodyBytes) {
@@ -32,6 +34,7 @@ record StoreSession(
         new JmsMessages(gate),
         transactions,
         cursors,
+        new SendsInFlight(),
         new DiskRoom(gate),
         limits,
         earlyBodyBytes);

@@ -19,6 +19,7 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.IndexListener.MessageContext;
 import org.apache.activemq.store.MessageStore;
@@ -248,5 +249,25 @@ final class EarlyAdditionTest extends QueueCase {
 
     assertThat(send(CONTEXT, message(QUEUE, 1)).isDone()).isTrue();
     assertThat(sequencesGiven()).isEqualTo(1);
+  }
+
+  @Test
+  void aProducersLastSequenceIncludesItsPendingSendsAndTouchesNoOtherQueue() throws Exception {
+    List<Future<Object>> others = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      MessageStore other = started.queue("other." + i);
+      other.registerIndexListener(announced::add);
+      Message foreign = message(other.getDestination(), i);
+      foreign.setMessageId(new MessageId("ID:other-1:1:1:" + i));
+      others.add(other.asyncAddQueueMessage(CONTEXT, foreign));
+    }
+    Message own = message(QUEUE, 7);
+    Future<Object> answer = send(CONTEXT, own);
+
+    assertThat(started.adapter().getLastProducerSequenceId(own.getMessageId().getProducerId()))
+        .isEqualTo(7);
+
+    assertThat(answer.isDone()).isTrue();
+    assertThat(others.stream().filter(Future::isDone).count()).as("other queues flushed").isZero();
   }
 }
