@@ -25,12 +25,19 @@ final class ClassRunner {
   private final Network network;
   private final Duration limit;
   private final Path agent;
+  private final String commit;
+
+  ClassRunner(Path root, Network network, Duration limit) throws IOException {
+    this(root, network, limit, LeveeCommits.UNKNOWN);
+  }
 
   /**
    * @param root the directory above all others
    * @param limit after which a class is stopped
+   * @param commit the Levee commit that is run
    */
-  ClassRunner(Path root, Network network, Duration limit) throws IOException {
+  ClassRunner(Path root, Network network, Duration limit, String commit) throws IOException {
+    this.commit = commit;
     this.root = Files.createDirectories(root.toAbsolutePath());
     this.network = network;
     this.limit = limit;
@@ -58,6 +65,7 @@ final class ClassRunner {
     Files.createDirectories(place.resolve("activemq-data"));
     Files.createDirectories(place.resolve("target"));
     Files.write(outcomes, List.of());
+    Files.writeString(commitFile(test, store), commit);
     Process process =
         new ProcessBuilder(network.with(command(test, store, outcomes)))
             .directory(place.toFile())
@@ -101,6 +109,16 @@ final class ClassRunner {
     return Files.exists(outcomes)
         ? Optional.of(ClassResult.read(outcomes).without(test.leftOut().keySet()))
         : Optional.empty();
+  }
+
+  /** The commit of the last run on Levee, which may be older than this runner's. */
+  String lastCommit(ListedClass test) throws IOException {
+    Path file = commitFile(test, Store.LEVEE);
+    return Files.exists(file) ? Files.readString(file) : LeveeCommits.UNKNOWN;
+  }
+
+  private Path commitFile(ListedClass test, Store store) {
+    return outcomes(test, store).resolveSibling(test.name() + ".commit");
   }
 
   private Path outcomes(ListedClass test, Store store) {

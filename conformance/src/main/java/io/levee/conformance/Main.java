@@ -36,7 +36,9 @@ final class Main implements Callable<Integer> {
   @Option(
       names = "--on",
       paramLabel = "STORE",
-      description = "kahadb or levee only; the other keeps its last results.")
+      description =
+          "kahadb or levee only; the other keeps its last results. Without kept results,"
+              + " KahaDB's are read from the report.")
   private List<Store> stores = List.of(Store.values());
 
   @Option(
@@ -70,16 +72,26 @@ final class Main implements Callable<Integer> {
       description = "Run nothing; renew the rows from the results that are kept.")
   private boolean reportOnly;
 
+  @Option(
+      names = "--commit",
+      paramLabel = "ID",
+      description = "The Levee commit that is run, for the report. The script fills it in.")
+  private String commit = LeveeCommits.UNKNOWN;
+
   private Main() {}
 
   /** The program. */
   public static void main(String[] args) {
     Runtime.getRuntime().addShutdownHook(new Thread(Main::endProcesses));
-    System.exit(
-        new CommandLine(new Main())
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .setExitCodeExceptionMapper(failure -> 3)
-            .execute(args));
+    System.exit(run(args));
+  }
+
+  /** Returns the exit status. */
+  static int run(String... args) {
+    return new CommandLine(new Main())
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .setExitCodeExceptionMapper(failure -> 3)
+        .execute(args);
   }
 
   /** Whoever breaks off the run shall not leave brokers behind. */
@@ -91,7 +103,8 @@ final class Main implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ClassList list = ClassList.load();
     Network network = Network.ofThisMachine();
-    ClassRunner runner = new ClassRunner(results, network, Duration.ofMinutes(limitMinutes));
+    ClassRunner runner =
+        new ClassRunner(results, network, Duration.ofMinutes(limitMinutes), commit);
     List<ListedClass> chosen = list.classes().stream().filter(this::isChosen).toList();
     if (!reportOnly) {
       new Batch(runner, network.isShared() ? 1 : jobs).run(chosen, stores, Main::print);
@@ -101,16 +114,23 @@ final class Main implements Callable<Integer> {
       comparisons.add(
           new Comparison(test, runner.last(test, Store.KAHADB), runner.last(test, Store.LEVEE)));
     }
+    Report document = new Report(list);
     if (report != null) {
-      renew(new Report(list), comparisons);
+      renew(document, comparisons, runner);
     }
-    return judge(comparisons);
+    return judge(document, comparisons);
   }
 
-  private void renew(Report written, List<Comparison> comparisons) throws IOException {
-    written.read(report);
-    comparisons.forEach(written::renew);
-    Files.write(report, written.lines());
+  private void renew(Report document, List<Comparison> comparisons, ClassRunner runner)
+      throws IOException {
+    document.read(report);
+    for (Comparison comparison : comparisons) {
+      document.renew(comparison);
+      if (comparison.levee().isPresent()) {
+        document.ranAt(comparison.test().name(), runner.lastCommit(comparison.test()));
+      }
+    }
+    Files.write(report, document.lines());
   }
 
   private boolean isChosen(ListedClass test) {
@@ -128,10 +148,10 @@ final class Main implements Callable<Integer> {
         result.seconds());
   }
 
-  private static int judge(List<Comparison> comparisons) {
+  private static int judge(Report document, List<Comparison> comparisons) {
     boolean bad = false;
     for (Comparison comparison : comparisons) {
-      for (TestOutcome worse : comparison.worse()) {
+      for (TestOutcome worse : document.worse(comparison)) {
         System.out.printf(
             "WORSE    %s %s: %s%n", comparison.test().name(), worse.name(), worse.reason());
         bad = true;

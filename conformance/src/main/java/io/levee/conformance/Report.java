@@ -32,6 +32,7 @@ final class Report {
 
   private final ClassList list;
   private final Map<String, Row> rows = new TreeMap<>();
+  private final LeveeCommits commits = new LeveeCommits();
 
   Report(ClassList list) {
     this.list = list;
@@ -43,6 +44,7 @@ final class Report {
     if (!lines.contains(versionLine())) {
       return;
     }
+    commits.read(lines);
     for (String line : lines) {
       Matcher row = ROW.matcher(line);
       if (row.matches()) {
@@ -91,6 +93,21 @@ final class Report {
     }
   }
 
+  /** Records the Levee commit at which a class was last run. */
+  void ranAt(String name, String commit) {
+    commits.put(name, commit);
+  }
+
+  /**
+   * The tests that pass on KahaDB and not on Levee; without a kept run on KahaDB, by the document.
+   */
+  List<TestOutcome> worse(Comparison comparison) {
+    Row known = rows.get(comparison.test().name());
+    return known == null || comparison.kahaDb().isPresent()
+        ? comparison.worse()
+        : comparison.levee().map(known::worseIn).orElse(List.of());
+  }
+
   List<String> lines() {
     List<Row> known =
         list.classes().stream()
@@ -107,6 +124,7 @@ final class Report {
                 sum(known, Row::kahaDb),
                 sum(known, Row::levee)));
     lines.add("");
+    lines.addAll(commits.lines(known.stream().map(Row::name).toList()));
     lines.addAll(table());
     lines.addAll(
         section(WORSE, "Tests that pass on KahaDB and fail on Levee.", items(known, Row::worse)));

@@ -46,21 +46,30 @@ record Row(
    */
   Row withLevee(ClassResult again) {
     int passed = (int) again.count(Kind.PASSED);
-    List<String> worseNow = new ArrayList<>(names(again.failures()));
-    worseNow.removeAll(failing);
-    int missing = kahaDb - passed - worseNow.size();
-    if (again.ended() && missing > 0) {
-      worseNow.add("(" + missing + " did not run)");
-    }
     return new Row(
         name,
         tests,
         kahaDb,
         passed,
         again.storesOpened(),
-        worseNow,
+        names(worseIn(again)),
         failing,
         again.ended() && again.storesOpened() == 0);
+  }
+
+  /** The tests that pass on KahaDB and not in the run {@code again} on Levee. */
+  List<TestOutcome> worseIn(ClassResult again) {
+    List<TestOutcome> found = new ArrayList<>(again.failures());
+    found.removeIf(test -> failing.contains(test.name()));
+    long passedOnBoth =
+        again.tests().stream()
+            .filter(test -> test.kind() == Kind.PASSED && !failing.contains(test.name()))
+            .count();
+    long missing = kahaDb - passedOnBoth - found.size();
+    if (again.ended() && missing > 0) {
+      found.add(new TestOutcome(Kind.FAILED, "(" + missing + " did not run)", "passed on KahaDB"));
+    }
+    return found;
   }
 
   private static List<String> names(List<TestOutcome> tests) {
