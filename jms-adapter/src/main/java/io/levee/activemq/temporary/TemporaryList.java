@@ -28,6 +28,9 @@ final class TemporaryList implements PList {
   private static final long MOSTLY_REMOVED_BYTES = 8L << 20;
   private static final int ERASED_AT_ONCE = 1_000;
 
+  /** Names the list too: a locator travels on the message id, and copies of the id inherit it. */
+  private record Locator(TemporaryList list, long place) {}
+
   private final String name;
   private final int number;
   private final TemporaryLists lists;
@@ -54,14 +57,14 @@ final class TemporaryList implements PList {
   public synchronized Object addFirst(String id, ByteSequence bytes) throws IOException {
     add(first - 1, id, bytes);
     first--;
-    return first;
+    return new Locator(this, first);
   }
 
   @Override
   public synchronized Object addLast(String id, ByteSequence bytes) throws IOException {
     add(end, id, bytes);
     end++;
-    return end - 1;
+    return new Locator(this, end - 1);
   }
 
   private void add(long place, String id, ByteSequence bytes) throws IOException {
@@ -80,19 +83,27 @@ final class TemporaryList implements PList {
     return ByteBuffer.allocate(12).putInt(number).putLong(place).array();
   }
 
-  private static PListEntry entry(byte[] key, byte[] value) {
+  private static long place(PListEntry entry) {
+    return ((Locator) entry.getLocator()).place();
+  }
+
+  private PListEntry entry(byte[] key, byte[] value) {
     int idBytes = ByteBuffer.wrap(value).getInt();
     String id = new String(value, Integer.BYTES, idBytes, StandardCharsets.UTF_8);
     int offset = Integer.BYTES + idBytes;
     ByteSequence bytes = new ByteSequence(value, offset, value.length - offset);
     bytes.compact();
-    return new PListEntry(id, bytes, ByteBuffer.wrap(key).getLong(Integer.BYTES));
+    return new PListEntry(
+        id, bytes, new Locator(this, ByteBuffer.wrap(key).getLong(Integer.BYTES)));
   }
 
   /** Whether the entry was there. */
   @Override
   public synchronized boolean remove(Object locator) throws IOException {
-    long place = (Long) locator;
+    if (!(locator instanceof Locator own) || !own.list().equals(this)) {
+      return false;
+    }
+    long place = own.place();
     byte[] key = key(place);
     Optional<byte[]> value = lists.ask(engine -> engine.get(key)).flatMap(found -> found);
     if (value.isEmpty()) {
@@ -137,10 +148,10 @@ final class TemporaryList implements PList {
     List<PListEntry> page = page(from, ERASED_AT_ONCE);
     while (!page.isEmpty()) {
       Batch batch = new Batch();
-      page.forEach(entry -> batch.delete(key((Long) entry.getLocator())));
+      page.forEach(entry -> batch.delete(key(place(entry))));
       lists.write(batch);
       for (PListEntry entry : page) {
-        from = (Long) entry.getLocator() + 1;
+        from = place(entry) + 1;
         removed(from - 1, entry);
       }
       page = page(from, ERASED_AT_ONCE);
@@ -165,7 +176,7 @@ final class TemporaryList implements PList {
                   }));
     }
     if (start == first && !page.isEmpty()) {
-      first = (Long) page.get(0).getLocator(); // the next one need not walk over what is gone
+      first = place(page.get(0)); // the next one need not walk over what is gone
     }
     return page;
   }
@@ -225,7 +236,7 @@ final class TemporaryList implements PList {
       }
       PListEntry read = page.get(index);
       index++;
-      after = (Long) read.getLocator();
+      after = place(read);
       return read;
     }
 

@@ -151,4 +151,20 @@ final class TemporaryListsTest {
     assertThat(list.size()).isOne();
     assertThat(list.remove(locator)).isTrue();
   }
+
+  @Test
+  void aLocatorRemovesOnlyItsOwnEntry() throws IOException {
+    ByteSequence bytes = new ByteSequence(new byte[1]);
+    Object foreign = lists.getPList("other").addLast("same", bytes);
+    PList list = lists.getPList("queue");
+    Object first = list.addLast("same", bytes);
+    Object second = list.addLast("same", bytes);
+
+    assertThat(list.remove(foreign)).isFalse();
+    assertThat(list.remove(null)).as("a message that never left memory").isFalse();
+    assertThat(list.remove(second)).isTrue();
+
+    assertThat(list.size()).isEqualTo(1);
+    assertThat(list.iterator().next().getLocator()).isEqualTo(first);
+  }
 }
