@@ -4,18 +4,21 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.TransactionBroker;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
-import org.apache.activemq.command.MessageId;
-import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Synchronization;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Takes from a queue what its client acknowledges, and nothing that lies between.
@@ -24,10 +27,12 @@ import org.apache.activemq.command.TransactionId;
  * their count. The broker takes all that it handed out from the one to the other, and does not
  * count. When the client has connected again over {@code failover:}, it keeps what it had received,
  * and the broker has handed that out once more among messages that were with other consumers. These
- * would be lost. So after a new connection each message is acknowledged by itself until both have
- * the same order again; an acknowledgement that is unclear is refused.
+ * would be lost. So after a reconnect, acknowledgements are translated ({@link ClientOrder}) until
+ * both have the same order again; an ambiguous one is refused.
  */
 final class AcknowledgedRanges extends BrokerFilter {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRanges.class);
 
   private final Map<ConsumerId, ClientOrder> orders = new ConcurrentHashMap<>();
 
@@ -37,10 +42,15 @@ final class AcknowledgedRanges extends BrokerFilter {
 
   @Override
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    if (context.isReconnect() && !info.isBrowser()) {
+    if (context.isReconnect() && ClientHistory.getsRedeliveries(info)) {
       orders.put(info.getConsumerId(), new ClientOrder());
     }
-    return super.addConsumer(context, info);
+    try {
+      return super.addConsumer(context, info);
+    } catch (Exception e) {
+      orders.remove(info.getConsumerId());
+      throw e;
+    }
   }
 
   @Override
@@ -53,7 +63,8 @@ final class AcknowledgedRanges extends BrokerFilter {
   public void preProcessDispatch(MessageDispatch dispatch) {
     ClientOrder order = orders.get(dispatch.getConsumerId());
     if (order != null && dispatch.getMessage() != null) {
-      order.handedOut(dispatch.getMessage().getMessageId());
+      order.dispatched(
+          new MessageKey(dispatch.getDestination(), dispatch.getMessage().getMessageId()));
     }
     super.preProcessDispatch(dispatch);
   }
@@ -65,7 +76,7 @@ final class AcknowledgedRanges extends BrokerFilter {
       super.acknowledge(consumer, ack);
     } else if (ack.isDeliveredAck()) {
       if (ack.getFirstMessageId() == null) { // only so does a client tell that it had this one
-        order.keptByClient(ack.getLastMessageId());
+        order.keptByClient(ClientOrder.lastOf(ack));
       }
       super.acknowledge(consumer, ack);
     } else if (ack.isIndividualAck() || (ack.isStandardAck() && !ack.isInTransaction())) {
@@ -78,20 +89,65 @@ final class AcknowledgedRanges extends BrokerFilter {
 
   private void take(ConsumerBrokerExchange consumer, MessageAck ack, ClientOrder order)
       throws Exception {
-    List<MessageId> messages = List.of(ack.getLastMessageId());
-    if (ack.getMessageCount() == 1) {
+    List<MessageKey> meant = order.meantBy(ack);
+    if (ack.getMessageCount() == 1 && (meant.isEmpty() || !ack.isInTransaction())) {
       super.acknowledge(consumer, ack);
-    } else {
-      messages = order.meantBy(ack);
-      requireClear(ack, messages);
-      for (MessageId message : messages) {
-        super.acknowledge(consumer, single(ack, message));
-      }
+      order.settled(ack, meant, List.of(meant));
+      acknowledgeDeferred(consumer, order);
+      return;
     }
-    if (ack.isInTransaction()) {
-      order.taken(ack.getTransactionId(), messages);
-    } else {
-      order.gone(messages);
+    requireClear(ack, meant);
+    List<List<MessageKey>> ranges = order.rangesOf(meant);
+    for (List<MessageKey> range : ranges) {
+      super.acknowledge(consumer, ClientOrder.narrow(ack, range));
+    }
+    whenCommitted(
+        consumer.getConnectionContext(),
+        ack,
+        () -> {
+          order.settled(ack, meant, ranges);
+          acknowledgeDeferred(consumer, order);
+          if (ack.isInTransaction() && meant.size() > 1 && order.matchesBroker()) {
+            orders.remove(ack.getConsumerId(), order);
+          }
+        });
+  }
+
+  private void whenCommitted(ConnectionContext context, MessageAck ack, Runnable action)
+      throws Exception {
+    if (!ack.isInTransaction()) {
+      action.run();
+      return;
+    }
+    ((TransactionBroker) getAdaptor(TransactionBroker.class))
+        .getTransaction(context, ack.getTransactionId(), false)
+        .addSynchronization(
+            new Synchronization() {
+              @Override
+              public void afterCommit() {
+                action.run();
+              }
+            });
+  }
+
+  /** A failure must not fail the commit, which has happened. */
+  private void acknowledgeDeferred(ConsumerBrokerExchange consumer, ClientOrder order) {
+    for (Optional<MessageAck> ack = order.nextDeferred();
+        ack.isPresent();
+        ack = order.nextDeferred()) {
+      // An XA commit may run on another connection's thread, and the broker mutates the context.
+      ConsumerBrokerExchange exchange = new ConsumerBrokerExchange();
+      exchange.setConnectionContext(consumer.getConnectionContext().copy());
+      try {
+        super.acknowledge(exchange, ack.get());
+      } catch (Exception e) {
+        LOG.warn(
+            "Cannot acknowledge {} in {}; it will be redelivered",
+            ack.get().getLastMessageId(),
+            ack.get().getDestination(),
+            e);
+        return;
+      }
     }
   }
 
@@ -99,33 +155,10 @@ final class AcknowledgedRanges extends BrokerFilter {
    * The broker rolls back a transaction of which it refused a part. A client that gives messages up
    * forgets them; so it has to connect again, and is handed what it did not mean.
    */
-  private static void requireClear(MessageAck ack, List<MessageId> messages) throws Exception {
+  private static void requireClear(MessageAck ack, List<MessageKey> messages) throws Exception {
     if (messages.isEmpty()) {
       String unclear = "which messages are meant is unclear since the connection was lost: " + ack;
       throw ack.isPoisonAck() ? new IOException(unclear) : new JMSException(unclear);
     }
-  }
-
-  private static MessageAck single(MessageAck range, MessageId message) {
-    MessageAck ack = new MessageAck();
-    range.copy(ack);
-    ack.setFirstMessageId(message);
-    ack.setLastMessageId(message);
-    ack.setMessageCount(1);
-    ack.setPoisonCause(range.getPoisonCause());
-    return ack;
-  }
-
-  @Override
-  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
-      throws Exception {
-    super.commitTransaction(context, id, onePhase);
-    orders.values().removeIf(order -> order.committed(id));
-  }
-
-  @Override
-  public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    orders.values().forEach(order -> order.rolledBack(id));
-    super.rollbackTransaction(context, id);
   }
 }

@@ -1,0 +1,169 @@
+package io.levee.activemq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import jakarta.jms.Connection;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQMessageConsumer;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.apache.activemq.transport.failover.FailoverTransport;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A broker on KahaDB or Levee, and failover clients whose connections a test can cut. */
+abstract class FailoverCase {
+
+  enum Store {
+    KAHADB,
+    LEVEE
+  }
+
+  static final ActiveMQQueue A = new ActiveMQQueue("orders.a");
+  static final ActiveMQQueue B = new ActiveMQQueue("orders.b");
+  static final ActiveMQQueue DEAD_LETTERS = new ActiveMQQueue("ActiveMQ.DLQ");
+  static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
+
+  @TempDir Path directory;
+  final PolicyEntry policy = new PolicyEntry();
+  BrokerService broker;
+  private final String address = "tcp://127.0.0.1:" + PairedBroker.freePort();
+  private final List<Connection> clients = new ArrayList<>();
+
+  final PersistenceAdapter adapter(Store store) {
+    PersistenceAdapter adapter = store == Store.LEVEE ? levee() : new KahaDBPersistenceAdapter();
+    adapter.setDirectory(directory.resolve(store.name()).toFile());
+    return adapter;
+  }
+
+  private static LeveePersistenceAdapter levee() {
+    LeveePersistenceAdapter levee = new LeveePersistenceAdapter();
+    levee.setDiskReserve("0");
+    return levee;
+  }
+
+  /** Starts a broker, after stopping the one that is running. */
+  final void start(Store store) throws Exception {
+    start(adapter(store));
+  }
+
+  final void start(PersistenceAdapter adapter) throws Exception {
+    stopBroker();
+    PolicyMap policies = new PolicyMap();
+    policies.setDefaultEntry(policy);
+    broker = new BrokerService();
+    broker.setUseJmx(false);
+    broker.setDataDirectoryFile(directory.resolve("data").toFile());
+    broker.setPersistenceAdapter(adapter);
+    broker.setSchedulerSupport(true);
+    broker.setDestinationPolicy(policies);
+    broker.addConnector(address);
+    broker.start();
+  }
+
+  private void stopBroker() throws Exception {
+    if (broker != null) {
+      broker.stop();
+      broker.waitUntilStopped();
+    }
+  }
+
+  @AfterEach
+  final void stop() throws Exception {
+    try {
+      for (Connection client : clients) {
+        client.close();
+      }
+    } finally {
+      stopBroker();
+    }
+  }
+
+  final String url() {
+    return "failover:("
+        + address
+        + ")?maxReconnectDelay=10&jms.watchTopicAdvisories=false"
+        + "&jms.redeliveryPolicy.initialRedeliveryDelay=0";
+  }
+
+  final Connection connect() throws JMSException {
+    return connect(new ActiveMQConnectionFactory(url()));
+  }
+
+  final Connection connect(ActiveMQConnectionFactory factory) throws JMSException {
+    Connection client = factory.createConnection();
+    clients.add(client);
+    client.setClientID("client-" + clients.size());
+    client.start();
+    return client;
+  }
+
+  /** Cuts the connection and waits until the broker has processed what the client replays. */
+  static void reconnect(Connection client) throws Exception {
+    ((ActiveMQConnection) client)
+        .getTransport()
+        .narrow(FailoverTransport.class)
+        .handleTransportFailure(new IOException("cut by the test"));
+    roundTrip(client);
+  }
+
+  static void roundTrip(Connection client) throws JMSException {
+    try (Session session = client.createSession(Session.AUTO_ACKNOWLEDGE)) {
+      session.createProducer(null).close();
+    }
+  }
+
+  static void send(Session session, Destination destination, String text) throws JMSException {
+    try (MessageProducer producer = session.createProducer(destination)) {
+      producer.send(session.createTextMessage(text));
+    }
+  }
+
+  final void put(Destination destination, String text) throws JMSException {
+    try (Connection client = connect()) {
+      send(client.createSession(Session.AUTO_ACKNOWLEDGE), destination, text);
+    }
+  }
+
+  static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
+    List<String> texts = new ArrayList<>();
+    while (texts.size() < count) {
+      Message next = consumer.receive(30_000);
+      assertThat(next).as("the message after %s", texts).isNotNull();
+      texts.add(((TextMessage) next).getText());
+    }
+    return texts;
+  }
+
+  final int stored(ActiveMQQueue queue) throws Exception {
+    return broker.getDestination(queue).getMessageStore().getMessageCount();
+  }
+
+  static void awaitPrefetched(MessageConsumer consumer, int count) {
+    eventually(() -> ((ActiveMQMessageConsumer) consumer).getMessageSize() == count);
+  }
+
+  static void eventually(Callable<Boolean> condition) {
+    await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(30)).until(condition);
+  }
+}
