@@ -5,8 +5,10 @@ import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
@@ -26,7 +28,7 @@ final class DeadLetterSends extends BrokerFilter {
   }
 
   private static final ThreadLocal<Copy> UNDER_WAY = new ThreadLocal<>();
-  private static final ThreadLocal<MessageId> STAYS = new ThreadLocal<>();
+  private static final ThreadLocal<MessageKey> STAYS = new ThreadLocal<>();
 
   DeadLetterSends(Broker next) {
     super(next);
@@ -54,10 +56,11 @@ final class DeadLetterSends extends BrokerFilter {
    *
    * @throws IOException when a consumer has given it up, which is handed it again then
    */
-  static boolean stays(MessageId id, MessageAck ack) throws IOException {
-    MessageId refused = STAYS.get();
+  static boolean stays(ActiveMQDestination destination, MessageId id, MessageAck ack)
+      throws IOException {
+    MessageKey refused = STAYS.get();
     STAYS.remove();
-    boolean stays = id.equals(refused);
+    boolean stays = new MessageKey(destination, id).equals(refused);
     if (stays && ack != null && ack.getConsumerId() != null) {
       throw new IOException(
           id + " stays where it is, for its dead-letter queue does not take it: see the log");
@@ -79,9 +82,16 @@ final class DeadLetterSends extends BrokerFilter {
     } finally {
       UNDER_WAY.remove();
       if (copy.refused) {
-        STAYS.set(message.getMessageId());
+        STAYS.set(new MessageKey(sourceOf(message), message.getMessageId()));
       }
     }
+  }
+
+  /** A message that a virtual topic put into a queue may still name the topic. */
+  private static ActiveMQDestination sourceOf(MessageReference message) {
+    return message.getRegionDestination() instanceof Destination region
+        ? region.getActiveMQDestination()
+        : message.getMessage().getDestination();
   }
 
   @Override

@@ -50,6 +50,7 @@ final class EarlyAdditions {
   private final SendsInFlight sends;
   private final Acknowledgements acknowledgements;
   private final PendingAdditions pending;
+  private final DeliveredWatermark delivered;
   private final Hesitation hesitation = new Hesitation();
   private final Queue<EarlyAddition> notBegun = new ArrayDeque<>();
 
@@ -57,8 +58,9 @@ final class EarlyAdditions {
    * Additions to the queue of {@code store}.
    *
    * @param pending what the queue has yet to put into its cursor
+   * @param delivered what the queue may have had
    */
-  EarlyAdditions(DestinationStore store, PendingAdditions pending) {
+  EarlyAdditions(DestinationStore store, PendingAdditions pending, DeliveredWatermark delivered) {
     this.queue = store.place();
     this.gate = store.gate();
     this.room = store.session().room();
@@ -67,6 +69,7 @@ final class EarlyAdditions {
     this.sends = store.session().sends();
     this.acknowledgements = store.acknowledgements();
     this.pending = pending;
+    this.delivered = delivered;
   }
 
   /** Whether consumers may have {@code message} before it is stored. */
@@ -209,6 +212,7 @@ final class EarlyAdditions {
       hesitation.stored();
     }
     Position position = outcome.position().orElseThrow();
+    delivered.raise(position);
     entry.placed(position.sequence());
     id.setEntryLocator(position);
     id.setFutureOrSequenceLong(position.sequence());

@@ -36,6 +36,7 @@ final class QueueStoreAdapter extends DestinationStore {
 
   private final QueueCursor cursor;
   private final PendingAdditions pending = new PendingAdditions();
+  private final DeliveredWatermark delivered = new DeliveredWatermark();
   private final EarlyAdditions early;
   private final Set<MessageId> beingAdded = ConcurrentHashMap.newKeySet();
   private boolean otherBandsUsed = true;
@@ -43,7 +44,7 @@ final class QueueStoreAdapter extends DestinationStore {
   QueueStoreAdapter(ActiveMQQueue queue, DestinationInfo declared, StoreSession session) {
     super(queue, declared, session);
     cursor = session.cursors().of(declared.id());
-    early = new EarlyAdditions(this, pending);
+    early = new EarlyAdditions(this, pending, delivered);
   }
 
   @Override
@@ -122,13 +123,15 @@ final class QueueStoreAdapter extends DestinationStore {
   }
 
   /**
-   * The broker takes a message that it has already, and that is not marked so, for a second one
-   * which nobody needs, and removes it. A queue has no second one: the store saw to that. What
-   * comes twice is waiting for its acknowledgement.
+   * When a page holds an id that the broker's cursor has seen, the cursor skips a marked message
+   * and removes an unmarked one as a duplicate. An entry that is read a second time still awaits
+   * its acknowledgement and must be marked. A new entry with a known id was resent after the
+   * original was consumed, and must not be, or it would be delivered after the next restart.
    */
   @Override
   void markHandedOut(Message message) {
-    message.setRecievedByDFBridge(true);
+    message.setRecievedByDFBridge(
+        delivered.covers((Position) message.getMessageId().getEntryLocator()));
   }
 
   /** What the queue had before is stored before. */
@@ -140,7 +143,7 @@ final class QueueStoreAdapter extends DestinationStore {
 
   @Override
   public void removeMessage(ConnectionContext context, MessageAck ack) throws IOException {
-    if (DeadLetterSends.stays(ack.getLastMessageId(), ack)) {
+    if (DeadLetterSends.stays(getDestination(), ack.getLastMessageId(), ack)) {
       return;
     }
     boolean done =
@@ -177,6 +180,7 @@ final class QueueStoreAdapter extends DestinationStore {
       return;
     }
     long sequence = (Long) message.getMessageId().getFutureOrSequenceLong();
+    delivered.announced(sequence);
     pending.add(sequence);
     indexListener.onAdd(new MessageContext(context, message, () -> pending.complete(sequence)));
   }
@@ -210,6 +214,7 @@ final class QueueStoreAdapter extends DestinationStore {
       }
       Optional<StoredMessage> stored = read(next.get());
       if (stored.isPresent()) {
+        delivered.raise(next.get());
         handOut(stored.get(), listener);
         left = listener.canRecoveryNextMessage() ? left - 1 : 0;
       }
@@ -229,6 +234,7 @@ final class QueueStoreAdapter extends DestinationStore {
       }
       Optional<StoredMessage> stored = read(position); // or it is just being committed
       if (stored.isPresent()) {
+        delivered.raise(position);
         handOut(stored.get(), listener);
         cursor.found(position);
         left = listener.canRecoveryNextMessage() ? left - 1 : 0;
@@ -252,6 +258,7 @@ final class QueueStoreAdapter extends DestinationStore {
         return left;
       }
       boolean taken = handOut(stored, listener); // not when the queue has it already
+      delivered.raise(stored.position());
       cursor.advance(stored.position());
       if (!listener.canRecoveryNextMessage()) {
         return 0;
@@ -263,6 +270,7 @@ final class QueueStoreAdapter extends DestinationStore {
 
   @Override
   public void resetBatching() {
+    delivered.raiseToLastAnnounced();
     cursor.reset();
   }
 
@@ -270,7 +278,11 @@ final class QueueStoreAdapter extends DestinationStore {
   @Override
   public void setBatch(MessageId last) {
     if (last.getFutureOrSequenceLong() instanceof Long sequence && sequence >= 0) {
-      cursor.set(pending.readOnBehind(sequence));
+      long lastCached = pending.readOnBehind(sequence);
+      delivered.raiseAll(Math.max(sequence, lastCached));
+      cursor.set(lastCached);
+    } else {
+      delivered.raiseToLastAnnounced();
     }
   }
 

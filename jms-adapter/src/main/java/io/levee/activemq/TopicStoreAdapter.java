@@ -118,7 +118,7 @@ final class TopicStoreAdapter extends DestinationStore implements TopicMessageSt
       MessageId id,
       MessageAck ack)
       throws IOException {
-    if (DeadLetterSends.stays(id, ack)) {
+    if (DeadLetterSends.stays(getDestination(), id, ack)) {
       return;
     }
     Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
