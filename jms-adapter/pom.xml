@@ -62,6 +62,42 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Logged topics under other protocols, security and runtime reconfiguration -->
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-amqp</artifactId>
+      <version>${activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-mqtt</artifactId>
+      <version>${activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-stomp</artifactId>
+      <version>${activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-jaas</artifactId>
+      <version>${activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-runtime-config</artifactId>
+      <version>${activemq.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.qpid</groupId>
+      <artifactId>qpid-jms-client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- ActiveMQ's own tests, run against this adapter -->
     <dependency>
       <groupId>org.apache.activemq</groupId>
@@ -279,6 +315,11 @@
                   <artifactId>activemq-broker</artifactId>
                   <version>${activemq.oldest.version}</version>
                   <type>test-jar</type>
+                </dependency>
+                <dependency>
+                  <groupId>org.apache.activemq</groupId>
+                  <artifactId>activemq-amqp</artifactId>
+                  <version>${activemq.oldest.version}</version>
                 </dependency>
               </additionalClasspathDependencies>
             </configuration>

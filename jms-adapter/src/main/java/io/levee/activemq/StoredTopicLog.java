@@ -13,18 +13,28 @@ import io.levee.store.topic.TopicInfo.ReaderInfo;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
+import jakarta.jms.JMSException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.apache.activemq.advisory.AdvisorySupport;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.filter.DestinationMap;
+import org.apache.activemq.store.InlineListenableFuture;
+import org.apache.activemq.store.ListenableFuture;
+import org.apache.activemq.store.ProxyTopicMessageStore;
+import org.apache.activemq.store.TopicMessageStore;
+import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.util.ByteSequence;
 
 /**
@@ -35,11 +45,16 @@ final class StoredTopicLog implements MessageLog {
 
   private static final String JMS_HEADER = "jms";
 
+  private final AppendLimits limits;
   private final LeveePersistenceAdapter adapter;
+  private final StagedAppends staged;
   private final DestinationMap policies = new DestinationMap();
 
-  StoredTopicLog(LeveePersistenceAdapter adapter, List<TopicLogPolicy> policies) {
+  StoredTopicLog(
+      LeveePersistenceAdapter adapter, List<TopicLogPolicy> policies, AppendLimits limits) {
+    this.limits = limits;
     this.adapter = adapter;
+    this.staged = new StagedAppends(adapter, limits);
     policies.forEach(policy -> this.policies.put(policy.getDestination(), policy));
   }
 
@@ -101,6 +116,54 @@ final class StoredTopicLog implements MessageLog {
     return CompletableFuture.completedFuture(null);
   }
 
+  @Override
+  public void appendAtCommit(Message message, Transaction transaction, Runnable published)
+      throws IOException {
+    staged.append(transaction, name(message.getDestination()), logged(message), published);
+  }
+
+  @Override
+  public TopicMessageStore appendingOnAdd(TopicMessageStore store, Consumer<Message> appended) {
+    TopicStoreAdapter topic = (TopicStoreAdapter) store;
+    return new ProxyTopicMessageStore(store) {
+      @Override
+      public ListenableFuture<Object> asyncAddTopicMessage(
+          ConnectionContext context, Message message, boolean canOptimize) throws IOException {
+        if (message.isInTransaction()) {
+          return super.asyncAddTopicMessage(context, message, canOptimize);
+        }
+        TopicMessage entry = logged(message);
+        AtomicBoolean joined = new AtomicBoolean();
+        topic.addMessage(
+            context,
+            message,
+            tx -> {
+              tx.join(more -> more.append(name(message.getDestination()), entry));
+              joined.set(true);
+            });
+        if (joined.get()) {
+          appended.accept(message);
+        }
+        return new InlineListenableFuture();
+      }
+    };
+  }
+
+  @Override
+  public void recover() throws IOException {
+    staged.recover();
+  }
+
+  @Override
+  public boolean publishPending() {
+    return staged.retry();
+  }
+
+  @Override
+  public Optional<JMSException> asRefusal(Throwable failure) {
+    return Refusals.find(failure).map(Refusals::toJms);
+  }
+
   private CompletableFuture<Void> appendNow(Message message) throws IOException {
     List<TopicMessage> logged = List.of(logged(message));
     boolean confirmed = message.isPersistent() && message.isResponseRequired();
@@ -145,6 +208,7 @@ final class StoredTopicLog implements MessageLog {
 
   /** What the log keeps of a message. */
   private TopicMessage logged(Message message) throws IOException {
+    limits.require(message);
     Bytes header = adapter.messages().header(message); // before the content, which it marshals
     ByteSequence content = message.getContent();
     Bytes value =
@@ -154,9 +218,23 @@ final class StoredTopicLog implements MessageLog {
     TopicMessage logged =
         TopicMessage.of(value)
             .withHeader(JMS_HEADER, header)
-            .withDeduplicationKey(Bytes.utf8(message.getMessageId().toString()))
+            .withDeduplicationKey(deduplicationKey(message))
             .withEventAt(message.getTimestamp());
     return policy(message.getDestination()).key(message).map(logged::withKey).orElse(logged);
+  }
+
+  /**
+   * Equal only for a message and its resend. AMQP applications choose the text of an id, so the key
+   * is the producer and its sequence. Copies that arrive through different destinations, forwarded
+   * or dead-lettered, share both. Their origin is hashed because a key's length is limited.
+   */
+  private static Bytes deduplicationKey(Message message) {
+    String id = message.getMessageId().toProducerKey();
+    ActiveMQDestination origin = message.getOriginalDestination();
+    return Bytes.utf8(
+        origin == null
+            ? id
+            : id + "@" + UUID.nameUUIDFromBytes(Bytes.utf8(name(origin)).toArray()));
   }
 
   @Override

@@ -1,11 +1,13 @@
 package io.levee.activemq;
 
+import io.levee.activemq.chain.BrokerChain;
 import io.levee.activemq.replay.ReplayBroker;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
 
 /**
@@ -73,6 +75,12 @@ public final class TopicLogPlugin implements BrokerPlugin {
       throw new IllegalStateException(
           "the TopicLogPlugin has no policies; name the topics that it shall keep, or remove it");
     }
-    return ReplayBroker.install(broker, new StoredTopicLog(adapter, policies), reconnectMillis);
+    BrokerService service = broker.getBrokerService();
+    AppendLimits limits =
+        new AppendLimits(adapter, () -> service.getSystemUsage().getMemoryUsage().getUsage());
+    StoredTopicLog log = new StoredTopicLog(adapter, policies, limits);
+    BrokerChain.insertBelowPlugins(
+        broker, next -> ReplayBroker.install(next, log, reconnectMillis));
+    return broker;
   }
 }

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.command.XATransactionId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,6 +113,14 @@ abstract class ReplayCase {
 
   MessageConsumer replay(String selector) throws JMSException {
     return session.createConsumer(session.createTopic(TOPIC), selector);
+  }
+
+  static Xid xid(int number) {
+    XATransactionId xid = new XATransactionId();
+    xid.setFormatId(7);
+    xid.setGlobalTransactionId(new byte[] {(byte) number});
+    xid.setBranchQualifier(new byte[] {1});
+    return xid;
   }
 
   static String[] numbered(int from, int to) {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAResource;
-import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerPlugin;
@@ -27,7 +26,6 @@ import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQTopic;
-import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.usage.MemoryUsage;
 import org.junit.jupiter.api.Test;
 
@@ -46,14 +44,6 @@ final class TopicLogTest extends ReplayCase {
     VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
     virtual.setVirtualDestinations(new VirtualDestination[] {forwarding});
     toBeStarted.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
-  }
-
-  private static Xid xid(int number) {
-    XATransactionId xid = new XATransactionId();
-    xid.setFormatId(7);
-    xid.setGlobalTransactionId(new byte[] {(byte) number});
-    xid.setBranchQualifier(new byte[] {1});
-    return xid;
   }
 
   private XAConnection connectXa() throws Exception {
@@ -194,7 +184,7 @@ final class TopicLogTest extends ReplayCase {
     memory.increaseUsage(memory.getLimit());
     assertThatThrownBy(() -> send("too much"))
         .isInstanceOf(JMSException.class)
-        .hasMessageContaining("no memory left");
+        .hasMessageContaining("Usage Manager memory limit");
     memory.decreaseUsage(memory.getLimit());
     assertThat(receiveAll(replay(FROM_BEGINNING))).isEmpty();
   }
@@ -228,12 +218,13 @@ final class TopicLogTest extends ReplayCase {
         .isInstanceOf(JMSException.class)
         .hasMessageContaining("TOPIC_MESSAGE_TOO_LARGE");
     CountDownLatch told = new CountDownLatch(1);
-    Connection hasty = connect("?jms.useAsyncSend=true"); // the broker closes it
+    Connection hasty = connect("?jms.useAsyncSend=true");
     hasty.setExceptionListener(refusal -> told.countDown());
     Session own = hasty.createSession(false, Session.AUTO_ACKNOWLEDGE);
     own.createProducer(own.createTopic("news.short")).send(own.createTextMessage(large));
     assertThat(told.await(60, TimeUnit.SECONDS)).isTrue();
-    send(session, "news.short", "small");
+    send(own, "news.short", "small");
+    hasty.close();
     assertThat(history("news.short", 1)).containsExactly("small");
   }
 

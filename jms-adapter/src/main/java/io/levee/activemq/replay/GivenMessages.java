@@ -17,7 +17,8 @@ import org.apache.activemq.command.MessageId;
  */
 final class GivenMessages {
 
-  private record Key(ActiveMQDestination topic, MessageId id) {}
+  /** One id can be in several topics, and at several positions of one. */
+  private record Key(ActiveMQDestination topic, MessageId id, long position) {}
 
   private record Given(Place place, long position) {
     void take() {
@@ -32,19 +33,14 @@ final class GivenMessages {
   void give(Subscription consumer, Place place, long position, Message message) throws Exception {
     giving.lock();
     try {
-      note(new Key(place.topic(), message.getMessageId()), new Given(place, position));
+      note(new Key(place.topic(), message.getMessageId(), position), new Given(place, position));
       consumer.add(message);
     } finally {
       giving.unlock();
     }
   }
 
-  /** One that a topic has twice is acknowledged with the second: the consumer may leave it out. */
   private synchronized void note(Key key, Given given) {
-    Given before = unacknowledged.remove(key);
-    if (before != null) {
-      before.take();
-    }
     unacknowledged.put(key, given);
   }
 
@@ -67,7 +63,7 @@ final class GivenMessages {
     if (id == null) {
       return Optional.empty();
     }
-    Key named = new Key(ack.getDestination(), id);
+    Key named = new Key(ack.getDestination(), id, id.getBrokerSequenceId());
     return unacknowledged.containsKey(named)
         ? Optional.of(named)
         : unacknowledged.keySet().stream().filter(key -> key.id().equals(id)).findFirst();

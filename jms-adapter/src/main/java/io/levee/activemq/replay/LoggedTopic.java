@@ -1,72 +1,148 @@
 package io.levee.activemq.replay;
 
-import jakarta.jms.ResourceAllocationException;
+import io.levee.store.topic.Seek;
+import jakarta.jms.InvalidSelectorException;
+import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
-import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.TopicSubscription;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ConnectionError;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.transaction.Synchronization;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.apache.activemq.store.TopicMessageStore;
+import org.apache.activemq.transaction.Transaction;
+import org.apache.activemq.usage.StoreUsage;
 
 /**
- * A topic whose messages are kept: whatever reaches it goes to the log before anybody receives it,
- * also what other destinations forward and what other brokers send.
+ * A topic that appends every message it accepts to its log. It is a subclass, not a destination
+ * filter: ActiveMQ casts destinations to {@link Topic}, and only the topic knows when a send has
+ * passed its interceptors, expiry and flow control.
  */
-final class LoggedTopic extends DestinationFilter {
-
-  private static final Logger LOG = LoggerFactory.getLogger(LoggedTopic.class);
+final class LoggedTopic extends Topic {
 
   /** Nothing that waits is thrown away: what a consumer does not take yet stays in the log. */
   private static final int NO_LIMIT = -1;
 
   private final MessageLog log;
-  private final ReplayingConsumers consumers;
+  private final ReplayingConsumers replaying;
   private final Map<ConsumerId, Replay> replays = new ConcurrentHashMap<>();
 
-  LoggedTopic(Destination topic, MessageLog log, ReplayingConsumers consumers) {
-    super(topic);
+  /** Appended but not yet dispatched. Weak, because the topic is not told of rollbacks. */
+  private final Set<Message> appended;
+
+  private LoggedTopic(
+      BrokerService service,
+      Topic plain,
+      MessageLog log,
+      ReplayingConsumers replaying,
+      Set<Message> appended)
+      throws Exception {
+    super(
+        service,
+        plain.getActiveMQDestination(),
+        log.appendingOnAdd((TopicMessageStore) plain.getMessageStore(), appended::add),
+        ((RegionBroker) service.getRegionBroker()).getDestinationStatistics(),
+        service.getTaskRunnerFactory());
     this.log = log;
-    this.consumers = consumers;
+    this.replaying = replaying;
+    this.appended = appended;
   }
 
+  /** An initialized topic with the name, store and destination policy of {@code plain}. */
+  static LoggedTopic like(
+      Topic plain, BrokerService service, MessageLog log, ReplayingConsumers replaying)
+      throws Exception {
+    Set<Message> appended =
+        Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    LoggedTopic topic = new LoggedTopic(service, plain, log, replaying, appended);
+    PolicyMap policies = service.getDestinationPolicy();
+    PolicyEntry policy = policies == null ? null : policies.getEntryFor(topic.destination);
+    if (policy != null) {
+      policy.configure(service.getRegionBroker(), topic);
+    }
+    topic.initialize();
+    return topic;
+  }
+
+  /** A plain topic checks the store limit only if it has durable subscriptions. */
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    ConnectionContext context = producer.getConnectionContext();
-    requireMemory(context);
-    StoreSpace.await(context, getName());
-    CompletableFuture<Void> appended =
-        log.append(message).whenComplete((done, refusal) -> tell(context, message, refusal));
-    if (message.isResponseRequired()) {
-      await(appended);
+    StoreUsage usage = systemUsage.getStoreUsage();
+    if (usage.isFull(getStoreUsageHighWaterMark())) {
+      waitForSpace(
+          producer.getConnectionContext(),
+          producer,
+          usage,
+          getStoreUsageHighWaterMark(),
+          "Persistent store is Full: the topic " + getName() + " cannot keep the message");
     }
-    if (message.isInTransaction()) {
-      context.getTransaction().addSynchronization(new WakeAfterCommit());
-    }
+    appended.remove(message); // an earlier attempt with this id may have been rolled back
     super.send(producer, message);
   }
 
-  /** What the topic is about to refuse must not lie in the log: its sender tries it again. */
-  private void requireMemory(ConnectionContext context) throws ResourceAllocationException {
-    if (getMemoryUsage().isFull()
-        && isProducerFlowControl()
-        && context.isProducerFlowControl()
-        && !context.isNetworkConnection()
-        && context.getBroker().getBrokerService().getSystemUsage().isSendFailIfNoSpace()) {
-      throw new ResourceAllocationException(
-          "the topic %s has no memory left for what its consumers have not taken"
-              .formatted(getName()));
+  /** Called at the end of an accepted send, while its transaction is still open. */
+  @Override
+  public void messageDelivered(ConnectionContext context, MessageReference reference) {
+    Message message = reference.getMessage();
+    if (message.isInTransaction() && context.isInTransaction()) {
+      appendAtCommit(context.getTransaction(), message);
     }
+    super.messageDelivered(context, reference);
+  }
+
+  private void appendAtCommit(Transaction transaction, Message message) {
+    try {
+      log.appendAtCommit(message, transaction, replaying::wakeAll);
+      appended.add(message);
+    } catch (IOException | RuntimeException e) {
+      // The topic cannot take the message back. The commit fails and reports the cause.
+      transaction.setRollbackOnly(e);
+    }
+  }
+
+  /** Every accepted message passes here, including those that flow control had postponed. */
+  @Override
+  protected void dispatch(ConnectionContext context, Message message) throws Exception {
+    if (appended.remove(message)) {
+      wake();
+    } else {
+      CompletableFuture<Void> done =
+          log.append(withoutTransaction(message))
+              .whenComplete((unused, failure) -> afterAppend(context, message, failure));
+      if (message.isResponseRequired()) {
+        await(done);
+      }
+    }
+    super.dispatch(context, message);
+  }
+
+  /** A postponed send skips {@link #messageDelivered}; by now its transaction has committed. */
+  private static Message withoutTransaction(Message message) {
+    if (!message.isInTransaction()) {
+      return message;
+    }
+    Message copy = message.copy();
+    copy.setTransactionId(null);
+    return copy;
   }
 
   private static void await(CompletableFuture<Void> appended) throws Exception {
@@ -77,21 +153,26 @@ final class LoggedTopic extends DestinationFilter {
     }
   }
 
-  /** A sender that waits for no answer hears of a refusal as of every other error. */
-  private void tell(ConnectionContext context, Message message, Throwable refusal) {
-    if (refusal == null) {
-      if (!message.isInTransaction()) {
-        wake();
+  private void afterAppend(ConnectionContext context, Message message, Throwable failure) {
+    if (failure == null) {
+      wake();
+    } else if (!message.isResponseRequired()) {
+      getLog()
+          .warn("Cannot log {} in {}: {}", message.getMessageId(), getName(), failure.toString());
+      if (context.getConnection() != null) {
+        report(context.getConnection(), failure);
       }
-    } else if (!message.isResponseRequired() && context.getConnection() != null) {
-      context.getConnection().serviceExceptionAsync(new IOException(refusal));
     }
   }
 
-  private final class WakeAfterCommit extends Synchronization {
-    @Override
-    public void afterCommit() {
-      wake();
+  private void report(Connection producer, Throwable failure) {
+    Optional<JMSException> refusal = log.asRefusal(failure);
+    if (refusal.isPresent()) {
+      ConnectionError error = new ConnectionError();
+      error.setException(refusal.get());
+      producer.dispatchAsync(error);
+    } else {
+      producer.serviceExceptionAsync(new IOException(failure));
     }
   }
 
@@ -99,24 +180,25 @@ final class LoggedTopic extends DestinationFilter {
     replays.values().forEach(Replay::wake);
   }
 
-  /**
-   * One that asked for a replay is unknown to the topic itself: it gets everything from the log.
-   */
+  /** A replaying consumer takes no part in dispatch: it gets everything from the log. */
   @Override
   public void addSubscription(ConnectionContext context, Subscription subscription)
       throws Exception {
     ConsumerId id = subscription.getConsumerInfo().getConsumerId();
-    Optional<ReplayingConsumer> replaying = consumers.find(id);
-    if (replaying.isEmpty()) {
+    Optional<ReplayingConsumer> consumer = replaying.find(id);
+    if (consumer.isEmpty()) {
       super.addSubscription(context, subscription);
     } else if (!replays.containsKey(id)) {
-      replay(context, subscription, replaying.get());
+      replay(context, subscription, consumer.get());
     }
   }
 
   private void replay(
       ConnectionContext context, Subscription subscription, ReplayingConsumer consumer)
       throws Exception {
+    if (destination.equals(subscription.getActiveMQDestination()) && !destination.isPattern()) {
+      requireInLog(consumer.from());
+    }
     if (subscription instanceof TopicSubscription patient) {
       patient.setMaximumPendingMessages(NO_LIMIT);
     }
@@ -127,12 +209,37 @@ final class LoggedTopic extends DestinationFilter {
             ? before.get()
             : new Place(log, getActiveMQDestination(), id.toString(), consumer.from());
     Replay replay =
-        new Replay(log, next, subscription, place, consumer.given(), consumers.threads());
-    subscription.add(context, next);
+        new Replay(log, this, subscription, place, consumer.given(), replaying.threads());
+    subscription.add(context, this);
     getDestinationStatistics().getConsumers().increment();
     replays.put(id, replay);
     consumer.add(getActiveMQDestination(), replay);
     replay.wake();
+  }
+
+  /** A position beyond the end comes from another log, and its consumer would miss messages. */
+  private void requireInLog(Seek from) throws IOException, InvalidSelectorException {
+    if (from.from() != Seek.From.POSITION) {
+      return;
+    }
+    long last = log.read(destination, Seek.end(), 1).next().offset();
+    if (from.offset() > last) {
+      throw new InvalidSelectorException(
+          "the log of %s ends with position %d; nobody can begin with %d"
+              .formatted(destination, last, from.offset() + 1));
+    }
+  }
+
+  @Override
+  public List<Subscription> getConsumers() {
+    List<Subscription> all = new ArrayList<>(super.getConsumers());
+    replays.values().forEach(replay -> all.add(replay.subscription()));
+    return all;
+  }
+
+  @Override
+  public boolean isSendAdvisoryIfNoConsumers() {
+    return replays.isEmpty() && super.isSendAdvisoryIfNoConsumers();
   }
 
   @Override
@@ -144,7 +251,7 @@ final class LoggedTopic extends DestinationFilter {
     if (replay != null) {
       replay.stop();
       getDestinationStatistics().getConsumers().decrement();
-      boolean closed = consumers.find(id).map(ReplayingConsumer::isLeaving).orElse(true);
+      boolean closed = replaying.find(id).map(ReplayingConsumer::isLeaving).orElse(true);
       leave(id, replay.place(), context.getStopping().get() || !closed);
     }
     super.removeSubscription(context, subscription, lastDeliveredSequenceId);
@@ -161,12 +268,12 @@ final class LoggedTopic extends DestinationFilter {
     try {
       if (mayComeBack) {
         place.store();
-        consumers.awaitBack(log, getActiveMQDestination(), consumer.toString());
+        replaying.awaitBack(log, getActiveMQDestination(), consumer.toString());
       } else {
         place.forget();
       }
     } catch (IOException e) {
-      LOG.warn("The place of {} in {} is not up to date", consumer, getName(), e);
+      getLog().warn("The place of {} in {} is not up to date", consumer, getName(), e);
     }
   }
 }

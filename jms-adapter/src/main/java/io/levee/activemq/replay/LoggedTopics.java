@@ -1,62 +1,86 @@
 package io.levee.activemq.replay;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.jmx.ManagedRegionBroker;
 import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
 import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ActiveMQDestination;
 
-/** Puts a {@link LoggedTopic} before each topic of a broker whose messages are kept. */
+/**
+ * Replaces each newly created topic that has a log with a {@link LoggedTopic}. Plug-ins are
+ * installed too late to supply the broker's destination factory.
+ */
 final class LoggedTopics implements DestinationInterceptor {
 
+  private final RegionBroker regions;
   private final MessageLog log;
   private final ReplayingConsumers consumers;
 
-  LoggedTopics(MessageLog log, ReplayingConsumers consumers) {
+  LoggedTopics(RegionBroker regions, MessageLog log, ReplayingConsumers consumers) {
+    this.regions = regions;
     this.log = log;
     this.consumers = consumers;
   }
 
   /**
-   * Before all others, next to the topics themselves: what virtual destinations do not let through
-   * is not kept, and what they forward is. Again it does nothing, unless a change of the broker's
-   * configuration has taken it out.
+   * Moves this ahead of the interceptors that wrap topics. Called before a topic may be created,
+   * because runtime reconfiguration replaces the list.
    */
-  synchronized void install(Broker broker) {
-    RegionBroker regions = (RegionBroker) broker.getAdaptor(RegionBroker.class);
+  synchronized void install() {
     CompositeDestinationInterceptor all =
         (CompositeDestinationInterceptor) regions.getDestinationInterceptor();
-    if (List.of(all.getInterceptors()).contains(this)) {
-      return;
+    DestinationInterceptor[] current = all.getInterceptors();
+    if (Stream.of(current).takeWhile(LoggedTopics.class::isInstance).noneMatch(this::equals)) {
+      all.setInterceptors(
+          Stream.concat(Stream.of(this), Stream.of(current).filter(other -> !equals(other)))
+              .toArray(DestinationInterceptor[]::new));
     }
-    all.setInterceptors(
-        Stream.concat(Stream.of(this), Stream.of(all.getInterceptors()))
-            .toArray(DestinationInterceptor[]::new));
   }
 
   @Override
   public Destination intercept(Destination destination) {
     ActiveMQDestination name = destination.getActiveMQDestination();
-    boolean again =
-        destination instanceof DestinationFilter filter
-            && filter.getAdaptor(LoggedTopic.class) != null;
-    if (again || !log.keeps(name)) {
+    // Runtime reconfiguration intercepts running destinations again.
+    boolean running = regions.getDestinationMap(name).containsKey(name);
+    if (running || destination instanceof LoggedTopic || !log.keeps(name)) {
       return destination;
     }
-    try {
-      log.open(name);
-      log.places(name).forEach(consumer -> consumers.awaitBack(log, name, consumer));
-    } catch (IOException e) {
-      throw new UncheckedIOException("the log of " + name + " cannot be opened", e);
+    if (destination.getClass() != Topic.class) {
+      throw new IllegalStateException(
+          "Cannot log %s: a custom destination factory created it as %s. Exclude it from the TopicLogPlugin's policies."
+              .formatted(name, destination.getClass().getName()));
     }
-    return new LoggedTopic(destination, log, consumers);
+    try {
+      return replace((Topic) destination);
+    } catch (Exception e) {
+      throw new IllegalStateException("Cannot open the log of " + name + ": " + e.getMessage(), e);
+    }
+  }
+
+  private LoggedTopic replace(Topic plain) throws Exception {
+    ActiveMQDestination name = plain.getActiveMQDestination();
+    discard(plain);
+    log.open(name);
+    log.places(name).forEach(consumer -> consumers.awaitBack(log, name, consumer));
+    LoggedTopic logged = LoggedTopic.like(plain, regions.getBrokerService(), log, consumers);
+    if (regions instanceof ManagedRegionBroker jmx) {
+      jmx.register(name, logged);
+    }
+    return logged;
+  }
+
+  private void discard(Topic plain) throws Exception {
+    plain.setSlowConsumerStrategy(null); // its MBean is shared with other destinations
+    if (regions instanceof ManagedRegionBroker jmx) {
+      jmx.unregister(plain.getActiveMQDestination());
+    }
+    plain.start(); // only a started topic releases its task runner
+    plain.stop();
   }
 
   /** The log stays: brokers remove topics that stand idle, too. */

@@ -3,12 +3,17 @@ package io.levee.activemq.replay;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicPage;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.store.TopicMessageStore;
+import org.apache.activemq.transaction.Transaction;
 
 /** The messages of topics, in the order of their commits. For any thread. */
 public interface MessageLog {
@@ -30,6 +35,39 @@ public interface MessageLog {
    *     {@link IOException}, and what depends on it must be quick
    */
   CompletableFuture<Void> append(Message message) throws IOException;
+
+  /**
+   * Appends a message when {@code transaction} commits.
+   *
+   * @param published called if messages become readable after the store's commit instead of with it
+   */
+  default void appendAtCommit(Message message, Transaction transaction, Runnable published)
+      throws IOException {
+    append(message).join();
+  }
+
+  /**
+   * A view of {@code store} that appends a non-transacted message in the commit that stores it for
+   * durable subscriptions.
+   *
+   * @param appended receives those messages; the caller appends all others
+   */
+  default TopicMessageStore appendingOnAdd(TopicMessageStore store, Consumer<Message> appended) {
+    return store;
+  }
+
+  /** Completes the transactions that the previous run committed. Called before clients connect. */
+  default void recover() throws IOException {}
+
+  /** Publishes committed messages that are not readable yet; false if there was nothing to try. */
+  default boolean publishPending() {
+    return false;
+  }
+
+  /** What the producer is told of a failed append; empty if its connection should be closed. */
+  default Optional<JMSException> asRefusal(Throwable failure) {
+    return Optional.empty();
+  }
 
   /** The messages behind a place, the oldest first; none at the end. */
   TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException;

@@ -70,6 +70,10 @@ final class Replay {
     onTheWay.start();
   }
 
+  Subscription subscription() {
+    return consumer;
+  }
+
   /** How far the consumer has come. */
   Place place() {
     return place;

@@ -1,25 +1,29 @@
 package io.levee.activemq.replay;
 
-import io.levee.store.topic.Seek;
 import jakarta.jms.InvalidDestinationException;
-import jakarta.jms.InvalidSelectorException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.region.AbstractRegion;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConsumerControl;
 import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.DestinationInfo;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessagePull;
 import org.apache.activemq.command.Response;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.filter.DestinationFilter;
+import org.apache.activemq.security.AuthorizationBroker;
+import org.apache.activemq.security.SecurityContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +34,10 @@ import org.slf4j.LoggerFactory;
 public final class ReplayBroker extends BrokerFilter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplayBroker.class);
+  private static final long PUBLISH_RETRY_MILLIS = 5_000;
 
+  private final Runnable publishRetry = this::publishPending;
+  private final RegionBroker regions;
   private final MessageLog log;
   private final ReplayingConsumers consumers;
   private final LoggedTopics topics;
@@ -39,8 +46,9 @@ public final class ReplayBroker extends BrokerFilter {
     super(next);
     this.log = log;
     consumers = new ReplayingConsumers(reconnectMillis);
-    topics = new LoggedTopics(log, consumers);
-    topics.install(next);
+    regions = (RegionBroker) next.getAdaptor(RegionBroker.class);
+    topics = new LoggedTopics(regions, log, consumers);
+    topics.install();
   }
 
   /**
@@ -50,19 +58,40 @@ public final class ReplayBroker extends BrokerFilter {
    *     go on where it was
    */
   public static Broker install(Broker broker, MessageLog log, long reconnectMillis) {
-    return new ReplayBroker(new MovedSubscriptions(broker), log, reconnectMillis);
+    return new ReplayBroker(broker, log, reconnectMillis);
   }
 
   @Override
   public Destination addDestination(
       ConnectionContext context, ActiveMQDestination destination, boolean createIfTemporary)
       throws Exception {
-    topics.install(this);
+    topics.install();
     return super.addDestination(context, destination, createIfTemporary);
   }
 
   @Override
+  public void addDestinationInfo(ConnectionContext context, DestinationInfo info) throws Exception {
+    topics.install();
+    super.addDestinationInfo(context, info);
+  }
+
+  @Override
+  public void start() throws Exception {
+    log.recover();
+    super.start();
+    getScheduler().executePeriodically(publishRetry, PUBLISH_RETRY_MILLIS);
+  }
+
+  /** Covers a disk that was full at the commit, and recovered branches that an operator ends. */
+  private void publishPending() {
+    if (log.publishPending()) {
+      consumers.wakeAll();
+    }
+  }
+
+  @Override
   public void stop() throws Exception {
+    getScheduler().cancel(publishRetry);
     consumers.stop();
     super.stop();
   }
@@ -73,15 +102,23 @@ public final class ReplayBroker extends BrokerFilter {
     if (request.isEmpty()) {
       return super.addConsumer(context, info);
     }
-    requireReplayable(info, request.get().from());
-    addRemoved(info.getDestination());
+    requireReplayable(info);
     ConsumerInfo rest = info.copy(); // the client may hold the other one, and ask with it again
     rest.setSelector(request.get().selector());
     consumers.add(info.getConsumerId(), new ReplayingConsumer(request.get().from()));
     try {
-      return super.addConsumer(context, rest);
+      Subscription subscription = super.addConsumer(context, rest);
+      addRemoved(context, info.getDestination());
+      return subscription;
     } catch (Exception e) {
-      removeConsumer(context, rest); // the broker may have begun with it
+      // Removing a consumer that was never added would publish an advisory.
+      if (((AbstractRegion) regions.getTopicRegion())
+          .getSubscriptions()
+          .containsKey(info.getConsumerId())) {
+        removeConsumer(context, rest);
+      } else {
+        consumers.remove(info.getConsumerId());
+      }
       throw e;
     }
   }
@@ -89,26 +126,38 @@ public final class ReplayBroker extends BrokerFilter {
   /**
    * The broker has removed topics that stood idle; a consumer of many wants their messages, too.
    */
-  private void addRemoved(ActiveMQDestination wanted) throws IOException {
+  private void addRemoved(ConnectionContext context, ActiveMQDestination wanted)
+      throws IOException {
     if (wanted.isPattern() || wanted.isComposite()) {
       DestinationFilter filter = DestinationFilter.parseFilter(wanted);
       for (ActiveMQDestination topic : log.topics()) {
-        if (filter.matches(topic)) {
+        if (filter.matches(topic) && mayRead(context, topic)) {
           addRemovedTopic(topic);
         }
       }
     }
   }
 
+  /** The right to read a wildcard does not cover every topic that it matches. */
+  private static boolean mayRead(ConnectionContext context, ActiveMQDestination topic) {
+    if (!(context.getBroker().getAdaptor(AuthorizationBroker.class)
+        instanceof AuthorizationBroker authorization)) {
+      return true;
+    }
+    Set<?> readers = authorization.getAuthorizationMap().getReadACLs(topic);
+    SecurityContext user = context.getSecurityContext();
+    return readers == null || user.isBrokerContext() || user.isInOneOf(readers);
+  }
+
   private void addRemovedTopic(ActiveMQDestination topic) {
     try {
-      addDestination(getAdminConnectionContext(), topic, false);
+      getBrokerService().getBroker().addDestination(getAdminConnectionContext(), topic, false);
     } catch (Exception e) { // such as a limit of destinations
       LOG.warn("What {} has kept is not replayed", topic, e);
     }
   }
 
-  private void requireReplayable(ConsumerInfo info, Seek from) throws JMSException, IOException {
+  private void requireReplayable(ConsumerInfo info) throws JMSException {
     if (info.isDurable()) {
       throw new JMSException(
           "the durable subscription %s keeps its own place and cannot have levee_from; subscribe without a name for a replay"
@@ -122,21 +171,6 @@ public final class ReplayBroker extends BrokerFilter {
       throw new InvalidDestinationException(
           "%s is not kept, so there is nothing to replay; name it in a TopicLogPolicy of the broker's TopicLogPlugin"
               .formatted(destination));
-    }
-    if (from.from() == Seek.From.POSITION) {
-      requireBegun(destination, from.offset());
-    }
-  }
-
-  /** Who remembers a position beyond the end has it from another log, and would wait for long. */
-  private void requireBegun(ActiveMQDestination topic, long after)
-      throws JMSException, IOException {
-    log.open(topic);
-    long last = log.read(topic, Seek.end(), 1).next().offset();
-    if (after > last) {
-      throw new InvalidSelectorException(
-          "the log of %s ends with position %d; nobody can begin with %d"
-              .formatted(topic, last, after + 1));
     }
   }
 
@@ -179,7 +213,8 @@ public final class ReplayBroker extends BrokerFilter {
     super.commitTransaction(context, id, onePhase);
     consumers.forEach(consumer -> consumer.commit(id));
     if (id.isXATransaction()) { // of before a restart: no topic knows that it got messages
-      consumers.forEach(ReplayingConsumer::wake);
+      log.publishPending();
+      consumers.wakeAll();
     }
   }
 

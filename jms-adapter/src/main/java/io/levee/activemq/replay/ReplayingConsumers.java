@@ -79,6 +79,10 @@ final class ReplayingConsumers {
     }
   }
 
+  void wakeAll() {
+    forEach(ReplayingConsumer::wake);
+  }
+
   void forEach(Consumer<ReplayingConsumer> action) {
     all.values().forEach(action);
   }

@@ -1,0 +1,137 @@
+package io.levee.activemq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transactions that are large enough to be staged commit, roll back and recover whole. */
+final class StagedAppendsTest extends ReplayCase {
+
+  private static final int COUNT = 12;
+  private static final String PADDING = " ".repeat(1 << 20);
+
+  private final TopicLogPolicy retention = policy("news.>");
+
+  @Override
+  void configure(BrokerService toBeStarted) {
+    plugin.setPolicies(List.of(retention));
+  }
+
+  private static void sendLarge(Session sender, String topic) throws JMSException {
+    for (String number : numbered(1, COUNT)) {
+      send(sender, topic, number + PADDING);
+    }
+  }
+
+  private List<StagingTopic> staging() throws IOException {
+    return adapter.gate().ask(StagingTopic::list);
+  }
+
+  private static List<String> numbers(List<String> texts) {
+    return texts.stream().map(String::strip).toList();
+  }
+
+  @Test
+  void aCommitPublishesToEveryTopicInOrder() throws Exception {
+    MessageConsumer first = replay(FROM_BEGINNING);
+    MessageConsumer second = session.createConsumer(new ActiveMQTopic("news.b"), FROM_BEGINNING);
+    Session sender = connection.createSession(true, Session.SESSION_TRANSACTED);
+    sendLarge(sender, "news,news.b");
+    assertThat(numbers(receiveAll(first))).isEmpty();
+    assertThat(staging()).hasSize(1);
+    sender.commit();
+    assertThat(staging()).isEmpty();
+    assertThat(numbers(receive(first, COUNT))).containsExactly(numbered(1, COUNT));
+    assertThat(numbers(receive(second, COUNT))).containsExactly(numbered(1, COUNT));
+  }
+
+  @Test
+  void aRollbackOrALostConnectionLeavesNothing() throws Exception {
+    try (Connection client = connect("?jms.alwaysSyncSend=true")) {
+      Session sender = client.createSession(true, Session.SESSION_TRANSACTED);
+      sendLarge(sender, TOPIC);
+      sender.rollback();
+      assertThat(staging()).isEmpty();
+      sendLarge(sender, TOPIC);
+      assertThat(staging()).hasSize(1);
+    }
+    await().atMost(Duration.ofMinutes(1)).until(() -> staging().isEmpty());
+    assertThat(numbers(receiveAll(replay(FROM_BEGINNING)))).isEmpty();
+  }
+
+  @Test
+  void aTransactionAboveTheRetentionLimitIsRefusedWhole() throws Exception {
+    retention.setRetainMessages(COUNT - 1);
+    Session sender = connection.createSession(true, Session.SESSION_TRANSACTED);
+    sendLarge(sender, TOPIC);
+    assertThatThrownBy(sender::commit).hasMessageContaining("TOPIC_RETAIN_EXCEEDED");
+    assertThat(staging()).isEmpty();
+    assertThat(numbers(receiveAll(replay(FROM_BEGINNING)))).isEmpty();
+  }
+
+  private XAConnection connectXa() throws JMSException {
+    return new ActiveMQXAConnectionFactory(uri()).createXAConnection();
+  }
+
+  private void prepare(Xid xid) throws Exception {
+    try (XAConnection client = connectXa()) {
+      XASession sender = client.createXASession();
+      sender.getXAResource().start(xid, XAResource.TMNOFLAGS);
+      sendLarge(sender, TOPIC);
+      sender.getXAResource().end(xid, XAResource.TMSUCCESS);
+      sender.getXAResource().prepare(xid);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void preparedBranchesWaitForTheirOutcome(boolean restart) throws Exception {
+    prepare(xid(1));
+    prepare(xid(2));
+    if (restart) {
+      restart();
+    }
+    MessageConsumer consumer = replay(FROM_BEGINNING);
+    assertThat(numbers(receiveAll(consumer))).isEmpty();
+    try (XAConnection client = connectXa()) {
+      XAResource resource = client.createXASession().getXAResource();
+      resource.rollback(xid(1));
+      resource.commit(xid(2), false);
+    }
+    assertThat(numbers(receiveAll(consumer))).containsExactly(numbered(1, COUNT));
+    assertThat(staging()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2mb", "512kb"})
+  void aLoweredRetentionLimitDoesNotBlockACommittedBranch(String limit) throws Exception {
+    prepare(xid(1));
+    retention.setRetainBytes(limit);
+    restart();
+    try (XAConnection client = connectXa()) {
+      client.createXASession().getXAResource().commit(xid(1), false);
+    }
+    assertThat(staging()).isEmpty();
+    send("small");
+    List<String> expected = limit.equals("2mb") ? List.of("12", "small") : List.of("small");
+    assertThat(numbers(receiveAll(replay(FROM_BEGINNING)))).isEqualTo(expected);
+  }
+}
