@@ -34,6 +34,7 @@
     <module>examples</module>
     <module>examples/spring-boot</module>
     <module>perf-tests</module>
+    <module>compatibility</module>
   </modules>
 
   <properties>
@@ -71,6 +72,8 @@
     <jackson.version>2.22.1</jackson.version>
     <jakarta.resource.version>2.1.0</jakarta.resource.version>
     <jakarta.transaction.version>2.0.1</jakarta.transaction.version>
+    <japicmp.version>0.23.1</japicmp.version>
+    <javassist.version>3.30.2-GA</javassist.version>
     <jboss-logging.version>3.6.1.Final</jboss-logging.version>
     <jboss-transaction-spi.version>8.0.0.Final</jboss-transaction-spi.version>
     <jline.version>4.6.0</jline.version>
@@ -397,6 +400,16 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${japicmp.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.javassist</groupId>
+        <artifactId>javassist</artifactId>
+        <version>${javassist.version}</version>
       </dependency>
 
       <!-- ActiveMQ's own tests, and what they need beside what they bring -->

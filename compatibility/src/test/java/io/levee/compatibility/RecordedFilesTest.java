@@ -1,0 +1,24 @@
+package io.levee.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RecordedFilesTest {
+  @Test
+  void everyRecordedFileHasItsPinnedChecksum() throws IOException {
+    List<String> actual = new ArrayList<>();
+    for (String folder : List.of("api", "fixtures", "pins")) {
+      Archives.read(Resources.path(folder))
+          .forEach(
+              (name, bytes) -> actual.add(Resources.sha256(bytes) + "  " + folder + "/" + name));
+    }
+    assertThat(actual)
+        .as("Recorded files are never edited or regenerated; see docs/compatibility.md")
+        .containsExactlyInAnyOrderElementsOf(Files.readAllLines(Resources.path("SHA256SUMS")));
+  }
+}

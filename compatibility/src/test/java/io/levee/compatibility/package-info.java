@@ -1,0 +1,2 @@
+/** Helpers shared by the three checks of the compatibility gate; see docs/compatibility.md. */
+package io.levee.compatibility;

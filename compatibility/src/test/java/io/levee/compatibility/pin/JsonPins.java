@@ -1,0 +1,93 @@
+package io.levee.compatibility.pin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.compatibility.Resources;
+import io.levee.compatibility.fixture.Fixture;
+import io.levee.perf.result.Run;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Observes the path and type of each field in the JSON that the commands write. */
+final class JsonPins {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private JsonPins() {}
+
+  static List<String> outputs(Path scratch) throws Exception {
+    Path store = scratch.resolve("data");
+    new Fixture("format-1", "library", "closed").copyTo(store);
+    List<String> pins = new ArrayList<>();
+    for (String pin : fields("stats", levee("stats", "--json", store.toString()))) {
+      // These maps list only what is present, which depends on the data and the storage format.
+      pins.add(pin.replaceFirst("\\.(disk|deadLettersByOrigin)\\..*: ", ".$1.*: "));
+    }
+    pins.addAll(fields("xa list", levee("xa", "list", "--json", store.toString())));
+
+    Path run = scratch.resolve("run.json");
+    Run.read(Resources.path("scripts/perf-run.json")).write(run);
+    pins.addAll(fields("perf run", Files.readString(run)));
+    return pins;
+  }
+
+  static List<String> fields(String source, String json) throws IOException {
+    return leaves(json).entrySet().stream()
+        .map(
+            leaf ->
+                "%s %s: %s"
+                    .formatted(
+                        source,
+                        leaf.getKey().replaceAll("\\[\\d+]", "[]"),
+                        leaf.getValue().getNodeType()))
+        .toList();
+  }
+
+  /** The scalars and empty containers of a document, by paths such as {@code .items[0].name}. */
+  static Map<String, JsonNode> leaves(String json) throws IOException {
+    Map<String, JsonNode> leaves = new TreeMap<>();
+    collect("", JSON.readTree(json), leaves);
+    return leaves;
+  }
+
+  private static void collect(String path, JsonNode node, Map<String, JsonNode> leaves) {
+    if (node.isEmpty()) {
+      leaves.put(path, node);
+    } else if (node.isArray()) {
+      for (int i = 0; i < node.size(); i++) {
+        collect(path + "[" + i + "]", node.get(i), leaves);
+      }
+    } else {
+      node.properties()
+          .forEach(field -> collect(path + "." + field.getKey(), field.getValue(), leaves));
+    }
+  }
+
+  /** Runs the command and returns its standard output; a migration may log to standard error. */
+  private static String levee(String... arguments) throws IOException, InterruptedException {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                CommandPins.LEVEE_MAIN));
+    command.addAll(List.of(arguments));
+    Process process =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    if (process.waitFor() != 0) {
+      throw new IOException(
+          "levee %s exited with %d".formatted(String.join(" ", arguments), process.exitValue()));
+    }
+    return output;
+  }
+}

@@ -1,0 +1,46 @@
+package io.levee.compatibility.pin;
+
+import io.levee.compatibility.fixture.Fixture;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.micrometer.StoreMeters;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Observes the embedded store's meters and error codes. */
+final class LibraryPins {
+  private LibraryPins() {}
+
+  static List<String> meters(Path scratch) {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    try (MessageStore store = LevelDbMessageStore.open(scratch, Fixture.OPTIONS)) {
+      new StoreMeters(store).bindTo(registry);
+    }
+    List<String> pins = new ArrayList<>();
+    for (Meter meter : registry.getMeters()) {
+      Meter.Id id = meter.getId();
+      pins.add(
+          id.getName()
+              + ": "
+              + id.getType()
+              + (id.getBaseUnit() == null ? "" : " in " + id.getBaseUnit()));
+      id.getTags()
+          .forEach(tag -> pins.add(id.getName() + " " + tag.getKey() + "=" + tag.getValue()));
+    }
+    return pins;
+  }
+
+  static List<String> errorCodes() {
+    return Stream.concat(
+            Stream.of(StoreException.Code.values())
+                .map(code -> "StoreException " + code.name() + ": " + code.category().name()),
+            Stream.of(EngineException.Code.values()).map(code -> "EngineException " + code.name()))
+        .toList();
+  }
+}

@@ -1,0 +1,33 @@
+package io.levee.compatibility.pin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.compatibility.Resources;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class PinTest {
+  @ParameterizedTest
+  @EnumSource
+  void everyPinStillHolds(Surface surface, @TempDir Path scratch) throws Exception {
+    Set<String> pins = new TreeSet<>();
+    try (var baselines = Files.newDirectoryStream(Resources.path("pins"))) {
+      for (Path baseline : baselines) {
+        pins.addAll(Files.readAllLines(baseline.resolve(surface.fileName())));
+      }
+    }
+    assertThat(pins).isNotEmpty();
+
+    pins.removeAll(surface.observe(scratch));
+    assertThat(pins)
+        .as(
+            "Lines of %s that no longer hold. Keep the old name beside the new one",
+            surface.fileName())
+        .isEmpty();
+  }
+}

@@ -1,0 +1,35 @@
+package io.levee.compatibility.pin;
+
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** A group of public names. Each is observed as lines of text, one fact per line. */
+enum Surface {
+  COMMANDS,
+  JSON_FIELDS,
+  BEAN_PROPERTIES,
+  JMX,
+  METERS,
+  ERROR_CODES,
+  SHELL;
+
+  String fileName() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-') + ".txt";
+  }
+
+  /** Observes the build on the class path, using an empty directory for stores. */
+  SortedSet<String> observe(Path scratch) throws Exception {
+    return new TreeSet<>(
+        switch (this) {
+          case COMMANDS -> CommandPins.commands();
+          case JSON_FIELDS -> JsonPins.outputs(scratch);
+          case BEAN_PROPERTIES -> AdapterPins.beanProperties();
+          case JMX -> AdapterPins.jmx(scratch);
+          case METERS -> LibraryPins.meters(scratch);
+          case ERROR_CODES -> LibraryPins.errorCodes();
+          case SHELL -> ShellPins.answers(scratch);
+        });
+  }
+}

@@ -1,0 +1,2 @@
+/** Pins the names that scripts, configuration files and dashboards depend on. */
+package io.levee.compatibility.pin;
