@@ -292,7 +292,7 @@
       <id>activemq-6.1</id>
       <properties>
         <!-- They are about what only newer versions have. -->
-        <levee.newer.tests>**/RangeRecoveryTest.java,**/OldestActiveMqTest.java</levee.newer.tests>
+        <levee.newer.tests>**/RangeRecoveryTest.java,**/OldestActiveMqTest.java,**/LoggedTopicRefusalTest.java</levee.newer.tests>
       </properties>
       <build>
         <plugins>

@@ -170,6 +170,7 @@ final class LoggedTopicBrokerTest extends ReplayCase {
 
   @Test
   void eachSendCountsOnceAgainstMaxUncommittedCount() throws Exception {
+    allTopics.setAdvisoryForDelivery(false);
     broker.setMaxUncommittedCount(10);
     Session transacted = connection.createSession(true, Session.SESSION_TRANSACTED);
     for (String topic : BOTH) {
