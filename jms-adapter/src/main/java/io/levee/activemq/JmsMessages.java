@@ -104,7 +104,7 @@ final class JmsMessages {
     whole.put(header.slice(PREFIX_BYTES, split - PREFIX_BYTES)).put(content.asBuffer());
     whole.put(header.slice(split, header.limit() - split));
 
-    Bytes id = Bytes.utf8(name.toString());
+    Bytes id = Bytes.utf8(name.copy().toString()); // the original would cache the text
     ByteBuffer rest = ByteBuffer.allocate(PREFIX_BYTES + id.size());
     rest.put(header.slice(0, CONTENT_AT)).putInt(ALL_IN_BODY).put(id.asBuffer());
     return new io.levee.store.Message(

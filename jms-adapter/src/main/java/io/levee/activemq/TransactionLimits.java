@@ -20,7 +20,7 @@ record TransactionLimits(long maxBodyBytes, long maxBatchBytes, LongSupplier bro
   private static final long ENQUEUE_BYTES = 256;
 
   /** Measured peak heap of a commit, per byte counted above. */
-  private static final long HEAP_PER_BATCH_BYTE = 4;
+  private static final double HEAP_PER_BATCH_BYTE = 3.5;
 
   /** The broker's own heap, apart from messages. */
   private static final long BASE_HEAP_BYTES = 32 << 20;
@@ -55,22 +55,30 @@ record TransactionLimits(long maxBodyBytes, long maxBatchBytes, LongSupplier bro
               .formatted(sends + otherOperations, bytes, maxBatchBytes));
     }
     if (bytes > ORDINARY_BATCH_BYTES) {
-      requireHeap(sends + otherOperations, bytes * HEAP_PER_BATCH_BYTE);
+      requireHeap(sends + otherOperations, (long) (bytes * HEAP_PER_BATCH_BYTE));
     }
   }
 
   private void requireHeap(int operations, long needed) {
-    // Each estimate can be too high: the JVM counts garbage, the broker counts shared bodies twice.
-    Runtime jvm = Runtime.getRuntime();
-    long used =
-        Math.min(
-            jvm.totalMemory() - jvm.freeMemory(), BASE_HEAP_BYTES + brokerMemoryBytes.getAsLong());
-    long free = jvm.maxMemory() - used;
+    // Both estimates are cautious: the JVM counts garbage, and the broker counts shared bodies
+    // once per queue. A full collection is the last resort before a refusal.
+    long unaccounted =
+        Runtime.getRuntime().maxMemory() - BASE_HEAP_BYTES - brokerMemoryBytes.getAsLong();
+    if (needed <= freeHeap() || 2 * needed <= unaccounted) {
+      return;
+    }
+    System.gc();
+    long free = freeHeap();
     if (needed > free) {
       throw new StoreException(
           Code.TRANSACTION_TOO_LARGE,
           "Committing %d operations needs about %d MiB of heap; the broker has %d MiB free. Commit more often, or raise the broker's -Xmx."
               .formatted(operations, needed >> 20, free >> 20));
     }
+  }
+
+  private static long freeHeap() {
+    Runtime jvm = Runtime.getRuntime();
+    return jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory();
   }
 }

@@ -5,6 +5,7 @@ import io.levee.store.Content;
 import io.levee.store.Message;
 import io.levee.store.Message.Body;
 import io.levee.store.Message.Inline;
+import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class WriteAheadBodies {
   private final List<Message> messages = new ArrayList<>(1);
   private final List<MessageId> unwritten = new ArrayList<>(1);
   private long unwrittenBytes;
+  private Bytes lastProducer = Bytes.EMPTY;
 
   WriteAheadBodies(MessageStore store, long maxBodyBytes) {
     this.store = store;
@@ -73,12 +75,19 @@ final class WriteAheadBodies {
           new Message(
               message.header(),
               body,
-              message.identity(),
+              message.identity().map(this::withSharedProducer),
               message.expiresAtMillis(),
               message.lane()));
     }
     unwritten.clear();
     unwrittenBytes = 0;
+  }
+
+  private MessageIdentity withSharedProducer(MessageIdentity identity) {
+    if (!identity.producer().equals(lastProducer)) {
+      lastProducer = identity.producer();
+    }
+    return new MessageIdentity(lastProducer, identity.sequence());
   }
 
   private Message withSmallHeader(MessageId id, Message message) {

@@ -33,8 +33,18 @@ final class BrokerProcess implements AutoCloseable {
 
   /** The same at a port where clients look for it again; 0 for any. */
   static BrokerProcess start(Path directory, int port) throws IOException {
+    return start(directory, port, List.of());
+  }
+
+  /** Starts a broker with {@code -Xmx} set to {@code heap}; its memory limit is 70 % of that. */
+  static BrokerProcess withHeap(Path directory, String heap) throws IOException {
+    return start(directory, 0, List.of("-Xmx" + heap, "-XX:+ExitOnOutOfMemoryError"));
+  }
+
+  private static BrokerProcess start(Path directory, int port, List<String> jvmArgs)
+      throws IOException {
     ForkedJvm process =
-        ForkedJvm.start(BrokerProcess.class, directory.toString(), Integer.toString(port));
+        ForkedJvm.start(jvmArgs, BrokerProcess.class, directory.toString(), Integer.toString(port));
     return new BrokerProcess(process, process.awaitLine(PORT));
   }
 

@@ -18,6 +18,7 @@ import picocli.CommandLine.ParseResult;
       HeadLatency.class,
       Reclaim.class,
       FlatHeap.class,
+      LargeTransaction.class,
       DurableSubscriptions.class,
       ManyQueues.class,
       BrokerRestarts.class,

@@ -93,4 +93,10 @@ class ScenariosTest {
     assertThat(status).isIn(0, Scenario.NOT_HELD);
     return Files.readString(json);
   }
+
+  @Test
+  void largeTransaction() throws Exception {
+    assertThat(run("large-transaction", "--messages=30", "--heap=96m"))
+        .contains("\"stored\": 30.0", "extra_heap");
+  }
 }

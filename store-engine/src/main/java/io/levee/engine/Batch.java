@@ -76,7 +76,7 @@ public final class Batch {
   /** Adds a put of the first {@code valueLength} bytes of {@code value}; both are copied. */
   public void put(byte[] key, byte[] value, int valueLength) {
     Objects.checkFromIndexSize(0, valueLength, value.length);
-    reserve(1 + 5 + key.length + 5 + valueLength);
+    reserve(putBytes(key.length, valueLength));
     bytes[length++] = PUT;
     append(key, key.length);
     append(value, valueLength);
@@ -85,7 +85,7 @@ public final class Batch {
 
   /** Adds a delete of {@code key}; deleting what is not there is not an error. */
   public void delete(byte[] key) {
-    reserve(1 + 5 + key.length);
+    reserve(deleteBytes(key.length));
     bytes[length++] = DELETE;
     append(key, key.length);
     operations++;
@@ -165,7 +165,8 @@ public final class Batch {
     length += partLength;
   }
 
-  private void reserve(int more) {
+  /** Makes room for {@code more} bytes, so that a large batch is allocated once. */
+  public void reserve(int more) {
     if (bytes.length - length < more) {
       bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(length, more), bytes.length * 2));
     }

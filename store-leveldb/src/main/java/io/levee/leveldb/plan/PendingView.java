@@ -85,6 +85,16 @@ public final class PendingView implements WriteSet {
 
   /** Moves everything that is pending into {@code batch}, each key once. */
   public void drainTo(Batch batch, KeyObserver observer) {
+    long size = 0;
+    for (Map.Entry<Bytes, Optional<byte[]>> entry : written.entrySet()) {
+      int keyLength = entry.getKey().size();
+      Optional<byte[]> value = entry.getValue();
+      size +=
+          value.isPresent()
+              ? Batch.putBytes(keyLength, value.get().length)
+              : Batch.deleteBytes(keyLength);
+    }
+    batch.reserve(Math.toIntExact(size));
     Iterator<Map.Entry<Bytes, Optional<byte[]>>> entries = written.entrySet().iterator();
     while (entries.hasNext()) {
       Map.Entry<Bytes, Optional<byte[]>> entry = entries.next();

@@ -1,0 +1,126 @@
+package io.levee.activemq;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.TransactedClient.Kind;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Destination;
+import io.levee.store.DiskHolder;
+import jakarta.jms.Session;
+import jakarta.jms.TransactionRolledBackException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Large transactions on a broker process with little heap, which is killed at the end. */
+@Timeout(300)
+final class SmallHeapTest {
+
+  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
+  private static final int BODY = 50_000;
+
+  @TempDir Path directory;
+
+  private static String url(BrokerProcess broker) {
+    return broker.connections().getBrokerURL();
+  }
+
+  /** Also asserts that housekeeping leaves no uncommitted body. */
+  private long storedAfterRecovery() {
+    try (LevelDbMessageStore store =
+        LevelDbMessageStore.openExisting(directory.resolve("levee/store"), StoreOptions.DEFAULT)) {
+      store.runHousekeeping();
+      assertThat(store.diskUse(100).holders())
+          .extracting(DiskHolder::kind)
+          .doesNotContain(DiskHolder.Kind.UNFINISHED_BODIES);
+      return store.find(Destination.queue("orders")).orElseThrow().messageCount();
+    }
+  }
+
+  /** Closing the client fails if it has not yet noticed the kill. */
+  private static void kill(BrokerProcess broker, TransactedClient client) {
+    broker.kill();
+    await().until(client.connection::isTransportFailed);
+  }
+
+  @Test
+  void aTransactionOf120MbCommitsIn256Mib() throws Exception {
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
+        TransactedClient client = new TransactedClient(url(broker), Kind.LOCAL)) {
+      client.send(QUEUE, 2400, BODY, 0);
+      client.commit();
+    }
+    assertThat(storedAfterRecovery()).isEqualTo(2400);
+  }
+
+  @Test
+  void aBranchOf120MbIsPreparedIn256MibAndCommittedAfterAKill() throws Exception {
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
+        TransactedClient client = new TransactedClient(url(broker), Kind.XA_TWO_PHASE)) {
+      client.begin();
+      client.send(QUEUE, 2400, BODY, 0);
+      client.prepare();
+    }
+    assertThat(storedAfterRecovery()).isZero();
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
+        TransactedClient manager = new TransactedClient(url(broker), Kind.XA_TWO_PHASE);
+        TransactedClient reader = new TransactedClient(url(broker), Kind.LOCAL)) {
+      manager.resource().commit(XaBrokerCase.xid(1), false);
+      Session session = reader.connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+      TransactedClient.expect(session.createConsumer(QUEUE), 2400, BODY, 0);
+    }
+  }
+
+  @Test
+  void aKillBeforeTheCommitLeavesNothing() throws Exception {
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
+        TransactedClient client = new TransactedClient(url(broker), Kind.LOCAL)) {
+      client.send(QUEUE, 400, BODY, 0);
+      kill(broker, client);
+    }
+    assertThat(storedAfterRecovery()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {20, 150})
+  void aKillDuringTheCommitLeavesAllOrNothing(int afterMillis) throws Exception {
+    Throwable failure;
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "256m");
+        TransactedClient client = new TransactedClient(url(broker), Kind.LOCAL)) {
+      client.send(QUEUE, 2400, BODY, 0);
+      CompletableFuture<Void> killed =
+          CompletableFuture.runAsync(
+              () -> kill(broker, client),
+              CompletableFuture.delayedExecutor(afterMillis, TimeUnit.MILLISECONDS));
+      failure = catchThrowable(client::commit);
+      killed.join();
+    }
+    assertThat(storedAfterRecovery()).isIn(failure == null ? List.of(2400L) : List.of(0L, 2400L));
+  }
+
+  @Test
+  void aCommitThatWouldExhaustTheHeapIsRefusedAndTheBrokerGoesOn() throws Exception {
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "96m");
+        TransactedClient client = new TransactedClient(url(broker), Kind.LOCAL)) {
+      client.send(QUEUE, 55_000, 1, 0);
+      assertThatThrownBy(client::commit)
+          .isInstanceOf(TransactionRolledBackException.class)
+          .hasMessageContainingAll("TRANSACTION_TOO_LARGE", "-Xmx");
+
+      client.send(QUEUE, 1, 1, 0);
+      client.commit();
+    }
+    assertThat(storedAfterRecovery()).isEqualTo(1);
+  }
+}

@@ -1,0 +1,124 @@
+package io.levee.perf;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.command.ActiveMQQueue;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * The heap that one large JMS transaction needs beyond its bodies, which the broker itself holds
+ * until the commit. The figure is an upper bound for the store: it includes the broker's message
+ * objects and the client. The live heap is sampled by full collections, so times mean nothing here.
+ */
+@Command(name = "large-transaction", description = "Extra heap during one large JMS transaction.")
+final class LargeTransaction extends Scenario {
+
+  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
+  private static final double MIB = 1 << 20;
+  private static final double MAX_EXTRA_MIB = 32;
+  private static final long SAMPLE_MILLIS = 5;
+
+  @Option(names = "--messages", description = "Messages in the transaction.", defaultValue = "600")
+  private int messages;
+
+  @Option(names = "--bytes", description = "Bytes in each body.", defaultValue = "200000")
+  private int bodyBytes;
+
+  @Option(names = "--heap", description = "Heap of the process.", defaultValue = "256m")
+  private String heap;
+
+  @Option(names = "--here", description = "Measures in this process, not in one of its own.")
+  private boolean here;
+
+  private final AtomicLong sentBytes = new AtomicLong();
+  private final AtomicLong peakBytes = new AtomicLong();
+
+  @Override
+  void measure(Workplace workplace, Report report) throws Exception {
+    if (!here) {
+      List<String> command =
+          new ArrayList<>(List.of("large-transaction", "--here", "--dir=" + directory()));
+      command.addAll(List.of("--messages=" + messages, "--bytes=" + bodyBytes));
+      json().ifPresent(file -> command.add("--json=" + file));
+      report.partEnded(Fork.run(heap, command));
+      return;
+    }
+    BrokerService broker = new BrokerService();
+    broker.setUseJmx(false);
+    broker.setDataDirectoryFile(workplace.fresh("broker").toFile());
+    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
+    broker.getSystemUsage().getMemoryUsage().setPercentOfJvmHeap(70);
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    TransportConnector connector = broker.addConnector("tcp://127.0.0.1:0");
+    broker.start();
+    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(connector.getConnectUri());
+    factory.setAlwaysSyncSend(true); // so that the broker holds all that is counted as sent
+    try (Connection connection = factory.createConnection()) {
+      Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
+      long idle = liveHeap();
+      sendWhileSampling(session);
+      report.figure("heap_limit", Runtime.getRuntime().maxMemory() / MIB, "MiB");
+      report.figure("transaction", sentBytes.get() / 1e6, "MB");
+      int stored = broker.getDestination(QUEUE).getMessageStore().getMessageCount();
+      report.atLeast("stored", stored, messages, "messages");
+      report.atMost("extra_heap", (peakBytes.get() - idle) / MIB, MAX_EXTRA_MIB, "MiB");
+      broker.removeDestination(QUEUE);
+      report.figure("retained_heap", (liveHeap() - idle) / MIB, "MiB");
+    } finally {
+      broker.stop();
+    }
+  }
+
+  private void sendWhileSampling(Session session) throws JMSException {
+    byte[] body = new byte[bodyBytes];
+    new Random(1).nextBytes(body);
+    MessageProducer producer = session.createProducer(QUEUE);
+    ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
+    Future<?> sampling =
+        sampler.scheduleWithFixedDelay(this::sample, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+    try {
+      for (int i = 0; i < messages; i++) {
+        BytesMessage message = session.createBytesMessage();
+        message.writeBytes(body);
+        producer.send(message);
+        sentBytes.addAndGet(bodyBytes);
+      }
+      session.commit();
+      sample();
+    } finally {
+      sampling.cancel(false);
+      sampler.shutdown();
+    }
+  }
+
+  private void sample() {
+    long bodies = sentBytes.get();
+    peakBytes.accumulateAndGet(liveHeap() - bodies, Math::max);
+  }
+
+  private static long liveHeap() {
+    System.gc();
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP)
+        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+        .sum();
+  }
+}
