@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.store.topic.TopicOptions;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -17,6 +18,10 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.virtual.CompositeTopic;
+import org.apache.activemq.broker.region.virtual.VirtualDestination;
+import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +38,12 @@ final class StagedAppendsTest extends ReplayCase {
   @Override
   void configure(BrokerService toBeStarted) {
     plugin.setPolicies(List.of(retention));
+    CompositeTopic twice = new CompositeTopic();
+    twice.setName("twice");
+    twice.setForwardTo(List.of(new ActiveMQTopic(TOPIC), new ActiveMQTopic(TOPIC)));
+    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
+    virtual.setVirtualDestinations(new VirtualDestination[] {twice});
+    toBeStarted.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
   }
 
   private static void sendLarge(Session sender, String topic) throws JMSException {
@@ -85,6 +96,36 @@ final class StagedAppendsTest extends ReplayCase {
     assertThatThrownBy(sender::commit).hasMessageContaining("TOPIC_RETAIN_EXCEEDED");
     assertThat(staging()).isEmpty();
     assertThat(numbers(receiveAll(replay(FROM_BEGINNING)))).isEmpty();
+  }
+
+  /** Commits a transaction whose middle message cannot be published: its log is missing. */
+  private void commitWithARefusedPublish() throws Exception {
+    try (Connection client = connect("?jms.alwaysSyncSend=true")) {
+      Session sender = client.createSession(true, Session.SESSION_TRANSACTED);
+      sendLarge(sender, TOPIC);
+      send(sender, "news.b", "refused");
+      send(sender, TOPIC, "next");
+      send(sender, "twice", "forwarded");
+      adapter.gate().tell(store -> store.topics().drop("topic://news.b"));
+      sender.commit();
+    }
+  }
+
+  @Test
+  void aRefusedPublishIsRetriedFromWhereItStopped() throws Exception {
+    MessageConsumer consumer = replay(FROM_BEGINNING);
+    commitWithARefusedPublish();
+    assertThat(numbers(receive(consumer, COUNT))).containsExactly(numbered(1, COUNT));
+    assertThat(receiveAll(consumer)).as("not even copies with equal ids jump ahead").isEmpty();
+    assertThat(staging()).hasSize(1);
+
+    adapter.gate().tell(store -> store.topics().create("topic://news.b", TopicOptions.KEEP_ALL));
+    assertThat(receive(consumer, 2)).containsExactly("next", "forwarded");
+    await().atMost(Duration.ofMinutes(1)).until(() -> staging().isEmpty());
+    assertThat(receiveAll(consumer)).isEmpty();
+    send(session, "news.b", "later");
+    assertThat(receive(session.createConsumer(new ActiveMQTopic("news.b"), FROM_BEGINNING), 2))
+        .containsExactly("refused", "later");
   }
 
   private XAConnection connectXa() throws JMSException {

@@ -1,11 +1,13 @@
 package io.levee.activemq.replay;
 
+import java.lang.reflect.Field;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.jmx.ManagedRegionBroker;
 import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFactoryImpl;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Topic;
@@ -13,7 +15,8 @@ import org.apache.activemq.command.ActiveMQDestination;
 
 /**
  * Replaces each newly created topic that has a log with a {@link LoggedTopic}. Plug-ins are
- * installed too late to supply the broker's destination factory.
+ * installed too late to supply the broker's destination factory. A topic from a custom factory is
+ * wrapped instead, to keep its class and settings.
  */
 final class LoggedTopics implements DestinationInterceptor {
 
@@ -47,26 +50,33 @@ final class LoggedTopics implements DestinationInterceptor {
     ActiveMQDestination name = destination.getActiveMQDestination();
     // Runtime reconfiguration intercepts running destinations again.
     boolean running = regions.getDestinationMap(name).containsKey(name);
-    if (running || destination instanceof LoggedTopic || !log.keeps(name)) {
+    if (running
+        || destination instanceof LoggedTopic
+        || destination instanceof LoggedCustomTopic
+        || !log.keeps(name)) {
       return destination;
     }
-    if (destination.getClass() != Topic.class) {
-      throw new IllegalStateException(
-          "Cannot log %s: a custom destination factory created it as %s. Exclude it from the TopicLogPlugin's policies."
-              .formatted(name, destination.getClass().getName()));
-    }
     try {
-      return replace((Topic) destination);
+      log.open(name);
+      log.places(name).forEach(consumer -> consumers.awaitBack(log, name, consumer));
+      return destination.getClass() == Topic.class && hasDefaultFactory()
+          ? replace((Topic) destination)
+          : new LoggedCustomTopic(destination, log, consumers);
     } catch (Exception e) {
       throw new IllegalStateException("Cannot open the log of " + name + ": " + e.getMessage(), e);
     }
   }
 
+  /** ActiveMQ has no getter for this protected field. */
+  private boolean hasDefaultFactory() throws ReflectiveOperationException {
+    Field factory = RegionBroker.class.getDeclaredField("destinationFactory");
+    factory.setAccessible(true);
+    return factory.get(regions).getClass() == DestinationFactoryImpl.class;
+  }
+
   private LoggedTopic replace(Topic plain) throws Exception {
     ActiveMQDestination name = plain.getActiveMQDestination();
     discard(plain);
-    log.open(name);
-    log.places(name).forEach(consumer -> consumers.awaitBack(log, name, consumer));
     LoggedTopic logged = LoggedTopic.like(plain, regions.getBrokerService(), log, consumers);
     if (regions instanceof ManagedRegionBroker jmx) {
       jmx.register(name, logged);

@@ -58,7 +58,7 @@ public final class ReplayBroker extends BrokerFilter {
    *     go on where it was
    */
   public static Broker install(Broker broker, MessageLog log, long reconnectMillis) {
-    return new ReplayBroker(broker, log, reconnectMillis);
+    return new ReplayBroker(new MovedSubscriptions(broker), log, reconnectMillis);
   }
 
   @Override
