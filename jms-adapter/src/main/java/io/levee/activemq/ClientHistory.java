@@ -25,8 +25,9 @@ final class ClientHistory {
   private final Map<ConsumerId, Subscription> consumers = new HashMap<>();
   private final Map<TransactionId, TransactionWork> awaitingReplay = new HashMap<>();
   private final boolean lossKnown;
+  private final boolean hadMessages;
   private boolean replaying;
-  private boolean hadMessages;
+  private boolean unseenMessages;
   private boolean hasMessages;
 
   /** {@code loss} is empty if this broker did not see the previous connection end. */
@@ -52,7 +53,7 @@ final class ClientHistory {
   synchronized void consumerAdded(
       ConsumerId id, Subscription subscription, boolean mayHaveReceived) {
     consumers.put(id, subscription);
-    hadMessages |= mayHaveReceived;
+    unseenMessages |= mayHaveReceived;
   }
 
   synchronized boolean tracks(ConsumerId id) {
@@ -65,18 +66,26 @@ final class ClientHistory {
         connectionLost && subscription != null && subscription.getDispatchedQueueSize() > 0;
   }
 
-  /**
-   * Starts tracking a transaction. A client restores its consumers before its transactions. It
-   * begins a local transaction only to do something in it, so there any consumer is reason for
-   * doubt, whereas transaction managers routinely begin empty ones.
-   */
+  /** Starts tracking a transaction. A client restores its consumers before its transactions. */
   synchronized TransactionWork begin(TransactionId id) {
     TransactionWork earlier = awaitingReplay.remove(id);
     boolean mayHaveAcknowledged =
         (replaying || earlier != null)
             && !consumers.isEmpty()
-            && (hadMessages || (!lossKnown && id.isLocalTransaction()));
+            && (unseenMessages || mayHaveLostInTransit(id));
     return new TransactionWork(this, mayHaveAcknowledged, Optional.ofNullable(earlier));
+  }
+
+  /**
+   * A client begins a local transaction only to do something in it, so an unknown past is reason
+   * for doubt. An XA branch ends with a round trip: either its acknowledgements arrived, or the
+   * client rolls it back itself. Only connection consumers (resource adapters) fail to do that.
+   */
+  private boolean mayHaveLostInTransit(TransactionId id) {
+    return id.isLocalTransaction()
+        ? hadMessages || !lossKnown
+        : hadMessages
+            && consumers.keySet().stream().anyMatch(consumer -> consumer.getSessionId() < 0);
   }
 
   /** The client sent something that it does not replay, so what it begins from now on is new. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
@@ -127,6 +128,9 @@ final class ReplayedTransactions extends BrokerFilter {
 
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    if (isReplayOfPrepared(producer.getConnectionContext(), message.getTransactionId())) {
+      return;
+    }
     workOf(message.getTransactionId()).ifPresent(TransactionWork::sent);
     super.send(producer, message);
   }
@@ -145,6 +149,9 @@ final class ReplayedTransactions extends BrokerFilter {
 
   @Override
   public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    if (isReplayOfPrepared(context, id)) {
+      return XAResource.XA_OK;
+    }
     requireNothingLost(context, id);
     return super.prepareTransaction(context, id);
   }
@@ -162,6 +169,17 @@ final class ReplayedTransactions extends BrokerFilter {
     super.rollbackTransaction(context, id);
   }
 
+  /**
+   * A client also replays a prepared branch, which has survived. The broker would dispatch its
+   * messages twice, and durable subscriptions would then drop them as duplicates.
+   */
+  private boolean isReplayOfPrepared(ConnectionContext context, TransactionId id) throws Exception {
+    return id != null
+        && id.isXATransaction()
+        && context.isReconnect()
+        && transaction(context, id).isPrepared();
+  }
+
   private void requireNothingLost(ConnectionContext context, TransactionId id) throws Exception {
     TransactionWork work = open.remove(id);
     if (work == null) {
@@ -171,7 +189,8 @@ final class ReplayedTransactions extends BrokerFilter {
     if (client != null) {
       client.replayEnded();
     }
-    if (work.isIncomplete() || (work.isSuspectIfEmpty() && isEmpty(context, id))) {
+    if (work.isIncomplete()
+        || (context.isReconnect() && work.isSuspectIfEmpty() && isEmpty(context, id))) {
       super.rollbackTransaction(context, id);
       throw rolledBack(id);
     }

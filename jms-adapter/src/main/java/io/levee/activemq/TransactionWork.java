@@ -57,9 +57,10 @@ final class TransactionWork {
 
   /**
    * Whether lost acknowledgements would explain why the broker's transaction is empty. A send that
-   * the broker drops, such as an expired one, leaves it empty too.
+   * the broker drops, such as an expired one, leaves it empty too. Acknowledgements that arrive
+   * before the first dispatch on a new connection are ignored, and so lost.
    */
   synchronized boolean isSuspectIfEmpty() {
-    return mayHaveAcknowledged && !sent;
+    return (mayHaveAcknowledged || !acknowledged.isEmpty()) && !sent;
   }
 }

@@ -9,20 +9,18 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
+import jakarta.jms.ServerSession;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
-import org.apache.activemq.command.MessageAck;
-import org.apache.activemq.transport.Transport;
-import org.apache.activemq.transport.TransportFilter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -241,34 +239,56 @@ final class ReplayedTransactionsTest extends FailoverCase {
   }
 
   @Test
-  void anAcknowledgementThatNeverReachedTheBrokerRollsBack() throws Exception {
-    start(Store.LEVEE);
-    client =
-        connect(
-            new ActiveMQXAConnectionFactory(url()) {
-              @Override
-              protected Transport createTransport() throws JMSException {
-                return new WithoutAcks(super.createTransport());
-              }
-            });
-    session = ((XAConnection) client).createXASession();
-    resource = session.getXAResource();
-    receiveInBranch(session.createConsumer(A), A);
+  void aConnectionConsumersAcknowledgementLostInTransitRollsBack() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    put(A, "first");
+    CountDownLatch dispatched = new CountDownLatch(1);
+    ServerSession worker =
+        new ServerSession() {
+          @Override
+          public Session getSession() {
+            return session;
+          }
+
+          @Override
+          public void start() {
+            dispatched.countDown(); // the broker sees no acknowledgement
+          }
+        };
+    client.createConnectionConsumer(A, null, () -> worker, 1);
+    eventually(() -> dispatched.getCount() == 0);
+    begin();
     end();
     reconnect(client);
     assertRolledBack();
   }
 
-  private static final class WithoutAcks extends TransportFilter {
-    WithoutAcks(Transport next) {
-      super(next);
-    }
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void anEmptyXaTransactionCommitsBesidePrefetchedMessages(Store store) throws Exception {
+    startWithXaClient(store);
+    put(A, "first");
+    awaitPrefetched(session.createConsumer(A), 1);
+    reconnect(client);
+    begin();
+    end();
+    assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
+  }
 
-    @Override
-    public void oneway(Object command) throws IOException {
-      if (!(command instanceof MessageAck)) {
-        super.oneway(command);
-      }
-    }
+  @Test
+  void aReplayedPreparedBranchPublishesEachMessageOnce() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    MessageConsumer subscriber =
+        connect().createSession(Session.AUTO_ACKNOWLEDGE).createDurableSubscriber(TOPIC, "durable");
+    begin();
+    send(session, TOPIC, "1");
+    send(session, TOPIC, "2");
+    end();
+    resource.prepare(xid);
+    reconnect(client);
+    commit(); // prepares again, like a client whose answer was lost
+    assertThat(receive(subscriber, 2)).containsExactly("1", "2");
+    assertThat(broker.getDestination(TOPIC).getDestinationStatistics().getEnqueues().getCount())
+        .isEqualTo(2);
   }
 }
