@@ -7,8 +7,14 @@ import org.apache.activemq.command.Message;
 /** The limits of one message in a log topic, which stores it whole instead of streaming it. */
 final class AppendLimits {
 
-  /** Packing and staging copy a message about twice as often as an enqueue does. */
-  private static final long COPY_FACTOR = 2;
+  /** Measured peak heap per message byte, with a margin. */
+  static final long HEAP_PER_APPENDED_BYTE = 5;
+
+  /** A staged message is also read back. */
+  static final long HEAP_PER_STAGED_BYTE = 7;
+
+  /** An ordinary group commit needs this much, so it is never refused. */
+  private static final long ORDINARY_HEAP_BYTES = 14 << 20;
 
   private final LeveePersistenceAdapter adapter;
   private final LongSupplier brokerMemoryBytes;
@@ -20,15 +26,19 @@ final class AppendLimits {
 
   /** Refuses a message before it is copied for the first time. */
   void require(Message message) throws IOException {
-    limits().requireSize(message);
+    message.beforeMarshall(null);
     if (message.getContent() != null) {
-      adapter.gate().tell(store -> requireHeap(message.getContent().getLength()));
+      adapter
+          .gate()
+          .tell(store -> requireHeap(message.getContent().getLength() * HEAP_PER_APPENDED_BYTE));
     }
   }
 
   /** Running out of memory in the committer would stop the broker. */
-  void requireHeap(long messageBytes) {
-    limits().requireRoom(1, 0, messageBytes * COPY_FACTOR);
+  void requireHeap(long needed) {
+    if (needed > ORDINARY_HEAP_BYTES) {
+      limits().requireHeap(1, needed);
+    }
   }
 
   /** Without a batch limit: the store checks that against the actual size. */

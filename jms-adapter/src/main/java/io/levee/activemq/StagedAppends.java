@@ -42,7 +42,7 @@ final class StagedAppends {
   private static final class Appends {
     final Map<String, Total> byTopic = new HashMap<>();
     long bytes;
-    long largest;
+    long peakHeap;
     StagingTopic staging;
   }
 
@@ -71,15 +71,20 @@ final class StagedAppends {
           Appends appends = open.computeIfAbsent(tx, unused -> new Appends());
           synchronized (appends) {
             Total total = appends.byTopic.merge(topic, new Total(1, message.size()), Total::plus);
+            // Staging one large message only adds copies, unless a prepare would copy it too.
+            boolean startsInline = appends.bytes < INLINE_BYTES && branch.isEmpty();
             appends.bytes += message.size();
-            if (appends.bytes <= INLINE_BYTES) {
+            boolean inline = startsInline || appends.bytes <= INLINE_BYTES;
+            long factor =
+                inline ? AppendLimits.HEAP_PER_APPENDED_BYTE : AppendLimits.HEAP_PER_STAGED_BYTE;
+            appends.peakHeap = Math.max(appends.peakHeap, message.size() * factor);
+            if (inline) {
               tx.join(operations -> operations.append(topic, message));
               return;
             }
             requireRetained(store.topics().get(topic).info(), total);
-            // Publishing copies the largest message again, while the broker holds all of them.
-            appends.largest = Math.max(appends.largest, message.size());
-            limits.requireHeap(appends.largest);
+            // The commit copies the largest message again, while the broker holds all of them.
+            limits.requireHeap(appends.peakHeap);
             if (appends.staging == null) {
               appends.staging = StagingTopic.create(store, branch);
               transaction.addSynchronization(resolveAtEnd(appends.staging, published));

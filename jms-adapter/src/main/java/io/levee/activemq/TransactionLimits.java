@@ -59,7 +59,7 @@ record TransactionLimits(long maxBodyBytes, long maxBatchBytes, LongSupplier bro
     }
   }
 
-  private void requireHeap(int operations, long needed) {
+  void requireHeap(int operations, long needed) {
     // Both estimates are cautious: the JVM counts garbage, and the broker counts shared bodies
     // once per queue. A full collection is the last resort before a refusal.
     long unaccounted =

@@ -87,12 +87,12 @@ final class LoggedCustomTopicTest extends ReplayCase {
   void onlyCommittedSendsAreReplayed() throws Exception {
     MessageConsumer consumer = replay(FROM_BEGINNING);
     Session sender = connection.createSession(true, Session.SESSION_TRANSACTED);
-    for (String text : new String[] {"inline", "staged" + " ".repeat(3 << 20)}) {
-      send(sender, TOPIC, "rolled back " + text);
+    for (String text : new String[] {"small", "large" + " ".repeat(3 << 20)}) {
+      send(sender, TOPIC, "no" + text, "no");
       sender.rollback();
-      send(sender, TOPIC, text);
+      send(sender, TOPIC, text, "last");
       sender.commit();
-      assertThat(receive(consumer, 1).get(0).strip()).isEqualTo(text.strip());
+      assertThat(receive(consumer, 2)).map(String::strip).containsExactly(text.strip(), "last");
     }
     assertThat(receiveAll(consumer)).isEmpty();
   }

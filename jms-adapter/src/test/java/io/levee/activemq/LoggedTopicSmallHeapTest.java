@@ -80,6 +80,10 @@ final class LoggedTopicSmallHeapTest {
       message.readBytes(body);
       assertThat(Arrays.mismatch(body, body(number, size))).as("message %d", number).isEqualTo(-1);
     }
+    assertStoreHolds(count);
+  }
+
+  private void assertStoreHolds(int count) {
     kill();
     try (MessageStore store =
         LevelDbMessageStore.open(directory.resolve("levee/store"), StoreOptions.DEFAULT)) {
@@ -117,6 +121,17 @@ final class LoggedTopicSmallHeapTest {
     await().atMost(Duration.ofMinutes(1)).until(commit::isDone);
     start();
     assertLogHolds(1_200, BODY_BYTES);
+  }
+
+  @Test
+  void messagesOfAnEighthOfTheHeapCommitDespiteTheGarbageOfEarlierOnes() throws Exception {
+    start();
+    send(session(Session.AUTO_ACKNOWLEDGE), 2, 32 << 20);
+    Session sender = session(Session.SESSION_TRANSACTED);
+    send(sender, 1, BODY_BYTES);
+    send(sender, 1, 32 << 20);
+    sender.commit();
+    assertStoreHolds(4);
   }
 
   @Test
