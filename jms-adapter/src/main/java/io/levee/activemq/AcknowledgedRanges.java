@@ -37,7 +37,7 @@ final class AcknowledgedRanges extends BrokerFilter {
   private final Map<ConsumerId, ClientOrder> orders = new ConcurrentHashMap<>();
 
   AcknowledgedRanges(Broker next) {
-    super(new OverlappingAcks(next)); // which needs ranges in the broker's order
+    super(next);
   }
 
   @Override

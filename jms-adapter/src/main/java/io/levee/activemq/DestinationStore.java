@@ -123,6 +123,17 @@ abstract class DestinationStore extends AbstractMessageStore {
   final void addMessage(
       ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
       throws IOException {
+    try {
+      addByOrigin(context, message, also);
+    } catch (IOException e) {
+      RefusalFilter.reportIfDeferred(context, message, e);
+      throw e;
+    }
+  }
+
+  private void addByOrigin(
+      ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
+      throws IOException {
     Optional<FiredJob> job = FiredJob.of(context, message);
     if (job.isPresent() && message.getTransactionId() == null) {
       synchronized (job.get()) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.Message;
@@ -137,6 +138,8 @@ final class EarlyAdditions {
       listener.onAdd(new MessageContext(context, message, entry::entered));
     }
     if (!message.isResponseRequired()) {
+      CompletableFuture<?> unused =
+          addition.answer().exceptionally(failure -> RefusalFilter.report(context, failure));
       begin(addition); // nobody will wait for it
     }
     return new ProducerAnswer(addition, this, gate);

@@ -102,6 +102,17 @@ final class QueueStoreAdapter extends DestinationStore {
     if (indexListener == null || !early.allow(context, message)) {
       return super.asyncAddQueueMessage(context, message);
     }
+    try {
+      return addEarlyIfSmall(context, message);
+    } catch (IOException e) {
+      RefusalFilter.reportIfDeferred(context, message, e);
+      throw e;
+    }
+  }
+
+  private ListenableFuture<Object> addEarlyIfSmall(ConnectionContext context, Message message)
+      throws IOException {
+    session().limits().requireSize(message);
     mark(message);
     super.beforeStoring();
     io.levee.store.Message stored =

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.store.StoreException;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.activemq.broker.Broker;
@@ -7,6 +8,7 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
@@ -22,12 +24,16 @@ import org.apache.activemq.state.ProducerState;
  */
 final class RefusalFilter extends BrokerFilter {
 
+  private static final ThreadLocal<Boolean> SENDING = ThreadLocal.withInitial(() -> false);
+
   RefusalFilter(Broker next) {
     super(next);
   }
 
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    boolean nested = SENDING.get();
+    SENDING.set(true);
     try {
       super.send(producer, message);
     } catch (Exception e) {
@@ -35,7 +41,37 @@ final class RefusalFilter extends BrokerFilter {
         releaseWindow(producer, message);
       }
       throw failed(producer.getConnectionContext(), message, message.getTransactionId(), e);
+    } finally {
+      SENDING.set(nested);
     }
+  }
+
+  /**
+   * Called by the store with each failed send. When flow control defers an asynchronous send, the
+   * broker runs it later, outside the filter chain, and only logs a failure.
+   */
+  static void reportIfDeferred(ConnectionContext context, Message message, Exception failure) {
+    if (!SENDING.get() && !message.isResponseRequired() && report(context, failure)) {
+      context
+          .getConnection()
+          .dispatchAsync(new ProducerAck(message.getProducerId(), message.getSize()));
+    }
+  }
+
+  /**
+   * Sends a refusal to the client's exception listener.
+   *
+   * @return false if {@code failure} is no refusal, or if there is no client
+   */
+  static boolean report(ConnectionContext context, Throwable failure) {
+    Optional<StoreException> refusal = Refusals.find(failure);
+    if (refusal.isPresent()
+        && context != null
+        && context.getConnection() instanceof TransportConnection client) {
+      client.serviceException(Refusals.toJms(refusal.get()));
+      return true;
+    }
+    return false;
   }
 
   @Override
