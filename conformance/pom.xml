@@ -12,7 +12,7 @@
 
   <artifactId>levee-conformance</artifactId>
   <name>Levee conformance</name>
-  <description>ActiveMQ's own tests, unmodified, on Levee.</description>
+  <description>ActiveMQ's own tests, unmodified, on Levee, and a differential test against KahaDB.</description>
 
   <properties>
     <levee.module.name>io.levee.conformance</levee.module.name>
@@ -167,6 +167,15 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <log4j2.configurationFile>log4j2-differential.properties</log4j2.configurationFile>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -1,0 +1,45 @@
+package io.levee.conformance.differential;
+
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Where Levee differs on purpose; see {@code docs/kahadb-differences.md}. Each needs a condition
+ * that the test itself established on KahaDB. The rest of such a scenario cannot be compared.
+ */
+enum IntendedDifference {
+  REMOVAL_WHILE_IN_DOUBT("is needed and cannot be removed", Trace.IN_DOUBT),
+  RESUBSCRIPTION_WHILE_IN_DOUBT("settles messages for the subscription", Trace.IN_DOUBT),
+  EMPTY_TRANSACTION_AFTER_RECONNECT("lost with the connection", Trace.EMPTY_AFTER_RECONNECT),
+  LOST_ACKNOWLEDGEMENTS("lost with the connection", Trace.RECEIVED_BEFORE_RECONNECT),
+  AMBIGUOUS_ACKNOWLEDGEMENT("which messages are meant is unclear", Trace.RECEIVED_BEFORE_RECONNECT),
+  REORDERED_ACKNOWLEDGEMENT("", Trace.RANGE_AFTER_RECONNECT),
+  OVERLAPPING_BRANCHES("", Trace.OVERLAP),
+  REPLAY_OF_ENDED_BRANCH("", Trace.STALE_REPLAY);
+
+  private final String error;
+  private final String condition;
+
+  IntendedDifference(String error, String condition) {
+    this.error = error;
+    this.condition = condition;
+  }
+
+  static Optional<IntendedDifference> explaining(Trace reference, Trace candidate, int step) {
+    if (reference.abortedIn(step) || candidate.abortedIn(step)) {
+      return Optional.empty();
+    }
+    return Stream.of(values())
+        .filter(each -> each.explains(reference, candidate, step))
+        .findFirst();
+  }
+
+  /** A refusal must occur in the step that differs. A difference in stored state shows later. */
+  private boolean explains(Trace reference, Trace candidate, int step) {
+    return error.isEmpty()
+        ? IntStream.range(0, step)
+            .anyMatch(earlier -> reference.notesAt(earlier).contains(condition))
+        : reference.notesAt(step).contains(condition) && candidate.notesAt(step).contains(error);
+  }
+}

@@ -1,0 +1,200 @@
+package io.levee.conformance.differential;
+
+import io.levee.conformance.differential.Scenario.Setting;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.policy.IndividualDeadLetterStrategy;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.broker.region.policy.SharedDeadLetterStrategy;
+import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
+import org.apache.activemq.broker.region.virtual.CompositeQueue;
+import org.apache.activemq.broker.region.virtual.VirtualDestination;
+import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
+import org.apache.activemq.broker.region.virtual.VirtualTopic;
+import org.apache.activemq.broker.scheduler.JobScheduler;
+import org.apache.activemq.command.ActiveMQDestination;
+
+/** The broker of one run. It keeps its data directory across restarts. */
+final class ScenarioBroker {
+
+  private final Path directory;
+  private final StoreSetup store;
+  private final Set<Setting> settings;
+  private final Network network = new Network();
+  private BrokerService service;
+  private SteppedDispatch dispatch;
+  private BrokerProbe probe;
+  private int port;
+
+  ScenarioBroker(Path directory, StoreSetup store, Set<Setting> settings) {
+    this.directory = directory;
+    this.store = store;
+    this.settings = settings;
+  }
+
+  void start() throws Exception {
+    service = new BrokerService();
+    dispatch = new SteppedDispatch();
+    probe = new BrokerProbe();
+    service.setBrokerName(directory.getFileName().toString());
+    service.setDataDirectoryFile(directory.toFile());
+    service.setUseJmx(false);
+    service.setUseShutdownHook(false);
+    service.setTaskRunnerFactory(dispatch);
+    service.setSchedulerSupport(has(Setting.SCHEDULER));
+    service.setKeepDurableSubsActive(!has(Setting.INACTIVE_DURABLES));
+    service.setDestinationPolicy(policies());
+    service.setDestinationInterceptors(new DestinationInterceptor[] {virtualDestinations()});
+    service.setDestinations(
+        new ActiveMQDestination[] {
+          Address.VIRTUAL_A.destination(), Address.VIRTUAL_B.destination()
+        });
+    service.setPlugins(new BrokerPlugin[] {probe});
+    store.install(service, settings);
+    service.getSystemUsage().setExecutor(dispatch.usageExecutor());
+    TransportConnector connector = service.addConnector(Link.uri(0));
+    connector.setDisableAsyncDispatch(true);
+    service.start();
+    port = connector.getServer().getSocketAddress().getPort();
+  }
+
+  void stop() throws Exception {
+    service.stop();
+    service.waitUntilStopped();
+  }
+
+  boolean has(Setting setting) {
+    return settings.contains(setting);
+  }
+
+  int port() {
+    return port;
+  }
+
+  BrokerProbe probe() {
+    return probe;
+  }
+
+  /** Returns whether any queue had work to do. */
+  boolean dispatch() throws Exception {
+    network.pause();
+    return dispatch.runPending();
+  }
+
+  Network network() {
+    return network;
+  }
+
+  void setFreeRunning(boolean free) {
+    dispatch.setFreeRunning(free);
+  }
+
+  boolean hasPreparedBranches() throws Exception {
+    return service.getBroker().getPreparedTransactions(service.getAdminConnectionContext()).length
+        > 0;
+  }
+
+  void awaitDueJobs() throws Exception {
+    if (has(Setting.SCHEDULER)) {
+      JobScheduler jobs = service.getJobSchedulerStore().getJobScheduler("JMS");
+      long soon = System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1);
+      Await.until(() -> jobs.getAllJobs(0, soon).isEmpty());
+    }
+  }
+
+  /** ActiveMQ offers no way to run these tasks other than its timer. */
+  void expireMessages() throws Exception {
+    expireMessagesIn(Queue.class);
+    expireMessagesIn(Topic.class);
+  }
+
+  void purge(Address address) throws Exception {
+    queue(address).purge();
+  }
+
+  int move(Address from, Address to, String selector) throws Exception {
+    return queue(from)
+        .moveMatchingMessagesTo(service.getAdminConnectionContext(), selector, to.destination());
+  }
+
+  /** The queues or the topics, in name order. */
+  <T extends Destination> List<T> destinations(Class<T> type) {
+    return service.getRegionBroker().getDestinationMap().values().stream()
+        .map(ScenarioBroker::unwrap)
+        .filter(type::isInstance)
+        .map(type::cast)
+        .sorted(Comparator.comparing(Destination::getName))
+        .toList();
+  }
+
+  private Queue queue(Address address) throws Exception {
+    return (Queue) unwrap(service.getDestination(address.destination()));
+  }
+
+  private static Destination unwrap(Destination destination) {
+    return destination instanceof DestinationFilter filter ? unwrap(filter.getNext()) : destination;
+  }
+
+  private void expireMessagesIn(Class<? extends Destination> type) throws Exception {
+    Field task = type.getDeclaredField("expireMessagesWork");
+    task.setAccessible(true);
+    for (Destination destination : destinations(type)) {
+      ((Runnable) task.get(destination)).run();
+    }
+  }
+
+  private PolicyMap policies() {
+    PolicyEntry policy = new PolicyEntry();
+    policy.setExpireMessagesPeriod(0);
+    policy.setProducerFlowControl(false);
+    policy.setPrioritizedMessages(has(Setting.PRIORITIZED));
+    policy.setUseCache(!has(Setting.NO_CACHE));
+    policy.setPersistJMSRedelivered(has(Setting.PERSIST_REDELIVERED));
+    // The default strategy is one static instance, whose duplicate audit all brokers would share.
+    policy.setDeadLetterStrategy(
+        has(Setting.INDIVIDUAL_DLQ)
+            ? new IndividualDeadLetterStrategy()
+            : new SharedDeadLetterStrategy());
+    if (has(Setting.SMALL_PAGES)) {
+      policy.setMaxPageSize(3);
+    }
+    if (has(Setting.LOW_MEMORY)) {
+      policy.setMemoryLimit(32 << 10);
+    }
+    if (has(Setting.VM_CURSOR)) {
+      policy.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
+    }
+    PolicyMap policies = new PolicyMap();
+    policies.setDefaultEntry(policy);
+    return policies;
+  }
+
+  private VirtualDestinationInterceptor virtualDestinations() {
+    VirtualTopic topic = new VirtualTopic();
+    topic.setName("VirtualTopic.>");
+    topic.setTransactedSend(has(Setting.TRANSACTED_FAN_OUT));
+    CompositeQueue forwarded = new CompositeQueue();
+    forwarded.setName(Address.FORWARDED.destination().getPhysicalName());
+    forwarded.setForwardTo(
+        Stream.of(Address.QUEUE_A, Address.QUEUE_B, Address.TOPIC_A)
+            .map(Address::destination)
+            .toList());
+    VirtualDestinationInterceptor interceptor = new VirtualDestinationInterceptor();
+    interceptor.setVirtualDestinations(new VirtualDestination[] {topic, forwarded});
+    return interceptor;
+  }
+}
