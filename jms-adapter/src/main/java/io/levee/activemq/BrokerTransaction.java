@@ -18,6 +18,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.TransactionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Additions and removals that become visible together, and who has to hear of the additions before
@@ -28,16 +31,21 @@ final class BrokerTransaction {
   private record Addition(
       DestinationStore destination, int operation, Consumer<Receipt.Outcome> announcement) {}
 
+  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+
+  private final TransactionId id; // null for a single send or acknowledgement
   private final MessageStore store;
   private final TransactionLimits limits;
   private final WriteAheadBodies messages;
   private final List<Addition> additions = new ArrayList<>();
   private final Set<DurableAck> durableAcks = new HashSet<>();
+  private final Set<Destination> removed = new HashSet<>();
 
   // Applied at the end, because a message changes when its body is written ahead.
   private final List<Consumer<StoreTransaction>> steps = new ArrayList<>();
 
-  BrokerTransaction(MessageStore store, TransactionLimits limits) {
+  BrokerTransaction(TransactionId id, MessageStore store, TransactionLimits limits) {
+    this.id = id;
     this.store = store;
     this.limits = limits;
     this.messages = new WriteAheadBodies(store, limits.maxBodyBytes());
@@ -50,13 +58,17 @@ final class BrokerTransaction {
    */
   synchronized void add(
       DestinationStore destination,
-      MessageId id,
+      MessageId messageId,
       io.levee.store.Message message,
       Consumer<Receipt.Outcome> announcement) {
     int index = messages.size();
-    messages.add(id, message);
+    messages.add(messageId, message);
     steps.add(
         tx -> {
+          if (isRemoved(destination.place())) {
+            messages.discard(index);
+            return;
+          }
           additions.add(new Addition(destination, tx.size(), announcement));
           tx.enqueue(destination.place(), messages.get(index), OnDuplicate.KEEP_STORED);
         });
@@ -72,7 +84,26 @@ final class BrokerTransaction {
   }
 
   synchronized void settle(Destination topic, Bytes subscription, long sequence) {
-    steps.add(tx -> tx.settle(topic, subscription, sequence));
+    steps.add(
+        tx -> {
+          if (!isRemoved(topic)) {
+            tx.settle(topic, subscription, sequence);
+          }
+        });
+  }
+
+  /**
+   * Removing a destination also removes what open transactions have sent to it, as on KahaDB. A
+   * single send to a removed destination fails instead.
+   */
+  private boolean isRemoved(Destination place) {
+    if (id == null || store.find(place).isPresent()) {
+      return false;
+    }
+    if (removed.add(place)) {
+      LOG.warn("{} was removed during transaction {}, which goes on without it", place, id);
+    }
+    return true;
   }
 
   /** Notes whose acknowledgement a settlement was. */
@@ -99,12 +130,12 @@ final class BrokerTransaction {
   }
 
   /**
-   * Promises all of it as the branch {@code id}, which is committed by the store from then on.
+   * Promises all of it as {@code branch}, which is committed by the store from then on.
    *
    * @return whether there is anything to commit
    */
-  synchronized boolean prepare(BranchId id) {
-    return !steps.isEmpty() && end(tx -> store.dtx().prepare(id, tx)) == Vote.PREPARED;
+  synchronized boolean prepare(BranchId branch) {
+    return !steps.isEmpty() && end(tx -> store.dtx().prepare(branch, tx)) == Vote.PREPARED;
   }
 
   private <T> T end(Function<StoreTransaction, T> write) {

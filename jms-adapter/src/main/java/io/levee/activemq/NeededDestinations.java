@@ -6,11 +6,16 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import jakarta.jms.JMSException;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.TopicRegion;
 import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.RemoveSubscriptionInfo;
 
 /**
@@ -60,19 +65,48 @@ final class NeededDestinations extends BrokerFilter {
   @Override
   public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
       throws Exception {
-    Bytes name = JmsSubscriptions.name(info.getClientId(), info.getSubscriptionName());
+    requireSubscriptionNotNeeded(info.getClientId(), info.getSubscriptionName(), "removed");
+    super.removeSubscription(context, info);
+  }
+
+  /** To change a durable subscription, the broker first removes it. */
+  @Override
+  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    if (info.isDurable() && !adapter.prepared().isEmpty() && changesSubscription(context, info)) {
+      requireSubscriptionNotNeeded(context.getClientId(), info.getSubscriptionName(), "changed");
+    }
+    return super.addConsumer(context, info);
+  }
+
+  private boolean changesSubscription(ConnectionContext context, ConsumerInfo wanted) {
+    TopicRegion topics =
+        (TopicRegion) ((RegionBroker) getAdaptor(RegionBroker.class)).getTopicRegion();
+    Subscription existing =
+        topics.lookupSubscription(wanted.getSubscriptionName(), context.getClientId());
+    if (existing == null) {
+      return false;
+    }
+    ConsumerInfo current = existing.getConsumerInfo();
+    return !Objects.equals(current.getSelector(), wanted.getSelector())
+        || current.isNoLocal() != wanted.isNoLocal()
+        || !current.getDestination().equals(wanted.getDestination());
+  }
+
+  private void requireSubscriptionNotNeeded(String clientId, String subscription, String action)
+      throws Exception {
+    Bytes name = JmsSubscriptions.name(clientId, subscription);
     for (DestinationInfo place : adapter.gate().ask(MessageStore::destinations)) {
       Optional<BranchInfo> needing =
           adapter.gate().ask(store -> store.dtx().needing(place.destination(), name));
       if (needing.isPresent()) {
         throw new JMSException(
-            "the subscription %s of %s is needed and cannot be removed. %s; end it first"
+            "the subscription %s of %s is needed and cannot be %s. %s; end it first"
                 .formatted(
-                    info.getSubscriptionName(),
+                    subscription,
                     place.destination(),
+                    action,
                     BranchRecovery.described(needing.get())));
       }
     }
-    super.removeSubscription(context, info);
   }
 }

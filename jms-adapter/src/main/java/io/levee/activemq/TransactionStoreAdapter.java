@@ -48,7 +48,7 @@ final class TransactionStoreAdapter implements TransactionStore {
       passOver(step);
       return;
     }
-    BrokerTransaction transaction = id == null ? fresh() : begun(id);
+    BrokerTransaction transaction = id == null ? fresh(null) : begun(id);
     gate.tell(store -> step.accept(transaction));
     if (id == null) {
       gate.tell(store -> transaction.commit(durability));
@@ -64,7 +64,7 @@ final class TransactionStoreAdapter implements TransactionStore {
    * prepared: the branch holds it. To refuse it would end the new connection as well, and so on.
    */
   private void passOver(Consumer<BrokerTransaction> step) throws IOException {
-    BrokerTransaction again = fresh();
+    BrokerTransaction again = fresh(null);
     gate.tell(store -> step.accept(again));
     again.discardBodies();
   }
@@ -74,13 +74,13 @@ final class TransactionStoreAdapter implements TransactionStore {
     if (begun != null) {
       return begun;
     }
-    BrokerTransaction fresh = fresh();
+    BrokerTransaction fresh = fresh(id);
     BrokerTransaction other = open.putIfAbsent(id, fresh);
     return other == null ? fresh : other;
   }
 
-  private BrokerTransaction fresh() throws IOException {
-    return gate.ask(store -> new BrokerTransaction(store, limits));
+  private BrokerTransaction fresh(TransactionId id) throws IOException {
+    return gate.ask(store -> new BrokerTransaction(id, store, limits));
   }
 
   /** Promises what the transaction collected, durably; nothing when it has nothing to store. */

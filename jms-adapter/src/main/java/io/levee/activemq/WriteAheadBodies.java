@@ -133,6 +133,11 @@ final class WriteAheadBodies {
     clear();
   }
 
+  /** Deletes the body of one message that the commit leaves out. */
+  void discard(int index) {
+    discard(List.of(messages.get(index)));
+  }
+
   private void discard(List<Message> unwanted) {
     List<Content> bodies =
         unwanted.stream()

@@ -81,6 +81,23 @@ final class LargeTransactionTest extends FaultCase {
     assertThat(stored(QUEUE)).isZero();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"LOCAL", "XA_TWO_PHASE"})
+  void aQueueThatIsRemovedMeanwhileTakesOnlyItsOwnMessagesWithIt(Kind kind) throws Exception {
+    ActiveMQQueue removed = new ActiveMQQueue("removed");
+    start();
+    try (TransactedClient client = new TransactedClient(address(), kind)) {
+      client.begin();
+      client.send(removed, 20, 200_000, 0);
+      client.send(QUEUE, 3, 100, 0);
+      broker.removeDestination(removed);
+      client.commit();
+    }
+    assertThat(bodiesWrittenAhead()).isZero();
+    assertThat(adapter.getDestinations()).containsExactly(QUEUE);
+    inSession(session -> TransactedClient.expect(session.createConsumer(QUEUE), 3, 100, 0));
+  }
+
   @Test
   void fanOutDoesNotCountAgainstTheLimit() throws Exception {
     adapter.setMaxTransactionSize("8mb");

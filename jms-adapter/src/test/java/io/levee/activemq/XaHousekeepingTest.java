@@ -106,6 +106,8 @@ final class XaHousekeepingTest extends XaBrokerCase {
       resource.end(xid(1), XAResource.TMSUCCESS);
       resource.prepare(xid(1));
     }
+    assertThatThrownBy(() -> session.createDurableSubscriber(topic, "a", "n = 1", false))
+        .hasMessageContaining("is needed and cannot be changed");
     assertThatThrownBy(() -> session.unsubscribe("a"))
         .isInstanceOf(JMSException.class)
         .hasMessageContaining("is needed and cannot be removed");

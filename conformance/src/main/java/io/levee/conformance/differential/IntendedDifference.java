@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  */
 enum IntendedDifference {
   REMOVAL_WHILE_IN_DOUBT("is needed and cannot be removed", Trace.IN_DOUBT),
-  RESUBSCRIPTION_WHILE_IN_DOUBT("settles messages for the subscription", Trace.IN_DOUBT),
+  RESUBSCRIPTION_WHILE_IN_DOUBT("is needed and cannot be changed", Trace.IN_DOUBT),
   EMPTY_TRANSACTION_AFTER_RECONNECT("lost with the connection", Trace.EMPTY_AFTER_RECONNECT),
   LOST_ACKNOWLEDGEMENTS("lost with the connection", Trace.RECEIVED_BEFORE_RECONNECT),
   AMBIGUOUS_ACKNOWLEDGEMENT("which messages are meant is unclear", Trace.RECEIVED_BEFORE_RECONNECT),
