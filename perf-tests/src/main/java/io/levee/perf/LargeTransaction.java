@@ -92,8 +92,11 @@ final class LargeTransaction extends Scenario {
     new Random(1).nextBytes(body);
     MessageProducer producer = session.createProducer(QUEUE);
     ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor();
+    // A collection takes longer in a fuller heap, and the sends repeat the same batch over and
+    // over.
+    long sendMillis = SAMPLE_MILLIS + (long) messages * bodyBytes / 10_000_000;
     Future<?> sampling =
-        sampler.scheduleWithFixedDelay(this::sample, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
+        sampler.scheduleWithFixedDelay(this::sample, 0, sendMillis, TimeUnit.MILLISECONDS);
     try {
       for (int i = 0; i < messages; i++) {
         BytesMessage message = session.createBytesMessage();
@@ -101,6 +104,9 @@ final class LargeTransaction extends Scenario {
         producer.send(message);
         sentBytes.addAndGet(bodyBytes);
       }
+      sampling.cancel(false);
+      sampling =
+          sampler.scheduleWithFixedDelay(this::sample, 0, SAMPLE_MILLIS, TimeUnit.MILLISECONDS);
       session.commit();
       sample();
     } finally {
