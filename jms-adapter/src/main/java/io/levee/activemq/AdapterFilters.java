@@ -40,6 +40,9 @@ final class AdapterFilters {
   private static Broker belowPlugins(Broker next, LeveePersistenceAdapter adapter) {
     Broker chain = new BrokerChain(next);
     chain = new JobsAfterStart(chain);
+    if (next.getBrokerService().isSchedulerSupport()) {
+      chain = new ScheduledSendLimits(chain, adapter);
+    }
     chain = new OverlappingAcks(chain); // needs ranges in the broker's order
     chain = new AcknowledgedRanges(chain);
     chain = new NeededDestinations(chain, adapter);

@@ -64,4 +64,17 @@ final class Refusals {
     error.initCause(cause);
     return error;
   }
+
+  /** The exception for a refusal in a step that the broker runs after the commit. */
+  static Exception afterCommit(TransactionId id, StoreException refusal) {
+    String message =
+        "Transaction %s was committed, but a later step, such as scheduling a message, failed: %s"
+            .formatted(id, refusal.getMessage());
+    Exception error =
+        id.isXATransaction()
+            ? Transaction.newXAException(message, XAException.XAER_RMERR)
+            : new JMSException(message, refusal.code().name());
+    error.initCause(refusal);
+    return error;
+  }
 }

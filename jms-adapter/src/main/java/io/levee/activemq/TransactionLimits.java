@@ -51,7 +51,7 @@ record TransactionLimits(long maxBodyBytes, long maxBatchBytes, LongSupplier bro
     if (bytes > maxBatchBytes) {
       throw new StoreException(
           Code.TRANSACTION_TOO_LARGE,
-          "Committing %d operations needs a batch of %d bytes; the limit is %d. Commit more often, or raise maxTransactionSize."
+          "Committing %d operations needs a batch of %d bytes; the limit is %d. Commit more often, or raise maxTransactionSize (up to 512mb)."
               .formatted(sends + otherOperations, bytes, maxBatchBytes));
     }
     if (bytes > ORDINARY_BATCH_BYTES) {

@@ -36,13 +36,14 @@ final class WholeTransactions extends BrokerFilter {
     try {
       super.commitTransaction(context, id, onePhase);
     } catch (XAException e) {
-      // Another XAException inside comes from a step after the store's commit.
+      StoreException refusal = Refusals.find(e).orElseThrow(() -> e);
+      // The broker reports a failed post-commit step as XAER_RMERR, wrapped in a local transaction.
+      if (e.errorCode == XAException.XAER_RMERR || e.getCause() instanceof XAException) {
+        throw Refusals.afterCommit(id, refusal);
+      }
       boolean rolledBack =
-          e.errorCode >= XAException.XA_RBBASE
-              && e.errorCode <= XAException.XA_RBEND
-              && !(e.getCause() instanceof XAException);
-      Optional<StoreException> refusal = Refusals.find(e);
-      throw rolledBack && refusal.isPresent() ? Refusals.rolledBack(id, refusal.get()) : e;
+          e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;
+      throw rolledBack ? Refusals.rolledBack(id, refusal) : e;
     }
   }
 

@@ -10,10 +10,12 @@ import io.levee.store.Destination;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
 import jakarta.jms.BytesMessage;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -24,14 +26,19 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.transaction.xa.XAException;
+import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.usage.MemoryUsage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every refusal reaches the sender by name, in every send mode, on the same connection. */
@@ -145,11 +152,69 @@ final class RefusalTest extends FaultCase {
     broker.getDestination(QUEUE);
     stop();
     adapter.setDiskReserve(String.valueOf(directory.toFile().getUsableSpace() * 3 / 2));
+    broker.setSchedulerSupport(true);
     broker.setPersistenceAdapter(adapter);
     broker.getSystemUsage().getStoreUsage().setLimit(0);
     start();
 
     assertRefusedInEveryMode(Map.of(Code.DISK_RESERVE, sendTo("orders", bodyBytes, 0)));
+    try (TransactedClient client = new TransactedClient(address(), Kind.LOCAL)) {
+      schedule(bodyBytes, DeliveryMode.PERSISTENT).on(client.session);
+      assertThatThrownBy(client::commit).hasMessageContaining("rolled back: DISK_RESERVE");
+    }
+  }
+
+  private static Send schedule(int bodyBytes, int deliveryMode) {
+    return session -> {
+      BytesMessage message = session.createBytesMessage();
+      message.writeBytes(new byte[bodyBytes]);
+      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+      session.createProducer(QUEUE).send(message, deliveryMode, 4, 0);
+    };
+  }
+
+  @Test
+  void scheduledMessagesAreRefusedWhenTheyAreSent() throws Exception {
+    adapter.setMaxMessageSize("100kb");
+    adapter.setMaxTransactionSize("8mb");
+    broker.setSchedulerSupport(true);
+    start();
+
+    assertRolledBack(
+        address(),
+        Kind.LOCAL,
+        Map.of(Code.VALUE_TOO_LARGE, schedule(9 << 20, DeliveryMode.NON_PERSISTENT)));
+    assertRefusedInEveryMode(
+        Map.of(Code.MESSAGE_TOO_LARGE, schedule(200_000, DeliveryMode.PERSISTENT)));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRefusalAfterTheCommitIsNotReportedAsARollback(Kind kind) throws Exception {
+    Synchronization refused =
+        new Synchronization() {
+          @Override
+          public void afterCommit() throws IOException {
+            throw Refusals.of(Code.DISK_RESERVE, "refused");
+          }
+        };
+    BrokerPlugin refusing =
+        new BrokerPluginSupport() {
+          @Override
+          public void commitTransaction(
+              ConnectionContext context, TransactionId id, boolean onePhase) throws Exception {
+            WholeTransactions.find(this, context, id).orElseThrow().addSynchronization(refused);
+            super.commitTransaction(context, id, onePhase);
+          }
+        };
+    broker.setPlugins(new BrokerPlugin[] {refusing});
+    start();
+    try (TransactedClient client = new TransactedClient(address(), kind)) {
+      client.begin();
+      send(client.session, "committed");
+      assertThatThrownBy(client::commit).hasMessageContainingAll("was committed", "DISK_RESERVE");
+    }
+    assertThat(adapter.createQueueMessageStore(QUEUE).getMessageCount()).isEqualTo(1);
   }
 
   /** No send can provoke most codes, so a plug-in raises them as the store would. */
