@@ -31,8 +31,8 @@ final class ScheduledSendLimits extends BrokerFilter {
       if (message.isPersistent()) {
         adapter.limits().requireSize(message);
       }
-      if (message.isInTransaction() && storesJobs) {
-        requireRoomForJob(message.getSize());
+      if (storesJobs) {
+        requireRoomForJob(message);
       }
     }
     super.send(producer, message);
@@ -45,14 +45,18 @@ final class ScheduledSendLimits extends BrokerFilter {
             || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_CRON) != null);
   }
 
-  private void requireRoomForJob(long bytes) throws IOException {
+  private void requireRoomForJob(Message message) throws IOException {
+    long bytes = message.getSize();
     long limit =
         Math.min(adapter.options().maxValueBytes(), adapter.options().maxTransactionBytes());
     if (bytes > limit) {
       throw Refusals.of(
           Code.VALUE_TOO_LARGE,
-          "Cannot schedule a message of %d bytes: the limit is %d. Send less, or send it without a delay."
+          "Cannot schedule a message of %d bytes: the limit is %d (64 MiB, or maxTransactionSize if lower). Send less, or send it without a delay."
               .formatted(bytes, limit));
+    }
+    if (!message.isInTransaction()) {
+      return; // the store itself refuses in time
     }
     StoreStatus disk = adapter.gate().ask(store -> store.status());
     if (disk.usableDiskBytes() - 2 * bytes < DiskRoom.wanted(disk)) {
