@@ -115,8 +115,8 @@ abstract class AdapterSettings extends LockableServiceSupport {
 
   /**
    * The largest batch that commits a transaction, from {@code 8mb} to {@code 512mb} (the default).
-   * Bodies are written ahead and do not count; a typical send counts 300 to 500 bytes and an
-   * acknowledgement 128. A larger transaction is rolled back, and its client is told why.
+   * Bodies beyond 2 MiB are written ahead and do not count; a typical send counts 300 to 500 bytes
+   * and an acknowledgement 128. A larger transaction is rolled back, and its client is told why.
    */
   public void setMaxTransactionSize(String size) {
     long bytes = ByteSize.parse("maxTransactionSize", size);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.activemq.command.MessageId;
@@ -44,11 +45,12 @@ final class BrokerTransaction {
   // Applied at the end, because a message changes when its body is written ahead.
   private final List<Consumer<StoreTransaction>> steps = new ArrayList<>();
 
-  BrokerTransaction(TransactionId id, MessageStore store, TransactionLimits limits) {
+  BrokerTransaction(
+      TransactionId id, MessageStore store, TransactionLimits limits, LongAdder unwrittenBytes) {
     this.id = id;
     this.store = store;
     this.limits = limits;
-    this.messages = new WriteAheadBodies(store, limits.maxBodyBytes());
+    this.messages = new WriteAheadBodies(store, limits.maxBodyBytes(), unwrittenBytes);
   }
 
   /**
@@ -145,12 +147,12 @@ final class BrokerTransaction {
       steps.forEach(step -> step.accept(operations));
       steps.clear();
       beforeStoring();
-      T result = write.apply(operations);
-      messages.clear();
-      return result;
+      return write.apply(operations);
     } catch (StoreException e) {
       messages.discard();
       throw e;
+    } finally {
+      messages.clear();
     }
   }
 

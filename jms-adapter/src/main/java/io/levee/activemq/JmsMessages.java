@@ -36,6 +36,7 @@ import org.apache.activemq.util.ByteSequence;
  *
  * <p>In a large transaction the body may hold the whole marshalled message. The offset is then 0,
  * and the rest of the header is the message id in UTF-8, for tools; unmarshalling never reaches it.
+ * An update gives such a message a whole header.
  */
 final class JmsMessages {
 

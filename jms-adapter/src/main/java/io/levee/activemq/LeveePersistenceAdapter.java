@@ -416,11 +416,19 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     opened().flush();
   }
 
-  /** What the store takes on disk; its limit when the disk is down to the reserve. */
+  /**
+   * What the store takes on disk, with uncommitted sends; its limit when the disk is down to the
+   * reserve.
+   */
   @Override
   public long size() {
     BrokerStores open = stores;
-    return open == null ? 0 : open.gate().status().map(reportedSize::of).orElse(0L);
+    return open == null
+        ? 0
+        : open.gate()
+            .status()
+            .map(status -> reportedSize.of(status, open.transactions().unwrittenBytes()))
+            .orElse(0L);
   }
 
   /**

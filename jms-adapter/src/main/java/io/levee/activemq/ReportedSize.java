@@ -36,12 +36,12 @@ final class ReportedSize {
    * What to tell of a store with these figures. The limit is asked for without a lock: the broker
    * keeps its limits locked while it asks for the size.
    */
-  long of(StoreStatus store) {
+  long of(StoreStatus store, long unwrittenBytes) {
     if (DeadLetterSends.isUnderWay()) {
       return 0; // it would wait for room with its queue locked, and nobody could make any
     }
-    long size =
-        isFull(store) ? Math.max(store.diskBytes(), limitBytes.getAsLong()) : store.diskBytes();
+    long used = store.diskBytes() + unwrittenBytes; // KahaDB writes uncommitted sends at once
+    long size = isFull(store) ? Math.max(used, limitBytes.getAsLong()) : used;
     return FiredJob.current().map(job -> ofJob(job, size)).orElse(size);
   }
 

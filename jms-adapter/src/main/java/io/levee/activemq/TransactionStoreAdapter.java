@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.TransactionRecoveryListener;
@@ -24,6 +25,7 @@ final class TransactionStoreAdapter implements TransactionStore {
   private final InDoubt inDoubt;
   private final TransactionLimits limits;
   private final Map<TransactionId, BrokerTransaction> open = new ConcurrentHashMap<>();
+  private final LongAdder unwrittenBytes = new LongAdder();
   private final Set<BranchId> unlisted = ConcurrentHashMap.newKeySet();
 
   TransactionStoreAdapter(
@@ -32,6 +34,11 @@ final class TransactionStoreAdapter implements TransactionStore {
     this.gate = gate;
     this.prepared = prepared;
     this.inDoubt = inDoubt;
+  }
+
+  /** The bytes that open transactions have sent and that are not on disk yet. */
+  long unwrittenBytes() {
+    return Math.max(0, unwrittenBytes.sum());
   }
 
   PreparedBranches prepared() {
@@ -80,7 +87,7 @@ final class TransactionStoreAdapter implements TransactionStore {
   }
 
   private BrokerTransaction fresh(TransactionId id) throws IOException {
-    return gate.ask(store -> new BrokerTransaction(id, store, limits));
+    return gate.ask(store -> new BrokerTransaction(id, store, limits, unwrittenBytes));
   }
 
   /** Promises what the transaction collected, durably; nothing when it has nothing to store. */

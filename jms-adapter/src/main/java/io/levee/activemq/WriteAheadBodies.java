@@ -11,6 +11,7 @@ import io.levee.store.StoreException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.apache.activemq.command.MessageId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,12 +32,14 @@ final class WriteAheadBodies {
 
   private final MessageStore store;
   private final long maxBodyBytes;
+  private final LongAdder totalUnwrittenBytes; // of all transactions
   private final List<Message> messages = new ArrayList<>(1);
   private final List<MessageId> unwritten = new ArrayList<>(1);
   private long unwrittenBytes;
   private Bytes lastProducer = Bytes.EMPTY;
 
-  WriteAheadBodies(MessageStore store, long maxBodyBytes) {
+  WriteAheadBodies(MessageStore store, long maxBodyBytes, LongAdder totalUnwrittenBytes) {
+    this.totalUnwrittenBytes = totalUnwrittenBytes;
     this.store = store;
     this.maxBodyBytes = maxBodyBytes;
   }
@@ -54,6 +57,7 @@ final class WriteAheadBodies {
     messages.add(message);
     unwritten.add(id);
     unwrittenBytes += heapBytes(message);
+    totalUnwrittenBytes.add(heapBytes(message));
   }
 
   private void writeBatch() {
@@ -79,8 +83,13 @@ final class WriteAheadBodies {
               message.expiresAtMillis(),
               message.lane()));
     }
-    unwritten.clear();
+    endBatch();
+  }
+
+  private void endBatch() {
+    totalUnwrittenBytes.add(-unwrittenBytes);
     unwrittenBytes = 0;
+    unwritten.clear();
   }
 
   private MessageIdentity withSharedProducer(MessageIdentity identity) {
@@ -123,8 +132,7 @@ final class WriteAheadBodies {
   /** Forgets the messages, which the store has taken. */
   void clear() {
     messages.clear();
-    unwritten.clear();
-    unwrittenBytes = 0;
+    endBatch();
   }
 
   /** Deletes the bodies that are in the store. Never fails, so that a rollback always completes. */

@@ -99,6 +99,21 @@ final class LargeTransactionTest extends FaultCase {
   }
 
   @Test
+  void aSendCountsOnceAgainstTheStoreLimitBeforeAndAfterItsCommit() throws Exception {
+    start();
+    try (TransactedClient client = new TransactedClient(address(), Kind.LOCAL)) {
+      client.send(QUEUE, 100, 4000, 0);
+      assertThat(adapter.size()).isBetween(400_000L, 500_000L);
+      client.rollback();
+      assertThat(adapter.size()).isLessThan(10_000);
+
+      client.send(QUEUE, 100, 4000, 0);
+      client.commit();
+      assertThat(adapter.size()).isBetween(400_000L, 500_000L);
+    }
+  }
+
+  @Test
   void fanOutDoesNotCountAgainstTheLimit() throws Exception {
     adapter.setMaxTransactionSize("8mb");
     List<ActiveMQQueue> queues =

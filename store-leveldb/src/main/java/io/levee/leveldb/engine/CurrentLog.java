@@ -43,7 +43,6 @@ final class CurrentLog implements AutoCloseable {
   private final ByteBuffer kind = ByteBuffer.allocateDirect(1);
   private SteadyFile file;
   private long endOffset;
-  private long length; // when it was looked at last
   private long number;
 
   /** Begins with the log of a database that was just opened, which is always a new one. */
@@ -59,7 +58,7 @@ final class CurrentLog implements AutoCloseable {
    */
   synchronized boolean wrote(long payloadBytes) throws IOException {
     long end = endOffset(endOffset, payloadBytes);
-    if (hasNext(end)) {
+    if (hasNext()) {
       endOffset = end;
       return true;
     }
@@ -102,7 +101,6 @@ final class CurrentLog implements AutoCloseable {
       file = opened;
       number = newest;
       endOffset = 0;
-      length = 0;
       return true;
     } catch (NoSuchFileException e) {
       return false;
@@ -136,13 +134,8 @@ final class CurrentLog implements AutoCloseable {
     return endOffset;
   }
 
-  /** The bytes of the file behind its records, when it was written last. */
-  synchronized long aheadBytes() {
-    return Math.max(0, length - endOffset);
-  }
-
-  /** Whether a record lies behind the last one, up to {@code end}. */
-  private boolean hasNext(long end) throws IOException {
+  /** Whether a record lies behind the last one. */
+  private boolean hasNext() throws IOException {
     long room = BLOCK_BYTES - endOffset % BLOCK_BYTES;
     long begin = endOffset + (room < HEADER_BYTES ? room : 0);
     try {
@@ -150,19 +143,15 @@ final class CurrentLog implements AutoCloseable {
     } catch (NoSuchFileException e) {
       return false; // deleted, and closed by an interrupt
     }
-    if (length < end) {
-      length(); // mapped further ahead
-    }
     return !kind.hasRemaining() && kind.get(0) != 0;
   }
 
   private long length() throws IOException {
     try {
-      length = file.size();
+      return file.size();
     } catch (NoSuchFileException e) {
-      length = 0; // deleted, and closed by an interrupt
+      return 0; // deleted, and closed by an interrupt
     }
-    return length;
   }
 
   @Override

@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
  * The bytes that the files of a store take. What is only held ready is left out: the ballast, which
  * is there to be given back, the space ahead of the log, and the manifest, which is mapped ahead as
  * well and holds next to nothing beside the tables that it lists. So an empty store takes next to
- * nothing of what a broker is allowed to keep.
+ * nothing of what a broker is allowed to keep. LevelDB's logs are left out too: they repeat the
+ * mirrors, and a new message must not count twice against the broker's limit.
  *
  * <p>The directory is listed at most once a second, however often the question is asked. What was
  * written to the log since counts at once: whoever keeps to a limit asks before each message, and
@@ -87,6 +88,7 @@ final class DiskUsage {
 
     private static boolean isHeldReady(Path file) {
       return file.endsWith(Ballast.FILE)
+          || NumberedFiles.LOG.matcher(file.getFileName().toString()).matches()
           || InfoLog.isOne(file)
           || NumberedFiles.MANIFEST.matcher(file.getFileName().toString()).matches();
     }

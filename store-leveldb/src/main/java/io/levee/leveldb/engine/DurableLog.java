@@ -262,14 +262,14 @@ final class DurableLog implements AutoCloseable {
     return mirror.endOffset();
   }
 
-  /** The bytes of log and mirror that hold no record yet. */
+  /** The bytes of the mirror that hold no record yet. */
   long aheadBytes() {
-    return current.aheadBytes() + mirrorAheadBytes;
+    return mirrorAheadBytes;
   }
 
-  /** What was written to logs and mirrors, at most, since the database was opened. */
+  /** What was written to mirrors since the database was opened. */
   long writtenBytes() {
-    return 2 * writtenBytes.get();
+    return writtenBytes.get();
   }
 
   /** Leaves the files as they are. */
