@@ -1,5 +1,8 @@
 package io.levee.activemq;
 
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.topic.TopicMessage;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 import org.apache.activemq.command.Message;
@@ -16,6 +19,9 @@ final class AppendLimits {
   /** An ordinary group commit needs this much, so it is never refused. */
   private static final long ORDINARY_HEAP_BYTES = 14 << 20;
 
+  /** More than the names, keys and reader position that a move commits with a message. */
+  private static final long MOVE_OVERHEAD_BYTES = 64 << 10;
+
   private final LeveePersistenceAdapter adapter;
   private final LongSupplier brokerMemoryBytes;
 
@@ -31,6 +37,17 @@ final class AppendLimits {
       adapter
           .gate()
           .tell(store -> requireHeap(message.getContent().getLength() * HEAP_PER_APPENDED_BYTE));
+    }
+  }
+
+  /** A staged message is moved after its transaction has committed: too late to refuse it. */
+  void requireMovable(String topic, TopicMessage message) {
+    long limit = adapter.options().maxTransactionBytes() - MOVE_OVERHEAD_BYTES;
+    if (message.size() > limit) {
+      throw new StoreException(
+          Code.TRANSACTION_TOO_LARGE,
+          "Cannot append a message of %d bytes to %s in a transaction: the limit is %d. Send less, or raise maxTransactionSize."
+              .formatted(message.size(), topic, limit));
     }
   }
 

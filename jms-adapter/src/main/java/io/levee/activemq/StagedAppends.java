@@ -82,6 +82,7 @@ final class StagedAppends {
               tx.join(operations -> operations.append(topic, message));
               return;
             }
+            limits.requireMovable(topic, message);
             requireRetained(store.topics().get(topic).info(), total);
             // The commit copies the largest message again, while the broker holds all of them.
             limits.requireHeap(appends.peakHeap);

@@ -38,6 +38,7 @@ final class StagedAppendsTest extends ReplayCase {
   @Override
   void configure(BrokerService toBeStarted) {
     plugin.setPolicies(List.of(retention));
+    adapter.setMaxTransactionSize("8mb");
     CompositeTopic twice = new CompositeTopic();
     twice.setName("twice");
     twice.setForwardTo(List.of(new ActiveMQTopic(TOPIC), new ActiveMQTopic(TOPIC)));
@@ -96,6 +97,25 @@ final class StagedAppendsTest extends ReplayCase {
     assertThatThrownBy(sender::commit).hasMessageContaining("TOPIC_RETAIN_EXCEEDED");
     assertThat(staging()).isEmpty();
     assertThat(numbers(receiveAll(replay(FROM_BEGINNING)))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {(8 << 20) - 400, 12 << 20})
+  void aMessageTooLargeToPublishIsRefusedBeforeTheCommit(int bytes) throws Exception {
+    Session sender = connection.createSession(true, Session.SESSION_TRANSACTED);
+    send(sender, TOPIC, PADDING, PADDING, " ".repeat(bytes), "last");
+    assertThatThrownBy(sender::commit)
+        .hasMessageContainingAll("TRANSACTION_TOO_LARGE", "maxTransactionSize");
+    assertThat(staging()).isEmpty();
+    assertThat(numbers(receiveAll(replay(FROM_BEGINNING)))).isEmpty();
+  }
+
+  @Test
+  void aMessageJustWithinTheLimitIsPublished() throws Exception {
+    Session sender = connection.createSession(true, Session.SESSION_TRANSACTED);
+    send(sender, TOPIC, "1" + PADDING, "2" + PADDING, "3" + " ".repeat((8 << 20) - 66_000), "4");
+    sender.commit();
+    assertThat(numbers(receiveAll(replay(FROM_BEGINNING)))).containsExactly(numbered(1, 4));
   }
 
   /** Commits a transaction whose middle message cannot be published: its log is missing. */
