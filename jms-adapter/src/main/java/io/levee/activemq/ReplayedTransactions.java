@@ -20,6 +20,7 @@ import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionId;
@@ -121,9 +122,15 @@ final class ReplayedTransactions extends BrokerFilter {
   public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
     super.beginTransaction(context, id);
     ClientHistory client = clientOf(context);
-    if (client != null && !transaction(context, id).isPrepared()) {
+    if (client != null && !isInternal(context, id) && !transaction(context, id).isPrepared()) {
       open.computeIfAbsent(id, client::begin);
     }
+  }
+
+  /** A virtual topic with {@code transactedSend} runs its own transaction in a client's context. */
+  private static boolean isInternal(ConnectionContext context, TransactionId id) {
+    return id instanceof LocalTransactionId local
+        && !context.getConnectionId().equals(local.getConnectionId());
   }
 
   @Override
@@ -217,7 +224,9 @@ final class ReplayedTransactions extends BrokerFilter {
   }
 
   private static Exception rolledBack(TransactionId id) {
-    String message = id + " is rolled back: what was done in it was lost with the connection";
+    String message =
+        "Transaction %s was rolled back: part of it may have been lost with the connection. Retry it."
+            .formatted(id);
     return id.isXATransaction()
         ? Transaction.newXAException(message, XAException.XA_RBCOMMFAIL)
         : new TransactionRolledBackException(message);

@@ -21,8 +21,12 @@ import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.broker.region.virtual.VirtualDestination;
+import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
+import org.apache.activemq.broker.region.virtual.VirtualTopic;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.store.PersistenceAdapter;
@@ -46,6 +50,7 @@ abstract class FailoverCase {
 
   @TempDir Path directory;
   final PolicyEntry policy = new PolicyEntry();
+  final VirtualTopic virtualTopic = new VirtualTopic();
   BrokerService broker;
   private final String address = "tcp://127.0.0.1:" + PairedBroker.freePort();
   private final List<Connection> clients = new ArrayList<>();
@@ -77,6 +82,10 @@ abstract class FailoverCase {
     broker.setPersistenceAdapter(adapter);
     broker.setSchedulerSupport(true);
     broker.setDestinationPolicy(policies);
+    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
+    virtualTopic.setName("VirtualTopic.>");
+    virtual.setVirtualDestinations(new VirtualDestination[] {virtualTopic});
+    broker.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
     broker.addConnector(address);
     broker.start();
   }

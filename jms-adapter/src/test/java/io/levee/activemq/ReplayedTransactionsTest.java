@@ -185,6 +185,24 @@ final class ReplayedTransactionsTest extends FailoverCase {
     assertThat(stored(B)).isEqualTo(1);
   }
 
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void theEmptyTransactionOfAVirtualTopicDoesNotFailASend(Store store) throws Exception {
+    virtualTopic.setTransactedSend(true);
+    virtualTopic.setSelectorAware(true);
+    start(store);
+    client = connect();
+    Session plain = client.createSession(Session.AUTO_ACKNOWLEDGE);
+    plain.createConsumer(plain.createQueue("Consumer.a.VirtualTopic.t"), "wanted = true");
+    plain.createConsumer(plain.createQueue("Consumer.b.VirtualTopic.t"), "wanted = true");
+    Destination topic = plain.createTopic("VirtualTopic.t");
+    MessageConsumer subscriber = plain.createConsumer(topic);
+    start(store);
+    roundTrip(client);
+    send(plain, topic, "for no queue");
+    assertThat(receive(subscriber, 1)).containsExactly("for no queue");
+  }
+
   private void interruptAfterThree(Session local, MessageConsumer consumer, Destination source)
       throws Exception {
     for (String text : List.of("1", "2", "3")) {
