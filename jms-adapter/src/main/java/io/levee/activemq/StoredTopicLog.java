@@ -132,7 +132,13 @@ final class StoredTopicLog implements MessageLog {
         if (message.isInTransaction()) {
           return super.asyncAddTopicMessage(context, message, canOptimize);
         }
-        TopicMessage entry = logged(message);
+        TopicMessage entry;
+        try {
+          entry = logged(message);
+        } catch (IOException e) {
+          reportIfDeferred(context, message, e);
+          throw e;
+        }
         AtomicBoolean joined = new AtomicBoolean();
         topic.addMessage(
             context,
@@ -162,6 +168,11 @@ final class StoredTopicLog implements MessageLog {
   @Override
   public Optional<JMSException> asRefusal(Throwable failure) {
     return Refusals.find(failure).map(Refusals::toJms);
+  }
+
+  @Override
+  public void reportIfDeferred(ConnectionContext context, Message message, IOException failure) {
+    RefusalFilter.reportIfDeferred(context, message, failure);
   }
 
   private CompletableFuture<Void> appendNow(Message message) throws IOException {
@@ -216,17 +227,18 @@ final class StoredTopicLog implements MessageLog {
             ? Bytes.EMPTY
             : Bytes.copyOf(content.getData(), content.getOffset(), content.getLength());
     TopicMessage logged =
-        TopicMessage.of(value)
-            .withHeader(JMS_HEADER, header)
-            .withDeduplicationKey(deduplicationKey(message))
-            .withEventAt(message.getTimestamp());
+        TopicMessage.of(value).withHeader(JMS_HEADER, header).withEventAt(message.getTimestamp());
+    // A dead letter is never a resend, but each subscription that gives a message up sends one.
+    if (!DeadLetterSends.isUnderWay()) {
+      logged = logged.withDeduplicationKey(deduplicationKey(message));
+    }
     return policy(message.getDestination()).key(message).map(logged::withKey).orElse(logged);
   }
 
   /**
    * Equal only for a message and its resend. AMQP applications choose the text of an id, so the key
-   * is the producer and its sequence. Copies that arrive through different destinations, forwarded
-   * or dead-lettered, share both. Their origin is hashed because a key's length is limited.
+   * is the producer and its sequence. Copies that are forwarded through different destinations
+   * share both. Their origin is hashed because a key's length is limited.
    */
   private static Bytes deduplicationKey(Message message) {
     String id = message.getMessageId().toProducerKey();

@@ -2,6 +2,7 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -16,6 +17,7 @@ import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
 import org.apache.activemq.broker.jmx.TopicViewMBean;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.broker.region.policy.SharedDeadLetterStrategy;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
@@ -166,6 +168,26 @@ final class LoggedTopicBrokerTest extends ReplayCase {
     session.createProducer(new ActiveMQQueue("a,b")).send(session.createTextMessage("copy"));
     assertThat(receive(plain, 2)).containsExactly("copy", "copy");
     assertThat(receiveAll(replay(FROM_BEGINNING))).containsExactly("copy", "copy");
+  }
+
+  @Test
+  void theDeadLetterOfEachSubscriptionIsLogged() throws Exception {
+    SharedDeadLetterStrategy deadLetters = new SharedDeadLetterStrategy();
+    deadLetters.setDeadLetterQueue(new ActiveMQTopic(TOPIC));
+    deadLetters.setEnableAudit(false);
+    allTopics.setDeadLetterStrategy(deadLetters);
+    allTopics.setEnableAudit(false);
+    try (Connection client =
+        connect("?jms.clientID=c&jms.redeliveryPolicy.maximumRedeliveries=0")) {
+      Session failing = client.createSession(true, Session.SESSION_TRANSACTED);
+      MessageConsumer first = failing.createDurableSubscriber(new ActiveMQTopic("plain"), "1");
+      MessageConsumer second = failing.createDurableSubscriber(new ActiveMQTopic("plain"), "2");
+      send(session, "plain", "poison");
+      receive(first, 1);
+      receive(second, 1);
+      failing.rollback();
+    }
+    assertThat(receiveAll(replay(FROM_BEGINNING))).containsExactly("poison", "poison");
   }
 
   @Test

@@ -119,6 +119,20 @@ final class LoggedTopicRefusalTest extends ReplayCase {
   }
 
   @Test
+  void theRefusalOfAPostponedSendReachesTheListener() throws Exception {
+    MemoryUsage memory = fillMemory();
+    try (Connection client = connect("?jms.useAsyncSend=true&jms.producerWindowSize=100000")) {
+      CompletableFuture<JMSException> refusal = new CompletableFuture<>();
+      client.setExceptionListener(refusal::complete);
+      send(client.createSession(false, Session.AUTO_ACKNOWLEDGE), TOPIC, "postponed");
+      FailoverCase.roundTrip(client);
+      adapter.gate().tell(store -> store.topics().drop("topic://" + TOPIC));
+      memory.decreaseUsage(memory.getLimit());
+      assertThat(refusal.get(60, TimeUnit.SECONDS)).hasMessageContaining("NOT_A_TOPIC");
+    }
+  }
+
+  @Test
   void whatTheLogRefusesReachesNoSubscriber() throws Exception {
     try (Connection client = connect("?jms.clientID=reader")) {
       Session own = client.createSession(false, Session.AUTO_ACKNOWLEDGE);

@@ -34,11 +34,16 @@ final class Appender {
 
   /** Waits for the append only if the producer waits for a response. */
   void append(ConnectionContext context, Message message) throws Exception {
-    CompletableFuture<Void> done =
-        log.append(message)
-            .whenComplete((unused, failure) -> afterAppend(context, message, failure));
-    if (message.isResponseRequired()) {
-      await(done);
+    try {
+      CompletableFuture<Void> done =
+          log.append(message)
+              .whenComplete((unused, failure) -> afterAppend(context, message, failure));
+      if (message.isResponseRequired()) {
+        await(done);
+      }
+    } catch (IOException e) {
+      log.reportIfDeferred(context, message, e);
+      throw e;
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.store.TopicMessageStore;
@@ -68,6 +69,12 @@ public interface MessageLog {
   default Optional<JMSException> asRefusal(Throwable failure) {
     return Optional.empty();
   }
+
+  /**
+   * Tells the producer why its append was refused, if flow control had deferred the send. The
+   * broker drops the exception of such a send.
+   */
+  default void reportIfDeferred(ConnectionContext context, Message message, IOException failure) {}
 
   /** The messages behind a place, the oldest first; none at the end. */
   TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException;
