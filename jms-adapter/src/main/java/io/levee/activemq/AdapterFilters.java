@@ -21,11 +21,16 @@ final class AdapterFilters {
     List<BrokerPlugin> all = new ArrayList<>();
     all.add((Own) next -> belowPlugins(next, adapter));
     all.addAll(userPlugins(broker));
-    all.add((Own) AdapterFilters::abovePlugins);
+    all.add(
+        (Own)
+            next -> {
+              uninstall(broker); // the chain is complete, and programs index getPlugins()
+              return abovePlugins(next);
+            });
     broker.setPlugins(all.toArray(BrokerPlugin[]::new));
   }
 
-  /** The broker may be started again with another store. */
+  /** Leaves only the user's plug-ins in the list. Filters that are in the chain stay there. */
   static void uninstall(BrokerService broker) {
     broker.setPlugins(userPlugins(broker).toArray(BrokerPlugin[]::new));
   }

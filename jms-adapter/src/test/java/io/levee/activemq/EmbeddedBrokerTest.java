@@ -64,6 +64,14 @@ final class EmbeddedBrokerTest extends FaultCase {
   }
 
   @Test
+  void theListOfPluginsHasOnlyTheUsersOwn() throws Exception {
+    BrokerPlugin own = next -> next;
+    broker.setPlugins(new BrokerPlugin[] {own});
+    start();
+    assertThat(broker.getPlugins()).containsExactly(own);
+  }
+
+  @Test
   void aPluginRefusesARequestBeforeOurFiltersActOnIt() throws Exception {
     BrokerPlugin guard =
         new BrokerPluginSupport() {
