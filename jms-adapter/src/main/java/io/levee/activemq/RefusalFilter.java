@@ -15,6 +15,7 @@ import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.ProducerAck;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.state.ProducerState;
+import org.apache.activemq.wireformat.WireFormat;
 
 /**
  * Reports refused sends and acknowledgements to the client as JMS exceptions.
@@ -39,6 +40,7 @@ final class RefusalFilter extends BrokerFilter {
     } catch (Exception e) {
       if (Refusals.find(e).isPresent()) {
         releaseWindow(producer, message);
+        disconnectIfMqtt(producer.getConnectionContext(), e);
       }
       throw failed(producer.getConnectionContext(), message, message.getTransactionId(), e);
     } finally {
@@ -51,11 +53,35 @@ final class RefusalFilter extends BrokerFilter {
    * broker runs it later, outside the filter chain, and only logs a failure.
    */
   static void reportIfDeferred(ConnectionContext context, Message message, Exception failure) {
-    if (!SENDING.get() && !message.isResponseRequired() && report(context, failure)) {
+    if (SENDING.get()) {
+      return;
+    }
+    if (message.isResponseRequired()) {
+      disconnectIfMqtt(context, failure);
+    } else if (report(context, failure)) {
       context
           .getConnection()
           .dispatchAsync(new ProducerAck(message.getProducerId(), message.getSize()));
     }
+  }
+
+  /**
+   * MQTT 3.1 has no negative acknowledgement, and the broker confirms a publish that failed. Only a
+   * closed connection tells the publisher that it still owns the message.
+   */
+  private static void disconnectIfMqtt(ConnectionContext context, Exception failure) {
+    if (context != null
+        && context.getConnection() instanceof TransportConnection client
+        && isMqtt(client.getTransport().getWireFormat())) {
+      Refusals.find(failure)
+          .ifPresent(
+              refusal -> client.serviceException(new IOException(refusal.getMessage(), refusal)));
+    }
+  }
+
+  /** By name, because the broker's MQTT module is optional. */
+  private static boolean isMqtt(WireFormat format) {
+    return format != null && format.getClass().getSimpleName().equals("MQTTWireFormat");
   }
 
   /**

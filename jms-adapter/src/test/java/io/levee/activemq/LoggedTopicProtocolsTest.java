@@ -1,11 +1,13 @@
 package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.store.topic.TopicInfo;
 import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +37,7 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
 
   @Override
   void configure(BrokerService toBeStarted) throws Exception {
+    adapter.setMaxMessageSize("100kb");
     for (String protocol : List.of("amqp", "mqtt", "stomp")) {
       toBeStarted.addConnector(protocol + "://127.0.0.1:0").setName(protocol);
     }
@@ -130,6 +133,19 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
     }
     TopicInfo log = adapter.gate().ask(store -> store.topics().get("topic://news").info());
     assertThat(log.count()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", TOPIC})
+  void aRefusedMqttPublishIsNotConfirmed(String topic) throws Exception {
+    BlockingConnection subscriber = mqtt("subscriber", false);
+    subscribe(subscriber, topic);
+    BlockingConnection refused = mqtt("refused", true);
+    assertThatThrownBy(() -> refused.publish(topic, new byte[200_000], QoS.AT_LEAST_ONCE, false))
+        .isInstanceOf(IOException.class);
+    send(session, topic, "accepted");
+    assertThat(next(subscriber)).isEqualTo("accepted");
+    subscriber.disconnect();
   }
 
   @Test
