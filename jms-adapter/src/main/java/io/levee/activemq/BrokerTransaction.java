@@ -44,6 +44,8 @@ final class BrokerTransaction {
 
   // Applied at the end, because a message changes when its body is written ahead.
   private final List<Consumer<StoreTransaction>> steps = new ArrayList<>();
+  private int batchOperations;
+  private long batchBytes;
 
   BrokerTransaction(
       TransactionId id, MessageStore store, TransactionLimits limits, LongAdder unwrittenBytes) {
@@ -124,6 +126,7 @@ final class BrokerTransaction {
   synchronized void commit(CommitDurability durability) {
     if (!steps.isEmpty()) {
       end(
+          false,
           tx -> {
             tx.beforeVisible(this::announce);
             return tx.commit(durability);
@@ -137,12 +140,16 @@ final class BrokerTransaction {
    * @return whether there is anything to commit
    */
   synchronized boolean prepare(BranchId branch) {
-    return !steps.isEmpty() && end(tx -> store.dtx().prepare(branch, tx)) == Vote.PREPARED;
+    return !steps.isEmpty() && end(true, tx -> store.dtx().prepare(branch, tx)) == Vote.PREPARED;
   }
 
-  private <T> T end(Function<StoreTransaction, T> write) {
+  private <T> T end(boolean twoPhase, Function<StoreTransaction, T> write) {
     try {
-      limits.requireRoom(messages.size(), steps.size() - messages.size(), messages.heapBytes());
+      batchOperations = steps.size();
+      batchBytes =
+          limits.requireBatchSize(
+              messages.size(), steps.size() - messages.size(), messages.heapBytes());
+      limits.requireHeapForBatch(batchOperations, batchBytes, twoPhase);
       StoreTransaction operations = store.begin();
       steps.forEach(step -> step.accept(operations));
       steps.clear();
@@ -161,8 +168,14 @@ final class BrokerTransaction {
     messages.discard();
   }
 
+  /** The second phase writes a batch like the first, and the heap may have filled since. */
+  synchronized void beforeBranchCommit() {
+    limits.requireHeapForBatch(batchOperations, batchBytes, true);
+    beforeStoring();
+  }
+
   /** Called before the additions get their sequences; a destination may be told repeatedly. */
-  void beforeStoring() {
+  private void beforeStoring() {
     DestinationStore told = null;
     for (Addition addition : additions) {
       if (!addition.destination().equals(told)) {

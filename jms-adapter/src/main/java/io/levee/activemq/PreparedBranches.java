@@ -33,6 +33,7 @@ final class PreparedBranches {
   /**
    * A branch in doubt.
    *
+   * @param beforeCommit may refuse the commit, which leaves the branch in doubt
    * @param announcement tells the queues of what it stores; those of before the start are told by
    *     the broker, which lets them read anew
    * @param heldInQueues the messages that a rollback gives back and no consumer has; empty unless
@@ -40,7 +41,7 @@ final class PreparedBranches {
    * @param durableAcks what was acknowledged for durable subscriptions since the start
    */
   private record Branch(
-      Runnable beforeStoring,
+      Runnable beforeCommit,
       Consumer<Receipt> announcement,
       List<Position> heldInQueues,
       Set<DurableAck> durableAcks) {}
@@ -63,7 +64,8 @@ final class PreparedBranches {
   /** Promises {@code work}; when nothing of it is left to commit the branch is not remembered. */
   void prepare(BranchId id, BrokerTransaction work) throws IOException {
     if (gate.ask(store -> work.prepare(id))) {
-      known.put(id, new Branch(work::beforeStoring, work::announce, List.of(), work.durableAcks()));
+      known.put(
+          id, new Branch(work::beforeBranchCommit, work::announce, List.of(), work.durableAcks()));
     }
   }
 
@@ -120,7 +122,7 @@ final class PreparedBranches {
       return;
     }
     List<Position> gone = dismissedBy(id);
-    branch.beforeStoring().run();
+    gate.tell(store -> branch.beforeCommit().run());
     unlessEnded(() -> gate.tell(store -> end.accept(store.dtx(), branch.announcement())));
     known.remove(id);
     gone.forEach(dismissed::remove);

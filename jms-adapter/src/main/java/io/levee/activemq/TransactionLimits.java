@@ -22,6 +22,9 @@ record TransactionLimits(long maxBodyBytes, long maxBatchBytes, LongSupplier bro
   /** Measured peak heap of a commit, per byte counted above. */
   private static final double HEAP_PER_BATCH_BYTE = 3.5;
 
+  /** More than above, because the second phase also reads the prepared records back. */
+  private static final double HEAP_PER_BRANCH_BYTE = 4.4;
+
   /** The broker's own heap, apart from messages. */
   private static final long BASE_HEAP_BYTES = 32 << 20;
 
@@ -41,12 +44,12 @@ record TransactionLimits(long maxBodyBytes, long maxBatchBytes, LongSupplier bro
   }
 
   /**
-   * Refuses a final batch that is over the limit or would exhaust the heap. An {@link
-   * OutOfMemoryError} in the committer would stop the broker.
+   * Refuses a final batch that is over the limit.
    *
    * @param payloadBytes the headers and bodies that were not written ahead
+   * @return the size of the batch
    */
-  void requireRoom(int sends, int otherOperations, long payloadBytes) {
+  long requireBatchSize(int sends, int otherOperations, long payloadBytes) {
     long bytes = sends * ENQUEUE_BYTES + otherOperations * ENQUEUE_BYTES / 2 + payloadBytes;
     if (bytes > maxBatchBytes) {
       throw new StoreException(
@@ -54,8 +57,14 @@ record TransactionLimits(long maxBodyBytes, long maxBatchBytes, LongSupplier bro
           "Committing %d operations needs a batch of %d bytes; the limit is %d. Commit more often, or raise maxTransactionSize (up to 512mb)."
               .formatted(sends + otherOperations, bytes, maxBatchBytes));
     }
+    return bytes;
+  }
+
+  /** An {@link OutOfMemoryError} in the committer would stop the broker. */
+  void requireHeapForBatch(int operations, long bytes, boolean twoPhase) {
     if (bytes > ORDINARY_BATCH_BYTES) {
-      requireHeap(sends + otherOperations, (long) (bytes * HEAP_PER_BATCH_BYTE));
+      double factor = twoPhase ? HEAP_PER_BRANCH_BYTE : HEAP_PER_BATCH_BYTE;
+      requireHeap(operations, (long) (bytes * factor));
     }
   }
 

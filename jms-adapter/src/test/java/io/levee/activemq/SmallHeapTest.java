@@ -123,4 +123,22 @@ final class SmallHeapTest {
     }
     assertThat(storedAfterRecovery()).isEqualTo(1);
   }
+
+  @Test
+  void aSecondPhaseThatWouldExhaustTheHeapStaysInDoubtUntilThereIsRoom() throws Exception {
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "96m");
+        TransactedClient branch = new TransactedClient(url(broker), Kind.XA_TWO_PHASE);
+        TransactedClient other = new TransactedClient(url(broker), Kind.LOCAL)) {
+      branch.begin();
+      branch.send(QUEUE, 26_000, 1, 0);
+      branch.prepare();
+      other.send(QUEUE, 700, BODY, 0);
+      assertThatThrownBy(() -> branch.resource().commit(XaBrokerCase.xid(1), false))
+          .hasMessageContainingAll("still in doubt", "-Xmx");
+
+      other.rollback();
+      branch.resource().commit(XaBrokerCase.xid(1), false);
+    }
+    assertThat(storedAfterRecovery()).isEqualTo(26_000);
+  }
 }
