@@ -47,7 +47,7 @@
         <!-- The largest content of a message; a larger one is refused to its sender. -->
         <!-- <property name="maxMessageSize" value="2gb"/> -->
 
-        <!-- The largest batch that commits a transaction, 8mb to 512mb. Bodies do not count. -->
+        <!-- The largest batch that commits a transaction, 8mb to 512mb. Only the last 2 MiB of bodies count. -->
         <!-- <property name="maxTransactionSize" value="512mb"/> -->
 
         <!-- Passes over stored messages that cannot be read, instead of stopping. They stay, and are logged. -->
