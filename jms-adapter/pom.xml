@@ -264,6 +264,8 @@
         <configuration>
           <!-- A broker leaves threads and statics behind: every test class gets its own JVM. -->
           <reuseForks>false</reuseForks>
+          <!-- These JVMs end before the optimizing compiler pays for itself. -->
+          <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
           <excludes>
             <exclude>${levee.slow.tests}</exclude>
             <exclude>${levee.newer.tests}</exclude>
