@@ -175,6 +175,7 @@ final class XaBrokerTest extends XaBrokerCase {
 
   @Test
   void aStoppedAdapterLeavesNothingOfItselfInTheBroker() throws Exception {
+    adapter.createTransactionStore(); // lists the filters for a chain that is never built
     assertThat(broker.getPlugins()).hasSize(2);
     adapter.stop();
     assertThat(broker.getPlugins()).isEmpty();
