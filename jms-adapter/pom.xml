@@ -19,6 +19,7 @@
     <!-- Half a minute to four minutes each; the profile slow-tests runs them too. -->
     <levee.slow.tests>**/*CursorOnLeveeTest.java,**/FailoverXaTransactionOnLeveeTest.java,**/*SchedulerOnLeveeTest.java,**/JobManagementOnLeveeTest.java,**/JmsXaConsumerOnLeveeTest.java,**/VmConcurrentDispatchOnLeveeTest.java,**/*TopicTransactionOnLeveeTest.java,**/DurableSubscriptionOnLeveeTest.java,**/MessagePriorityOnLeveeTest.java</levee.slow.tests>
     <levee.newer.tests>none</levee.newer.tests>
+    <levee.test.forks>2</levee.test.forks>
   </properties>
 
   <dependencies>
@@ -223,7 +224,8 @@
             </goals>
             <configuration>
               <target>
-                <mkdir dir="${project.build.directory}/broker/activemq-data" />
+                <mkdir dir="${project.build.directory}/fork-1/activemq-data" />
+                <mkdir dir="${project.build.directory}/fork-2/activemq-data" />
               </target>
             </configuration>
           </execution>
@@ -264,6 +266,9 @@
         <configuration>
           <!-- A broker leaves threads and statics behind: every test class gets its own JVM. -->
           <reuseForks>false</reuseForks>
+          <!-- Most tests wait more than they compute. ActiveMQ's own write to fixed relative paths. -->
+          <forkCount>${levee.test.forks}</forkCount>
+          <workingDirectory>${project.build.directory}/fork-${surefire.forkNumber}</workingDirectory>
           <!-- These JVMs end before the optimizing compiler pays for itself. -->
           <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
           <excludes>
@@ -275,7 +280,6 @@
             <java.net.preferIPv4Stack>true</java.net.preferIPv4Stack>
             <org.apache.activemq.AutoFailTestSupport.disableSystemExit>true</org.apache.activemq.AutoFailTestSupport.disableSystemExit>
             <org.apache.activemq.broker.jmx.createConnector>false</org.apache.activemq.broker.jmx.createConnector>
-            <org.apache.activemq.default.directory.prefix>${project.build.directory}/broker/</org.apache.activemq.default.directory.prefix>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -287,6 +291,8 @@
       <id>slow-tests</id>
       <properties>
         <levee.slow.tests>none</levee.slow.tests>
+        <!-- The cursor tests listen on the same fixed port. -->
+        <levee.test.forks>1</levee.test.forks>
       </properties>
     </profile>
     <!-- The same classes and tests with the oldest ActiveMQ: mvn verify -pl jms-adapter -am -Pactivemq-6.1 -->

@@ -25,11 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class OldestActiveMqTest {
 
-  private static final Path SOURCES = Path.of("src", "main", "java");
-  private static final Path CLASSES = Path.of("target", "classes");
+  private static final String MODULE = System.getProperty("basedir", "");
+  private static final Path SOURCES = Path.of(MODULE, "src", "main", "java");
+  private static final Path CLASSES = Path.of(MODULE, "target", "classes");
 
   /** The build puts them there. */
-  private static final Path LIBRARIES = Path.of("target", "oldest-activemq");
+  private static final Path LIBRARIES = Path.of(MODULE, "target", "oldest-activemq");
 
   /** What only newer brokers have, and hand to the adapter. */
   private static final List<String> NEWER =
