@@ -103,6 +103,22 @@ abstract class CompactionContract extends LogContractCase {
   }
 
   @Test
+  void aDueMessageCountsAgainstRetentionBeforeCompactionMakesRoom() {
+    Topic prices =
+        create(
+            TopicOptions.KEEP_ALL
+                .retainingMessages(2)
+                .compacting(AT_ONCE.keepingTombstonesMillis(0)));
+    say(prices, "tea 1");
+    store.transact(
+        tx -> {
+          tx.appendAt(PRICES, price("rice 3"), clock.millis());
+          return tx.append(PRICES, price("milk"));
+        });
+    awaitAll(prices, "3 3");
+  }
+
+  @Test
   @Statement(77)
   void aTombstoneGoesAfterTheMessagesOfItsKey() {
     Topic prices = create(TopicOptions.KEEP_ALL.compacting(AT_ONCE.keepingTombstonesMillis(1000)));

@@ -424,7 +424,10 @@ public final class StoreModel implements MessageStore {
     ModelState next = state.copy();
     next.commitNumber++;
     T answer = work.apply(next);
-    next.topics.values().forEach(topic -> topic.compact(nowMillis()));
+    // Compaction is a commit of its own, and every commit first appends what is due.
+    next.topics.values().stream()
+        .filter(topic -> !topic.isDueAt(nowMillis()))
+        .forEach(topic -> topic.compact(nowMillis()));
     state = next;
     return answer;
   }
