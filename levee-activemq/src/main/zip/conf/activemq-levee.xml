@@ -36,8 +36,8 @@
              of it nothing is written any more. Clearing up needs room too, so do not make it small. -->
         <property name="diskReserve" value="1gb"/>
 
-        <!-- Memory outside the Java heap: two write buffers and the cache. A larger buffer makes fewer and
-             larger files, and a longer start after a kill. -->
+        <!-- The commit log between two checkpoints, and the index's cache outside the Java heap. A larger
+             buffer takes more heap, makes fewer and larger files, and a longer start after a kill. -->
         <!-- <property name="writeBufferSize" value="32mb"/> -->
         <!-- <property name="blockCacheSize" value="64mb"/> -->
 

@@ -92,9 +92,18 @@ abstract class AdapterSettings extends LockableServiceSupport {
     options = options.withDiskReserveBytes(ByteSize.parse("diskReserve", size));
   }
 
-  /** How much the store collects in memory before it writes a file. */
+  /** How much commit log is written between two checkpoints. A segment is half of it. */
   public void setWriteBufferSize(String size) {
     options = options.withWriteBufferBytes(ByteSize.parse("writeBufferSize", size));
+  }
+
+  /**
+   * The size from which a stored record stays in the commit log. With {@code 1mb}, the maximum, all
+   * are copied into LevelDB, which compresses them.
+   */
+  public void setLogValueSize(String size) {
+    long bytes = ByteSize.parse("logValueSize", size);
+    options = options.withLogValueBytes((int) Math.min(Integer.MAX_VALUE, bytes));
   }
 
   /** How much memory holds what was read from disk. */

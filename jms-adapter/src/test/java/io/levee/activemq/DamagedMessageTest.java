@@ -101,7 +101,7 @@ final class DamagedMessageTest {
     return connection;
   }
 
-  /** Noise, which stands in the table as it is. */
+  /** Noise, which stands in the segment as it is. */
   private static byte[] body(int number) {
     byte[] body = new byte[1024];
     new Random(number).nextBytes(body);
@@ -122,28 +122,27 @@ final class DamagedMessageTest {
       session.commit();
     }
     broker.stop();
-    start(PAGE_MESSAGES).stop(); // opening turns the log into a table
   }
 
-  /** Flips one bit of the body of one message in the table that holds it. */
+  /** Flips one bit of the body of one message in the segment that holds it. */
   private void damage(int number) throws IOException {
     byte[] wanted = body(number);
     int damaged = 0;
-    for (Path table : tables()) {
-      byte[] content = Files.readAllBytes(table);
+    for (Path segment : segments()) {
+      byte[] content = Files.readAllBytes(segment);
       int at = indexOf(content, wanted);
       if (at >= 0) {
         content[at + wanted.length / 2] ^= 1;
-        Files.write(table, content);
+        Files.write(segment, content);
         damaged++;
       }
     }
-    assertThat(damaged).as("tables with the message").isEqualTo(1);
+    assertThat(damaged).as("segments with the message").isEqualTo(1);
   }
 
-  private List<Path> tables() throws IOException {
+  private List<Path> segments() throws IOException {
     try (Stream<Path> files = Files.list(directory.resolve("levee").resolve("store"))) {
-      return files.filter(file -> file.toString().endsWith(".sst")).toList();
+      return files.filter(file -> file.getFileName().toString().startsWith("segment-")).toList();
     }
   }
 

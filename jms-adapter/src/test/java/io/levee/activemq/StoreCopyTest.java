@@ -439,20 +439,20 @@ final class StoreCopyTest extends FaultCase {
       LeveePersistenceAdapter copy = new LeveePersistenceAdapter();
       copy.setDirectory(Path.of(args[1]).toFile());
       copy.setDiskReserve("0");
-      copy.setWriteBufferSize("64kb"); // so that there are many tables
+      copy.setWriteBufferSize("64kb"); // so that there are many segments
       copy.setCopyFrom(former);
       copy.start();
       System.in.read();
     }
   }
 
-  /** The number of the last table that was written; later ones have higher numbers. */
-  private int lastTable() throws IOException {
+  /** The number of the last segment that was written; later ones have higher numbers. */
+  private int lastSegment() throws IOException {
     try (Stream<Path> files = Files.exists(store()) ? Files.list(store()) : Stream.empty()) {
       return files
           .map(file -> file.getFileName().toString())
-          .filter(name -> name.endsWith(".sst"))
-          .mapToInt(name -> Integer.parseInt(name.replace(".sst", "")))
+          .filter(name -> name.startsWith("segment-"))
+          .mapToInt(name -> Integer.parseInt(name.replace("segment-", "")))
           .max()
           .orElse(0);
     }
@@ -477,7 +477,7 @@ final class StoreCopyTest extends FaultCase {
       await()
           .atMost(Duration.ofMinutes(1))
           .pollInterval(Duration.ofMillis(5))
-          .until(() -> lastTable() > 20);
+          .until(() -> lastSegment() > 20);
       copying.kill();
     }
 

@@ -47,7 +47,7 @@ final class CheckCommand implements Callable<Integer> {
 
   /** The faults of a store. One that is too damaged to be opened has at least that fault. */
   static List<String> faults(StorePlace place) throws Exception {
-    try (Engine engine = place.openEngine()) {
+    try (Engine engine = place.openEngineReadOnly()) {
       return StoreCheck.faults(engine);
     } catch (EngineException e) {
       if (e.code() != EngineException.Code.CORRUPT) {

@@ -63,7 +63,7 @@ record StoreFigures(
 
   /** The figures of the store in {@code place}, as they are before it is opened for it. */
   static StoreFigures of(StorePlace place) throws IOException {
-    try (MessageStore store = place.open()) {
+    try (MessageStore store = place.openReadOnly()) {
       List<Place> places = new ArrayList<>();
       for (DestinationInfo info : store.destinations()) {
         places.add(place(store, info));
@@ -154,7 +154,7 @@ record StoreFigures(
     if (name.endsWith(".sst") || name.endsWith(".ldb")) {
       return "tables";
     }
-    if (name.endsWith(".log") || name.endsWith(".mirror")) {
+    if (name.endsWith(".log") || name.endsWith(".mirror") || name.startsWith("segment-")) {
       return "log";
     }
     if (name.endsWith(".values")) {

@@ -41,6 +41,16 @@ record StorePlace(Path path, Consumer<String> warnings) {
     return new StorePlace(Files.isDirectory(ofAdapter) ? ofAdapter : directory, warnings);
   }
 
+  /** Opens the store without changing or migrating it. */
+  MessageStore openReadOnly() {
+    return LevelDbMessageStore.openReadOnly(openEngineReadOnly(), StoreOptions.DEFAULT);
+  }
+
+  /** Opens what is below the store without changing or migrating it. */
+  Engine openEngineReadOnly() {
+    return reported(LevelDbEngine.openReadOnly(path, StoreOptions.DEFAULT.engineOptions()));
+  }
+
   /** Opens the store. Nothing in it expires or is tidied up meanwhile. */
   MessageStore open() throws IOException {
     StoreOptions options =
@@ -77,7 +87,14 @@ record StorePlace(Path path, Consumer<String> warnings) {
     long ballastBytes = Files.exists(ballast) ? Files.size(ballast) : 0;
     EngineOptions options =
         StoreOptions.DEFAULT.engineOptions().withDiskReserve(OPENING_FLOOR_BYTES, ballastBytes);
-    OpenedEngine opened = LevelDbEngine.openExisting(path, options);
+    return reported(LevelDbEngine.openExisting(path, options));
+  }
+
+  private Engine reported(OpenedEngine opened) {
+    if (opened.report().migrated()) {
+      warnings.accept(
+          "Migrated the store in " + path + " to storage format 2. Older releases cannot open it.");
+    }
     opened.report().warnings(path).forEach(warnings);
     return opened.engine();
   }

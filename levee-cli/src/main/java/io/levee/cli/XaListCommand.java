@@ -39,7 +39,7 @@ final class XaListCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     StorePlace place = StorePlace.in(directory, spec.commandLine().getErr()::println);
     PrintWriter out = spec.commandLine().getOut();
-    try (MessageStore store = place.open()) {
+    try (MessageStore store = place.openReadOnly()) {
       if (json) {
         printJson(store.dtx(), out);
       } else {

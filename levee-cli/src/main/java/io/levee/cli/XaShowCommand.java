@@ -44,7 +44,7 @@ final class XaShowCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     StorePlace place = StorePlace.in(directory, spec.commandLine().getErr()::println);
     PrintWriter out = spec.commandLine().getOut();
-    try (MessageStore store = place.open()) {
+    try (MessageStore store = place.openReadOnly()) {
       BranchInfo branch = ChosenBranches.require(store.dtx(), id, place.path());
       print(branch, out);
       if (branch.state() == State.PREPARED) {

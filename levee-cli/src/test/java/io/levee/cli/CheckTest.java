@@ -19,7 +19,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -119,13 +121,22 @@ final class CheckTest {
   @ParameterizedTest
   @ValueSource(strings = {"check", "stats"})
   void aKilledStoreWithATornLogIsWarnedOf(String command) throws IOException {
-    writeARecordAgain();
+    Map<Path, byte[]> atTheKill = new HashMap<>();
+    try (Engine engine = StorePlace.in(directory, System.err::println).openEngine()) {
+      writeARecordAgain(engine, Durability.BUFFERED);
+      for (Path file : files(".*\\.log|MANIFEST.*|segment.*|levee\\.tail")) {
+        atTheKill.put(file, Files.readAllBytes(file));
+      }
+    }
     Files.delete(directory.resolve("levee.closed"));
-    Path log = only(".log");
-    try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
+    for (Map.Entry<Path, byte[]> file : atTheKill.entrySet()) {
+      Files.write(file.getKey(), file.getValue());
+    }
+    List<Path> segments = files("segment.*");
+    try (FileChannel file =
+        FileChannel.open(segments.get(segments.size() - 1), StandardOpenOption.WRITE)) {
       file.truncate(file.size() - 1);
     }
-    Files.copy(log, log.resolveSibling(log.getFileName().toString().replace(".log", ".mirror")));
 
     Levee.Result result = Levee.run(command, directory);
     assertThat(result.err())
@@ -133,12 +144,24 @@ final class CheckTest {
         .asString()
         .startsWith("The store in " + directory + " was not closed properly: ");
     assertThat(result.status()).isEqualTo(Exit.DONE);
+    LevelDbMessageStore.open(directory, StoreOptions.DEFAULT).close();
     assertThat(Levee.run(command, directory).err()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"check", "stats"})
+  void lookingChangesNoFile(String command) throws IOException {
+    List<Path> before = files(".*");
+
+    assertThat(Levee.run(command, directory).status()).isEqualTo(Exit.DONE);
+    assertThat(files(".*")).as("a writer renames the epoch and the manifest").isEqualTo(before);
   }
 
   @Test
   void aLogThatWasCutAfterACloseIsDamage() throws IOException {
-    writeARecordAgain();
+    try (Engine engine = StorePlace.in(directory, System.err::println).openEngine()) {
+      writeARecordAgain(engine, Durability.SYNC);
+    }
     Path log = only(".log");
     long bytes = Files.size(log);
     Files.write(log, new byte[0]);
@@ -146,12 +169,16 @@ final class CheckTest {
     assertDamaged(log + " has 0 bytes instead of the " + bytes + " that it had when the store");
   }
 
-  private void writeARecordAgain() throws IOException {
+  private static void writeARecordAgain(Engine engine, Durability durability) {
     byte[] key = Keys.store(FormatRecord.NAME);
-    try (Engine engine = StorePlace.in(directory, System.err::println).openEngine()) {
-      Batch same = new Batch();
-      same.put(key, engine.get(key).orElseThrow());
-      engine.write(same, Durability.SYNC);
+    Batch same = new Batch();
+    same.put(key, engine.get(key).orElseThrow());
+    engine.write(same, durability);
+  }
+
+  private List<Path> files(String name) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> file.getFileName().toString().matches(name)).sorted().toList();
     }
   }
 

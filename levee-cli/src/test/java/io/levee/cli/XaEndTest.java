@@ -82,17 +82,17 @@ final class XaEndTest {
     String large = "x".repeat(2 << 20);
     BranchStore many = new BranchStore(directory.resolve("store"));
     many.prepare(large, large, large, large);
-    assertThat(valueFileBytes(many.directory())).isGreaterThan(8L << 20);
+    assertThat(segmentBytes(many.directory())).isGreaterThan(8L << 20);
 
     Levee.run("xa", "rollback", directory, "--all", "--yes");
 
-    assertThat(valueFileBytes(many.directory())).isZero();
+    assertThat(segmentBytes(many.directory())).isLessThan(100);
   }
 
-  private static long valueFileBytes(Path store) throws IOException {
+  private static long segmentBytes(Path store) throws IOException {
     try (Stream<Path> files = Files.list(store)) {
       return files
-          .filter(file -> file.toString().endsWith(".values"))
+          .filter(file -> file.getFileName().toString().startsWith("segment-"))
           .mapToLong(file -> file.toFile().length())
           .sum();
     }

@@ -128,7 +128,9 @@ public final class StoreException extends RuntimeException {
      */
     TAKEN_OVER(Category.FATAL),
     /** The calling thread was interrupted while it waited; the commit may go on without it. */
-    INTERRUPTED(Category.UNKNOWN);
+    INTERRUPTED(Category.UNKNOWN),
+    /** The store was opened read-only; nothing was written. */
+    READ_ONLY(Category.REFUSED);
 
     private final Category category;
 

@@ -1,5 +1,6 @@
 package io.levee.engine;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -138,20 +139,18 @@ public final class Batch {
 
   /** Hands every operation to {@code visitor}, in order. */
   public void forEach(Visitor visitor) {
-    Reader reader = new Reader();
-    while (reader.at < length) {
-      byte kind = bytes[reader.at++];
-      switch (kind) {
-        case PUT -> {
-          byte[] key = reader.next();
-          visitor.put(key, reader.next());
-        }
-        case DELETE -> visitor.delete(reader.next());
-        default ->
-            throw new IllegalArgumentException(
-                "not a batch: operation " + kind + " at byte " + (reader.at - 1));
+    for (Cursor cursor = cursor(); cursor.next(); ) {
+      if (cursor.isPut()) {
+        visitor.put(cursor.key(), cursor.value());
+      } else {
+        visitor.delete(cursor.key());
       }
     }
+  }
+
+  /** A cursor before the first operation. The batch must not change while it is used. */
+  public Cursor cursor() {
+    return new Cursor();
   }
 
   private void append(byte[] part, int partLength) {
@@ -172,10 +171,59 @@ public final class Batch {
     }
   }
 
-  private final class Reader {
+  /** Steps through the operations in order, and copies only what is asked for. */
+  public final class Cursor {
     private int at = HEADER_BYTES;
+    private boolean put;
+    private int keyOffset;
+    private int keyLength;
+    private int valueLength;
 
-    byte[] next() {
+    private Cursor() {}
+
+    /** Moves to the next operation. Returns false if there is none. */
+    public boolean next() {
+      if (at >= length) {
+        return false;
+      }
+      byte kind = bytes[at++];
+      if (kind != PUT && kind != DELETE) {
+        throw new IllegalArgumentException(
+            "not a batch: operation " + kind + " at byte " + (at - 1));
+      }
+      put = kind == PUT;
+      keyLength = skipPart();
+      keyOffset = at - keyLength;
+      valueLength = put ? skipPart() : 0;
+      return true;
+    }
+
+    /** Whether the operation is a put; otherwise it is a delete. */
+    public boolean isPut() {
+      return put;
+    }
+
+    /** A copy of the key. */
+    public byte[] key() {
+      return Arrays.copyOfRange(bytes, keyOffset, keyOffset + keyLength);
+    }
+
+    /** The length of the value; 0 for a delete. */
+    public int valueLength() {
+      return valueLength;
+    }
+
+    /** A copy of the value. */
+    public byte[] value() {
+      return Arrays.copyOfRange(bytes, at - valueLength, at);
+    }
+
+    /** The value without a copy. Its bytes must not be changed. */
+    public ByteBuffer valueView() {
+      return ByteBuffer.wrap(bytes, at - valueLength, valueLength);
+    }
+
+    private int skipPart() {
       int size = 0;
       int shift = 0;
       byte part;
@@ -191,9 +239,8 @@ public final class Batch {
         throw new IllegalArgumentException(
             "not a batch: a part of " + size + " bytes at byte " + at + " of " + length);
       }
-      byte[] next = Arrays.copyOfRange(bytes, at, at + size);
       at += size;
-      return next;
+      return size;
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.engine;
 
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -52,6 +53,19 @@ public interface Engine extends AutoCloseable {
    *     on
    */
   void compact(KeyRange range);
+
+  /**
+   * Writes a consistent copy of the engine into {@code directory}, which must be missing or empty.
+   * The copy has every write that returned before the call, and no part of a batch without the
+   * rest. Reads and writes go on meanwhile; a {@link #close} waits for it.
+   *
+   * @throws EngineException with {@link EngineException.Code#DIRECTORY} or {@link
+   *     EngineException.Code#DISK_FULL} when the copy cannot be written (the engine goes on)
+   * @throws UnsupportedOperationException if this engine has no files to copy
+   */
+  default void checkpointTo(Path directory) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot write a checkpoint");
+  }
 
   /** The approximate bytes on disk in {@code range}; what was written last may be missing. */
   long approximateSizeBytes(KeyRange range);

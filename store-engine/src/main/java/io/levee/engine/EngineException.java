@@ -30,7 +30,9 @@ public final class EngineException extends RuntimeException {
     /** The native library is missing or cannot be loaded on this machine. */
     NATIVE_LIBRARY,
     /** The caller broke a rule of the interface, as closing from within a scan. */
-    MISUSE
+    MISUSE,
+    /** The engine was opened read-only; nothing was written. */
+    READ_ONLY
   }
 
   private final Code code;

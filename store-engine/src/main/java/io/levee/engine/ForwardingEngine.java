@@ -2,6 +2,7 @@ package io.levee.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -35,6 +36,11 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public void compact(KeyRange range) {
     engine.compact(range);
+  }
+
+  @Override
+  public void checkpointTo(Path directory) {
+    engine.checkpointTo(directory);
   }
 
   @Override

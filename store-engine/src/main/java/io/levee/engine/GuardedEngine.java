@@ -3,6 +3,7 @@ package io.levee.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.levee.engine.EngineException.Code;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -82,6 +83,17 @@ public final class GuardedEngine implements Engine {
   }
 
   @Override
+  public void checkpointTo(Path directory) {
+    requireNonNull(directory, "directory");
+    refuseWithinScan("checkpointTo");
+    pass(
+        () -> {
+          raw.checkpointTo(directory);
+          return null;
+        });
+  }
+
+  @Override
   public long approximateSizeBytes(KeyRange range) {
     requireNonNull(range, "range");
     return pass(() -> raw.approximateSizeBytes(range));
@@ -128,7 +140,8 @@ public final class GuardedEngine implements Engine {
     try {
       raw.write(batch, durability);
     } catch (RuntimeException | Error e) {
-      if (e instanceof EngineException refusal && refusal.code() == Code.DISK_FULL) {
+      if (e instanceof EngineException refusal
+          && (refusal.code() == Code.DISK_FULL || refusal.code() == Code.READ_ONLY)) {
         throw refusal;
       }
       failure = e;

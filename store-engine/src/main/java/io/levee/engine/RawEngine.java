@@ -1,5 +1,6 @@
 package io.levee.engine;
 
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -28,13 +29,19 @@ public interface RawEngine {
   boolean scan(KeyRange range, ScanVisitor visitor);
 
   /**
-   * As {@link Engine#write}. An {@link EngineException.Code#DISK_FULL} says that nothing was
-   * written; whatever else is thrown says that the outcome is unknown.
+   * As {@link Engine#write}. An {@link EngineException.Code#DISK_FULL} or {@link
+   * EngineException.Code#READ_ONLY} says that nothing was written; whatever else is thrown says
+   * that the outcome is unknown.
    */
   void write(Batch batch, Durability durability);
 
   /** As {@link Engine#compact}. */
   void compact(KeyRange range);
+
+  /** As {@link Engine#checkpointTo}. */
+  default void checkpointTo(Path directory) {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot write a checkpoint");
+  }
 
   /** As {@link Engine#approximateSizeBytes}. */
   long approximateSizeBytes(KeyRange range);

@@ -51,6 +51,9 @@ final class BodyReader {
   }
 
   private static Bytes from(Bytes bytes, int offset) {
+    if (offset == 0) {
+      return bytes;
+    }
     byte[] rest = new byte[bytes.size() - offset];
     bytes.copyTo(offset, rest, 0, rest.length);
     return Bytes.wrap(rest);
@@ -87,16 +90,18 @@ final class BodyReader {
       }
       int count = current.read(target, offset, length);
       while (count < 0 && nextOrdinal < entry.chunkCount()) {
-        current = new BytesStream(nextChunk());
+        current = nextChunk();
         count = current.read(target, offset, length);
       }
       return count;
     }
 
-    private Bytes nextChunk() throws IOException {
+    private InputStream nextChunk() throws IOException {
       int ordinal = nextOrdinal;
       try {
-        Bytes found = chunk(entry.contentId(), ordinal).orElseThrow(() -> missing(ordinal));
+        byte[] key = Keys.chunk(entry.contentId(), ordinal);
+        InputStream found =
+            ChunkRecord.open(key, engine.get(key).orElseThrow(() -> missing(ordinal)));
         nextOrdinal++; // after a failure the same chunk is asked for again
         return found;
       } catch (EngineException e) {

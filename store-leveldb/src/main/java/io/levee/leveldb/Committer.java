@@ -75,6 +75,7 @@ final class Committer implements Runnable {
   private final Visible visible;
   private final PendingView.KeyObserver observer;
   private final StoreOptions options;
+  private final boolean readOnly;
   private final Limits limits;
   private final Measures measures;
   private final CommitQueue queue;
@@ -95,7 +96,9 @@ final class Committer implements Runnable {
       Image image,
       Visible visible,
       PendingView.KeyObserver observer,
-      StoreOptions options) {
+      StoreOptions options,
+      boolean readOnly) {
+    this.readOnly = readOnly;
     this.measures = measures;
     this.engine = measures.engine();
     this.queue = new CommitQueue(measures.queueFull());
@@ -296,7 +299,8 @@ final class Committer implements Runnable {
   private List<Planned> planDue(long now) {
     List<Planned> planned = new ArrayList<>();
     long begin = System.nanoTime();
-    while (dueMessages.isAnyDueAt(now)
+    while (!readOnly
+        && dueMessages.isAnyDueAt(now)
         && planned.stream().allMatch(p -> p.refusal() == null)
         && (planned.isEmpty() || System.nanoTime() - begin < MAX_DUE_NANOS)) {
       if (!planned.isEmpty()) {
@@ -351,7 +355,11 @@ final class Committer implements Runnable {
     if (commit.intents().isEmpty()) {
       return usable;
     }
-    long left = usable - 2 * bytes; // in the log and in its mirror
+    if (readOnly) {
+      throw new StoreException(
+          Code.READ_ONLY, "the store is open read-only. Open it for writing to change it.");
+    }
+    long left = usable - 2 * bytes; // in the commit log, and perhaps in the index
     if (commit.grows() && left < keptFrom(commit)) {
       throw new StoreException(
           Code.DISK_RESERVE,

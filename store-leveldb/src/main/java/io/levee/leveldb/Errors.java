@@ -20,6 +20,7 @@ final class Errors {
           case DIRECTORY -> Code.DIRECTORY_UNUSABLE;
           case CORRUPT -> Code.CORRUPT;
           case NATIVE_LIBRARY -> Code.NATIVE_LIBRARY;
+          case READ_ONLY -> Code.READ_ONLY;
           case MISUSE -> throw new IllegalStateException("the store misused its engine", e);
         };
     return new StoreException(code, e.detail(), e);

@@ -47,7 +47,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,6 +64,7 @@ public final class LevelDbMessageStore implements MessageStore {
   private final Engine engine;
   private final StoreOptions options;
   private final Image image;
+  private final boolean readOnly;
   private final Visible visible = new Visible();
   private final Committer committer;
   private final Access access;
@@ -79,7 +82,7 @@ public final class LevelDbMessageStore implements MessageStore {
 
   /**
    * Opens the store in {@code directory}, or creates it when there is none and the directory is
-   * missing or empty.
+   * missing or empty. A store of format 1 is migrated, after which older releases cannot open it.
    *
    * @throws StoreException {@code DIRECTORY_LOCKED}, {@code DIRECTORY_UNUSABLE}, {@code
    *     NEWER_FORMAT}, {@code CORRUPT}, {@code NATIVE_LIBRARY}, {@code DISK_FULL}; nothing was
@@ -100,23 +103,62 @@ public final class LevelDbMessageStore implements MessageStore {
     return open(directory, options, LevelDbEngine::openExisting);
   }
 
-  private static LevelDbMessageStore open(
-      Path directory, StoreOptions options, BiFunction<Path, EngineOptions, OpenedEngine> how) {
+  /**
+   * Opens the store in {@code directory} without writing anything there, so it may be on a
+   * read-only mount. A store of format 1 is not migrated. Writers are locked out until the close.
+   *
+   * <p>Every change is refused with {@code READ_ONLY}. Nothing expires, and delayed messages that
+   * are due stay delayed.
+   *
+   * @throws StoreException as {@link #openExisting}
+   */
+  public static LevelDbMessageStore openReadOnly(Path directory, StoreOptions options) {
+    return openReadOnly(
+        openEngine(directory, () -> LevelDbEngine.openReadOnly(directory, options.engineOptions())),
+        options);
+  }
+
+  /** As {@link #open(Engine, StoreOptions)}, but never writes to {@code engine}. */
+  public static LevelDbMessageStore openReadOnly(Engine engine, StoreOptions options) {
+    return start(engine, options.withHousekeepingIntervalMillis(0), Optional.empty(), true);
+  }
+
+  private interface EngineOpener {
+    OpenedEngine open(Path directory, EngineOptions options, Consumer<Engine> check);
+  }
+
+  /** Loads the image before the engine changes any file, so that a refusal changes nothing. */
+  private static LevelDbMessageStore open(Path directory, StoreOptions options, EngineOpener how) {
+    AtomicReference<Optional<Image>> loaded = new AtomicReference<>(Optional.empty());
+    Consumer<Engine> load = view -> loaded.set(load(view, options));
+    Engine engine = openEngine(directory, () -> how.open(directory, options.engineOptions(), load));
+    return start(engine, options, loaded.get(), false);
+  }
+
+  /** Empty if nothing was ever written. */
+  private static Optional<Image> load(Engine engine, StoreOptions options) {
+    Recovery recovery = new Recovery(engine, options.maxProducers());
+    return recovery.format().map(format -> recovery.load());
+  }
+
+  private static Engine openEngine(Path directory, Supplier<OpenedEngine> opening) {
     OpenedEngine opened;
     try {
-      opened = how.apply(directory, options.engineOptions());
+      opened = opening.get();
     } catch (EngineException e) {
       throw Errors.of(e);
     }
-    report(directory, opened.report());
-    return open(opened.engine(), options);
-  }
-
-  private static void report(Path directory, OpenReport report) {
+    OpenReport report = opened.report();
     if (report.created()) {
       log.info("Created a Levee store in {}.", directory);
     }
+    if (report.migrated()) {
+      log.info(
+          "Migrated the store in {} to storage format 2. Older releases cannot open it.",
+          directory);
+    }
     report.warnings(directory).forEach(log::warn);
+    return opened.engine();
   }
 
   /**
@@ -124,9 +166,15 @@ public final class LevelDbMessageStore implements MessageStore {
    * when opening fails.
    */
   public static LevelDbMessageStore open(Engine engine, StoreOptions options) {
+    return start(engine, options, Optional.empty(), false);
+  }
+
+  private static LevelDbMessageStore start(
+      Engine engine, StoreOptions options, Optional<Image> loaded, boolean readOnly) {
     LevelDbMessageStore store;
     try {
-      store = new LevelDbMessageStore(engine, options);
+      Image image = loaded.or(() -> load(engine, options)).orElseGet(() -> create(engine, options));
+      store = new LevelDbMessageStore(engine, options, image, readOnly);
     } catch (EngineException e) {
       engine.close();
       throw Errors.of(e);
@@ -144,15 +192,18 @@ public final class LevelDbMessageStore implements MessageStore {
     return store;
   }
 
-  private LevelDbMessageStore(Engine unmeasured, StoreOptions options) {
+  private static Image create(Engine engine, StoreOptions options) {
+    Committer.create(
+        engine,
+        new FormatRecord(FormatRecord.VERSION, UUID.randomUUID(), options.clock().millis()));
+    return new Recovery(engine, options.maxProducers()).load();
+  }
+
+  private LevelDbMessageStore(
+      Engine unmeasured, StoreOptions options, Image image, boolean readOnly) {
     this.options = options;
-    Recovery recovery = new Recovery(unmeasured, options.maxProducers());
-    if (recovery.format().isEmpty()) {
-      FormatRecord format =
-          new FormatRecord(FormatRecord.VERSION, UUID.randomUUID(), options.clock().millis());
-      Committer.create(unmeasured, format);
-    }
-    image = recovery.load();
+    this.image = image;
+    this.readOnly = readOnly;
     visible.open(image.everything());
     Measures measures = new Measures(unmeasured, options.clock(), System::nanoTime);
     engine = measures.engine();
@@ -167,7 +218,8 @@ public final class LevelDbMessageStore implements MessageStore {
               deadSpace.note(key, deleted);
               watermark.note(key, deleted);
             },
-            options);
+            options,
+            readOnly);
     access = new Access(committer);
     DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
     messages = new MessageReader(engine, visible, options.inlineBytes(), damaged, image.outlines());
@@ -425,6 +477,25 @@ public final class LevelDbMessageStore implements MessageStore {
     return monitor.diskUse(limit);
   }
 
+  /**
+   * Writes a consistent copy of this store into {@code directory}, which must be missing or empty.
+   * The copy opens like a closed store. It has every commit that was confirmed before the call, and
+   * no part of a commit without the rest. Commits go on meanwhile.
+   *
+   * <p>On the same file system the copy shares its full log segments with the store by hard links.
+   *
+   * @throws StoreException {@code DIRECTORY_UNUSABLE} or {@code DISK_FULL} if the copy cannot be
+   *     written, which does not affect this store; {@code READ_ONLY} if it was opened read-only
+   */
+  public void checkpointTo(Path directory) {
+    Objects.requireNonNull(directory, "directory");
+    access.reading(
+        () -> {
+          engine.checkpointTo(directory);
+          return directory;
+        });
+  }
+
   @Override
   public void close() {
     access.requireMayWait();
@@ -449,12 +520,12 @@ public final class LevelDbMessageStore implements MessageStore {
   }
 
   /**
-   * Compacting where no key lies makes the engine write its buffer out as a table: the next opening
-   * has no log to replay, and nothing hangs on the end of one. Bounded by the write buffer; but
-   * where damage is passed over it could wait for ever for a table that cannot be merged.
+   * Compacting where no key lies makes the index write its buffer out as a table, so the next
+   * opening has no log to read. A damaged table could prevent that.
    */
   private void turnLogIntoTable() {
-    if (committer.failure().isPresent()
+    if (readOnly
+        || committer.failure().isPresent()
         || options.skipDamagedMessages()
         || engine.usableDiskBytes() < options.diskReserveBytes()) {
       return;

@@ -74,16 +74,15 @@ final class ReadableAgain {
     if (isBeyond(number)) {
       return true;
     }
-    byte[] key = key(number);
     try {
-      engine.scan(
-          KeyRange.closedOpen(key, Arrays.copyOf(key, key.length + 1)), (found, value) -> false);
+      // Up to the range's end: an engine may answer a narrower scan without the damaged block.
+      engine.scan(KeyRange.closedOpen(key(number), range.end()), (found, value) -> false);
       return true;
     } catch (EngineException e) {
       if (e.code() != Code.CORRUPT) {
         throw e;
       }
-      return false;
+      return e.key().isPresent();
     }
   }
 

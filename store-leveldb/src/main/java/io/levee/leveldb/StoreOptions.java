@@ -1,8 +1,6 @@
 package io.levee.leveldb;
 
 import io.levee.leveldb.engine.EngineOptions;
-import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.plan.Limits;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -11,8 +9,8 @@ import java.util.function.Consumer;
 /**
  * Every setting of a store, validated once. Settings may differ from one opening to the next.
  *
- * @param writeBufferBytes memory that gathers writes before they become a table; two are held. At
- *     most a twelfth of the disk reserve is used, so that a compaction fits into it
+ * @param writeBufferBytes how much commit log is written between two checkpoints; a segment is half
+ *     of it, and the heap holds up to as much. At most a twelfth of the disk reserve is used
  * @param blockCacheBytes memory that keeps blocks which were read
  * @param maxOpenFiles tables that are mapped at once
  * @param inlineBytes bodies up to this size lie with their header
@@ -37,6 +35,9 @@ import java.util.function.Consumer;
  *     that cannot be read, and tell of them in the log; otherwise a page that would begin with one
  *     is refused
  * @param clock what time it is
+ * @param logValueBytes records of this size and more stay in the commit log, uncompressed; smaller
+ *     ones are copied into LevelDB. At 1 MiB, the maximum, all are: that compresses them, and
+ *     writes each several times
  */
 public record StoreOptions(
     long writeBufferBytes,
@@ -56,16 +57,14 @@ public record StoreOptions(
     int flushCommits,
     long flushIntervalMillis,
     boolean skipDamagedMessages,
-    InstantSource clock) {
+    InstantSource clock,
+    int logValueBytes) {
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
 
   /** LevelDB lets its first sorted level grow to about this. */
   private static final long FIRST_LEVEL_BYTES = 12 * MIB;
-
-  /** Chunks from this size on lie in files of their own when much is written at once. */
-  private static final int FILED_BYTES = 8 * KIB;
 
   private static final long MAX_CHUNKS = 4_000_000;
 
@@ -109,6 +108,7 @@ public record StoreOptions(
     within("maxProducers", maxProducers, 1, 10_000_000);
     within("diskReserveBytes", diskReserveBytes, 0, 1L << 50);
     within("housekeepingIntervalMillis", housekeepingIntervalMillis, 0, 86_400_000);
+    within("logValueBytes", logValueBytes, 1, EngineOptions.MAX_FILED_BYTES);
     within("flushCommits", flushCommits, 0, 1_000_000_000);
     within("flushIntervalMillis", flushIntervalMillis, 0, 86_400_000);
     if (maxBodyBytes / chunkBytes > MAX_CHUNKS) {
@@ -125,6 +125,48 @@ public record StoreOptions(
       throw new IllegalArgumentException(
           "inlineBytes " + inlineBytes + " is more than maxBodyBytes " + maxBodyBytes);
     }
+  }
+
+  /** With the default {@link #logValueBytes}. */
+  public StoreOptions(
+      long writeBufferBytes,
+      long blockCacheBytes,
+      int maxOpenFiles,
+      int inlineBytes,
+      int chunkBytes,
+      int maxHeaderBytes,
+      long maxBodyBytes,
+      int maxNameBytes,
+      int maxRetainedBytes,
+      int maxValueBytes,
+      long maxTransactionBytes,
+      int maxProducers,
+      long diskReserveBytes,
+      long housekeepingIntervalMillis,
+      int flushCommits,
+      long flushIntervalMillis,
+      boolean skipDamagedMessages,
+      InstantSource clock) {
+    this(
+        writeBufferBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        inlineBytes,
+        chunkBytes,
+        maxHeaderBytes,
+        maxBodyBytes,
+        maxNameBytes,
+        maxRetainedBytes,
+        maxValueBytes,
+        maxTransactionBytes,
+        maxProducers,
+        diskReserveBytes,
+        housekeepingIntervalMillis,
+        flushCommits,
+        flushIntervalMillis,
+        skipDamagedMessages,
+        clock,
+        EngineOptions.defaults().filedBytes());
   }
 
   private static void within(String name, long value, long least, long most) {
@@ -148,8 +190,8 @@ public record StoreOptions(
    */
   public EngineOptions engineOptions() {
     long engineFloorBytes = diskFloorBytes() / 2;
-    // A compaction may rewrite a dozen fresh tables, each as large as the write buffer, and the
-    // level below them, and no one asks for room first: what growing writes leave must hold it.
+    // LevelDB compacts a dozen fresh tables and the level below them without asking for room, and
+    // draining needs a few segments before it frees any. The reserve must hold both.
     long bufferInReserve =
         diskReserveBytes == 0 ? writeBufferBytes : (diskReserveBytes - FIRST_LEVEL_BYTES) / 12;
     long engineBufferBytes = Math.max(64 * KIB, Math.min(writeBufferBytes, bufferInReserve));
@@ -158,7 +200,7 @@ public record StoreOptions(
         .withBlockCacheBytes(blockCacheBytes)
         .withMaxOpenFiles(maxOpenFiles)
         .withDiskReserve(engineFloorBytes, Math.min(16L * MIB, engineFloorBytes / 2))
-        .withFiledValues(Keys.family(KeyFamily.CHUNK), Math.min(FILED_BYTES, chunkBytes))
+        .withFiledValues(EngineOptions.defaults().filedKeys(), logValueBytes)
         .withToleratesDamage(skipDamagedMessages);
   }
 
@@ -264,6 +306,11 @@ public record StoreOptions(
     return with(changed -> changed.clock = clock);
   }
 
+  /** The same with another {@link #logValueBytes}. */
+  public StoreOptions withLogValueBytes(int logValueBytes) {
+    return with(changed -> changed.logValueBytes = logValueBytes);
+  }
+
   /** Checked when all of it is together, so that no setting is named twice for each other one. */
   private StoreOptions with(Consumer<Settings> change) {
     Settings changed = new Settings(this);
@@ -291,6 +338,7 @@ public record StoreOptions(
     private long flushIntervalMillis;
     private boolean skipDamagedMessages;
     private InstantSource clock;
+    private int logValueBytes;
 
     Settings(StoreOptions from) {
       writeBufferBytes = from.writeBufferBytes;
@@ -311,6 +359,7 @@ public record StoreOptions(
       flushIntervalMillis = from.flushIntervalMillis;
       skipDamagedMessages = from.skipDamagedMessages;
       clock = from.clock;
+      logValueBytes = from.logValueBytes;
     }
 
     StoreOptions toOptions() {
@@ -332,7 +381,8 @@ public record StoreOptions(
           flushCommits,
           flushIntervalMillis,
           skipDamagedMessages,
-          clock);
+          clock,
+          logValueBytes);
     }
   }
 }

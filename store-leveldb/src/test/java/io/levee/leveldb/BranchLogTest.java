@@ -2,7 +2,10 @@ package io.levee.leveldb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
 import io.levee.engine.Engine;
+import io.levee.engine.ForwardingEngine;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -11,19 +14,14 @@ import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What the two phases of a branch write: a body once, and not at all when it is stored already. The
- * write-ahead log is measured in the file: LevelDB cuts it to its length when it is closed.
- */
+/** What the two phases of a branch write: a body once, and not at all when it is stored already. */
 final class BranchLogTest {
 
   private static final Destination QUEUE = Destination.queue("orders");
@@ -31,7 +29,6 @@ final class BranchLogTest {
   private static final int BODY_BYTES = 1 << 20;
   private static final long FEW_BYTES = 1 << 10;
 
-  /** A write buffer that holds all of it, so that one log does. */
   private static final StoreOptions OPTIONS =
       StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
 
@@ -43,27 +40,24 @@ final class BranchLogTest {
     return Bytes.wrap(bytes);
   }
 
-  /** The bytes that a session adds: to the log, for opening begins a new one, and to values. */
-  private long logged(Consumer<MessageStore> session) throws IOException {
-    long valuesBefore = bytesOf(".values");
-    Engine engine = LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine();
-    try (MessageStore store = LevelDbMessageStore.open(new LogKeepingEngine(engine), OPTIONS)) {
+  /** The bytes that a session appends to the commit log. */
+  private long logged(Consumer<MessageStore> session) {
+    AtomicLong bytes = new AtomicLong();
+    Engine measured =
+        new ForwardingEngine(LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine()) {
+          @Override
+          public void write(Batch batch, Durability durability) {
+            bytes.addAndGet(batch.sizeBytes());
+            super.write(batch, durability);
+          }
+        };
+    try (MessageStore store = LevelDbMessageStore.open(measured, OPTIONS)) {
       session.accept(store);
     }
-    long bytes = bytesOf(".log") + Math.max(0, bytesOf(".values") - valuesBefore);
     try (Engine closed = LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine()) {
       assertThat(StoreCheck.faults(closed)).isEmpty();
     }
-    return bytes;
-  }
-
-  private long bytesOf(String ending) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files
-          .filter(file -> file.toString().endsWith(ending))
-          .mapToLong(file -> file.toFile().length())
-          .sum();
-    }
+    return bytes.get();
   }
 
   private static StoreTransaction sending(MessageStore store) {
@@ -72,7 +66,7 @@ final class BranchLogTest {
     return transaction;
   }
 
-  private Position storeOne() throws IOException {
+  private Position storeOne() {
     Position[] stored = new Position[1];
     logged(
         store -> {
@@ -89,7 +83,7 @@ final class BranchLogTest {
   }
 
   @Test
-  void takingALargeMessageWritesLittle() throws IOException {
+  void takingALargeMessageWritesLittle() {
     Position stored = storeOne();
 
     long bytes =
@@ -104,7 +98,7 @@ final class BranchLogTest {
   }
 
   @Test
-  void givingALargeMessageBackWritesLittle() throws IOException {
+  void givingALargeMessageBackWritesLittle() {
     Position stored = storeOne();
 
     long bytes =
@@ -119,7 +113,7 @@ final class BranchLogTest {
   }
 
   @Test
-  void storingALargeBodyWritesItOnce() throws IOException {
+  void storingALargeBodyWritesItOnce() {
     storeOne();
 
     long bytes =

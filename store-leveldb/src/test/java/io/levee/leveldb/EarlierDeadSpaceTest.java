@@ -29,7 +29,8 @@ class EarlierDeadSpaceTest {
   private static final StoreOptions BY_HAND =
       StoreOptions.DEFAULT
           .withDiskReserveBytes(0)
-          .withWriteBufferBytes(1 << 20)
+          .withWriteBufferBytes(4 << 20)
+          .withLogValueBytes(1 << 20) // in tables, only a compaction frees them
           .withHousekeepingIntervalMillis(0);
   private static final int MESSAGES = 3_000;
   private static final int BODY_BYTES = 4_000;
@@ -47,7 +48,7 @@ class EarlierDeadSpaceTest {
 
   @Test
   void spaceOfChunkedBodies() {
-    fill(StoreOptions.DEFAULT.inlineBytes() + 1_000); // of larger ones the files are deleted
+    fill(StoreOptions.DEFAULT.inlineBytes() + 1_000);
     try (MessageStore store = open()) {
       acknowledgeAll(store);
     }

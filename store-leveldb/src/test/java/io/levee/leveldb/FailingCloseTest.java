@@ -20,14 +20,14 @@ class FailingCloseTest {
           @Override
           public void close() {
             super.close();
-            throw new EngineException(EngineException.Code.DIRECTORY, "the mirror is gone");
+            throw new EngineException(EngineException.Code.DIRECTORY, "the disk is gone");
           }
         };
     MessageStore store = LevelDbMessageStore.open(engine, StoreOptions.DEFAULT);
 
     assertThatThrownBy(store::close)
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("the mirror is gone");
+        .hasMessageContaining("the disk is gone");
     assertThatNoException().isThrownBy(store::close);
   }
 }

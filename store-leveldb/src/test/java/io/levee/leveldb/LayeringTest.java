@@ -42,7 +42,7 @@ class LayeringTest {
         .layer("key")
         .definedBy("io.levee.leveldb.key")
         .layer("engine")
-        .definedBy("io.levee.leveldb.engine")
+        .definedBy("io.levee.leveldb.engine..")
         .layer("measure")
         .definedBy("io.levee.leveldb.measure")
         .whereLayer("root")
@@ -62,12 +62,42 @@ class LayeringTest {
   }
 
   @Test
+  void insideTheEngineLogAndIndexDoNotKnowEachOther() {
+    layeredArchitecture()
+        .consideringOnlyDependenciesInLayers()
+        .layer("store")
+        .definedBy("io.levee.leveldb")
+        .layer("engine")
+        .definedBy("io.levee.leveldb.engine")
+        .layer("log")
+        .definedBy("io.levee.leveldb.engine.log")
+        .layer("index")
+        .definedBy("io.levee.leveldb.engine.index")
+        .layer("migration")
+        .definedBy("io.levee.leveldb.engine.migration")
+        .layer("directory")
+        .definedBy("io.levee.leveldb.engine.directory")
+        .whereLayer("engine")
+        .mayOnlyBeAccessedByLayers("store")
+        .whereLayer("log")
+        .mayOnlyBeAccessedByLayers("engine")
+        .whereLayer("migration")
+        .mayOnlyBeAccessedByLayers("engine")
+        .whereLayer("index")
+        .mayOnlyBeAccessedByLayers("engine", "migration")
+        .whereLayer("directory")
+        .mayOnlyBeAccessedByLayers("engine", "log", "index", "migration")
+        .because("the log must work with any index")
+        .check(STORE);
+  }
+
+  @Test
   void onlyOneClassNamesTheStorageLibrary() {
     noClasses()
         .that()
-        .doNotHaveFullyQualifiedName("io.levee.leveldb.engine.LevelDbEngine")
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.engine.index.LevelDbIndex")
         .and()
-        .haveNameNotMatching("io\\.levee\\.leveldb\\.engine\\.LevelDbEngine\\$.*")
+        .haveNameNotMatching("io\\.levee\\.leveldb\\.engine\\.index\\.LevelDbIndex\\$.*")
         .should()
         .dependOnClassesThat(resideInAnyPackage("org.iq80..", "org.fusesource.."))
         .because("misuse of a native handle ends the process; one class is small enough to check")

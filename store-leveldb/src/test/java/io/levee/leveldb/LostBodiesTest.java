@@ -16,15 +16,15 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store whose files of large bodies were lost, and whose operator goes on without them. */
+/** A store that lost a segment with bodies, and whose operator goes on without them. */
 final class LostBodiesTest {
 
   private static final Destination QUEUE = Destination.queue("orders");
-  private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
+  private static final StoreOptions OPTIONS =
+      StoreOptions.DEFAULT.withDiskReserveBytes(0).withSkipDamagedMessages(true);
 
   @TempDir private Path directory;
 
@@ -38,14 +38,15 @@ final class LostBodiesTest {
     loseBodies();
     assertThat(faults())
         .satisfiesExactly(
-            gap -> assertThat(gap).contains(".values is missing; restore a backup"),
+            gap -> assertThat(gap).contains("segment-0000000001 is missing; restore a backup"),
             message ->
                 assertThat(message).isEqualTo("the chunks of 1/0/1 have 0 bytes, not 300000"));
 
     Position kept;
     try (MessageStore store = open()) {
       kept = send(store, 300_000);
-      assertThatThrownBy(() -> read(store, lost)).hasMessageContaining(".values is missing");
+      assertThatThrownBy(() -> read(store, lost))
+          .hasMessageContaining("segment-0000000001 is missing");
       StoreTransaction taking = store.begin();
       taking.acknowledge(lost);
       taking.commit();
@@ -73,12 +74,7 @@ final class LostBodiesTest {
   }
 
   private void loseBodies() throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.filter(each -> each.toString().endsWith(".values")).toList()) {
-        Files.delete(file);
-      }
-    }
-    Files.delete(directory.resolve("levee.closed"));
+    Files.delete(directory.resolve("segment-0000000001"));
   }
 
   private List<String> faults() {

@@ -3,6 +3,7 @@ package io.levee.leveldb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.Bytes;
@@ -40,7 +41,7 @@ class UnreadableBlockTest {
 
   @BeforeEach
   void fillTables() throws IOException {
-    StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(0);
+    StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(0).withLogValueBytes(1 << 20);
     try (MessageStore store = LevelDbMessageStore.open(directory, options)) {
       QUEUES.forEach(store::declare);
       QUEUES.forEach(queue -> fill(store, queue));
@@ -131,8 +132,11 @@ class UnreadableBlockTest {
 
   private List<String> check() {
     EngineOptions options = EngineOptions.defaults().withDiskReserve(0, 0);
-    try (Engine engine = LevelDbEngine.open(directory, options).engine()) {
+    try (Engine engine = LevelDbEngine.openReadOnly(directory, options).engine()) {
       return StoreCheck.faults(engine);
+    } catch (EngineException e) {
+      assertThat(e.code()).isEqualTo(EngineException.Code.CORRUPT);
+      return List.of(e.detail());
     }
   }
 

@@ -17,10 +17,8 @@ public record BodyChunked(long contentId, Bytes body, int chunkBytes) implements
   public void writeTo(WriteSet out) {
     int ordinal = 0;
     for (int from = 0; from < body.size(); from += chunkBytes) {
-      byte[] piece = new byte[Math.min(chunkBytes, body.size() - from)];
-      body.copyTo(from, piece, 0, piece.length);
       byte[] key = Keys.chunk(contentId, ordinal++);
-      out.put(key, new ChunkRecord(Bytes.wrap(piece)).toBytes(key));
+      out.put(key, ChunkRecord.toBytes(key, body, from, Math.min(chunkBytes, body.size() - from)));
     }
   }
 

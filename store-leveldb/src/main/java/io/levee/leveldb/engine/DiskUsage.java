@@ -2,6 +2,8 @@ package io.levee.leveldb.engine;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.Ballast;
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -10,13 +12,13 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /**
  * The bytes that the files of a store take. What is only held ready is left out: the ballast, which
- * is there to be given back, the space ahead of the log, and the manifest, which is mapped ahead as
- * well and holds next to nothing beside the tables that it lists. So an empty store takes next to
- * nothing of what a broker is allowed to keep. LevelDB's logs are left out too: they repeat the
- * mirrors, and a new message must not count twice against the broker's limit.
+ * is there to be given back, spare segments, the space ahead of the log, and the manifest, which is
+ * mapped ahead as well and holds next to nothing beside the tables that it lists. So an empty store
+ * takes next to nothing of what a broker is allowed to keep.
  *
  * <p>The directory is listed at most once a second, however often the question is asked. What was
  * written to the log since counts at once: whoever keeps to a limit asks before each message, and
@@ -25,6 +27,19 @@ import java.util.function.LongSupplier;
 final class DiskUsage {
 
   private static final long KEPT_NANOS = 1_000_000_000;
+
+  /** LevelDB's log has this length from its first write on. */
+  private static final long FIRST_MAPPING_BYTES = 64 << 10;
+
+  /** The length of LevelDB's LOG says little: it is emptied behind LevelDB's back. */
+  private static final Pattern HELD_READY =
+      Pattern.compile(
+          String.join(
+              "|",
+              Pattern.quote(Ballast.FILE),
+              NumberedFiles.SPARE.pattern(),
+              NumberedFiles.MANIFEST.pattern(),
+              "LOG(\\.old)?"));
 
   private final Path directory;
   private final LongSupplier aheadOfLog;
@@ -82,15 +97,17 @@ final class DiskUsage {
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-      bytes += attributes.isRegularFile() && !isHeldReady(file) ? attributes.size() : 0;
+      if (attributes.isRegularFile()) {
+        bytes += usedBytes(file.getFileName().toString(), attributes.size());
+      }
       return FileVisitResult.CONTINUE;
     }
 
-    private static boolean isHeldReady(Path file) {
-      return file.endsWith(Ballast.FILE)
-          || NumberedFiles.LOG.matcher(file.getFileName().toString()).matches()
-          || InfoLog.isOne(file)
-          || NumberedFiles.MANIFEST.matcher(file.getFileName().toString()).matches();
+    private static long usedBytes(String name, long length) {
+      if (NumberedFiles.LOG.matcher(name).matches()) {
+        return Math.max(0, length - FIRST_MAPPING_BYTES);
+      }
+      return HELD_READY.matcher(name).matches() ? 0 : length;
     }
 
     /** LevelDB deletes files while they are listed. */

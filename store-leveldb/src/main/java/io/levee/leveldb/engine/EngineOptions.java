@@ -1,7 +1,10 @@
 package io.levee.leveldb.engine;
 
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.index.LevelDbIndex;
+import io.levee.leveldb.engine.log.CommitLog;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -9,8 +12,9 @@ import java.util.function.Consumer;
 /**
  * How a {@link LevelDbEngine} uses memory and disk.
  *
- * @param writeBufferBytes what is written before the log is turned into a table; up to twice as
- *     much lies in memory, and is replayed at the next open
+ * @param writeBufferBytes how much log is written between two checkpoints; up to four times as much
+ *     is replayed after a crash. A segment is half of it, at most 64 MiB. The heap holds up to as
+ *     much in the overlay, and LevelDB half as much outside the heap
  * @param blockCacheBytes memory for blocks that were read, uncompressed
  * @param maxOpenFiles the table files that are kept open
  * @param blockBytes the unit in which a table is read and compressed
@@ -20,12 +24,12 @@ import java.util.function.Consumer;
  *     writes on its own account, in compactions
  * @param ballastBytes the size of a file that only takes up space, and is deleted at an open that
  *     finds less than the floor; 0 for none
- * @param filedKeys whose values may lie in files of their own, as {@link ValueFiles} does it; the
- *     same at each opening of a store, or more
- * @param filedBytes from which size on they do, if one write has several times as much
- * @param toleratesDamage whether writing goes on when LevelDB cannot merge a table, or open one; it
- *     then tries that again and again, and in the end holds up all writes. Without it the next
- *     write fails. To save what can be read
+ * @param filedKeys the keys whose values may stay in the commit log; may change between openings
+ * @param filedBytes the length from which they do. With {@link #MAX_FILED_BYTES}, every value is
+ *     stored in LevelDB
+ * @param toleratesDamage whether the store opens although a segment with values is missing or cut
+ *     off, and keeps writing to the log when a damaged table stops checkpoints, until a quarter of
+ *     the heap is used. For saving what can be read
  * @param nativeDirectory where the native library is unpacked; if empty, beside the data
  */
 public record EngineOptions(
@@ -42,7 +46,13 @@ public record EngineOptions(
     Optional<Path> nativeDirectory) {
 
   private static final long MIB = 1 << 20;
-  private static final KeyRange NO_KEYS = KeyRange.closedOpen(new byte[0], new byte[0]);
+
+  /** A range needs an end; this one misses only keys that begin with 256 bytes of 0xFF. */
+  static final KeyRange ALL_KEYS =
+      KeyRange.closedOpen(new byte[0], HexFormat.of().parseHex("ff".repeat(256)));
+
+  /** The highest {@link #filedBytes}; it keeps no value in the commit log. */
+  public static final int MAX_FILED_BYTES = 1 << 20;
 
   public EngineOptions {
     within("writeBufferBytes", writeBufferBytes, 64 << 10, 1 << 30);
@@ -52,11 +62,11 @@ public record EngineOptions(
     within("floorBytes", floorBytes, 0, Long.MAX_VALUE);
     within("ballastBytes", ballastBytes, 0, Long.MAX_VALUE);
     Objects.requireNonNull(filedKeys, "filedKeys");
-    within("filedBytes", filedBytes, 1, 1 << 20);
+    within("filedBytes", filedBytes, 1, MAX_FILED_BYTES);
     Objects.requireNonNull(nativeDirectory, "nativeDirectory");
   }
 
-  /** For a store that shares a machine with a broker: about 130 MiB of memory. */
+  /** For a store that shares a machine with a broker: about 110 MiB of memory. */
   public static EngineOptions defaults() {
     return new EngineOptions(
         32 * MIB,
@@ -66,8 +76,8 @@ public record EngineOptions(
         true,
         256 * MIB,
         64 * MIB,
-        NO_KEYS,
-        8 << 10,
+        ALL_KEYS,
+        256,
         false,
         Optional.empty());
   }
@@ -118,6 +128,30 @@ public record EngineOptions(
   /** These options with the native library unpacked into {@code directory}. */
   public EngineOptions withNativeDirectory(Path directory) {
     return with(changed -> changed.nativeDirectory = Optional.of(directory));
+  }
+
+  long segmentBytes() {
+    return Math.min(64 * MIB, writeBufferBytes / 2);
+  }
+
+  /** The overlay's size on the heap at which a checkpoint begins. */
+  long overlayBytes() {
+    return Math.min(Runtime.getRuntime().maxMemory() / 32, writeBufferBytes / 4);
+  }
+
+  CommitLog.Settings logSettings() {
+    return new CommitLog.Settings(
+        segmentBytes(), filedKeys, filedBytes == MAX_FILED_BYTES ? Integer.MAX_VALUE : filedBytes);
+  }
+
+  LevelDbIndex.Settings indexSettings(Path store) {
+    return new LevelDbIndex.Settings(
+        Math.max(64 << 10, writeBufferBytes / 4),
+        blockCacheBytes,
+        maxOpenFiles,
+        blockBytes,
+        snappy,
+        nativeDirectory.orElseGet(() -> store.resolve("levee.native")));
   }
 
   /** Checked when all of it is together, so that no option is named twice for each other one. */

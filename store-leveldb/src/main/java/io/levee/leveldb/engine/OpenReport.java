@@ -11,14 +11,16 @@ import java.util.Optional;
  * @param created whether the directory held no store and one was made
  * @param droppedTailBytes bytes at the end of the log that were being written when the process or
  *     the machine stopped; they belong to no acknowledged synced write, and were left out
- * @param missingOperations puts and deletes that an earlier run had written and the log no longer
- *     holds: buffered writes that a power cut took, or a log that was cut off. 0 where every write
- *     is synced
+ * @param missingOperations a lower bound for the puts and deletes that an earlier run had written
+ *     and the log no longer holds: buffered writes that a power cut took. 0 where every write is
+ *     synced
  * @param ballastReleased whether the disk was below its floor and the ballast file was deleted
- * @param ignoredMarker why the marker of the last close was not believed, so that a log cut off
- *     between two batches would not have been noticed; empty when it was, or there was none
- * @param mirrorMissing whether there was neither the marker of a close nor the mirror that a crash
- *     leaves, so that the last writes may be missing unnoticed
+ * @param ignoredMarker why the record of where the log ends was not used, so that a log cut off
+ *     between two batches would not have been noticed; empty when it was used
+ * @param mirrorMissing whether a format 1 store had neither the marker of a close nor the mirror
+ *     that a crash leaves, so that the last writes may be missing unnoticed
+ * @param migrated whether the store had storage format 1 and now has format 2
+ * @param damage what was found damaged but did not prevent the open, one sentence each
  */
 public record OpenReport(
     boolean created,
@@ -26,16 +28,41 @@ public record OpenReport(
     long missingOperations,
     boolean ballastReleased,
     Optional<String> ignoredMarker,
-    boolean mirrorMissing) {
+    boolean mirrorMissing,
+    boolean migrated,
+    List<String> damage) {
+
+  public OpenReport {
+    damage = List.copyOf(damage);
+  }
+
+  /** The report of an open that migrated nothing and found no damage. */
+  public OpenReport(
+      boolean created,
+      long droppedTailBytes,
+      long missingOperations,
+      boolean ballastReleased,
+      Optional<String> ignoredMarker,
+      boolean mirrorMissing) {
+    this(
+        created,
+        droppedTailBytes,
+        missingOperations,
+        ballastReleased,
+        ignoredMarker,
+        mirrorMissing,
+        false,
+        List.of());
+  }
 
   /** What an operator has to know of the store in {@code directory}; nothing, as a rule. */
   public List<String> warnings(Path directory) {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(damage);
     if (droppedTailBytes > 0 || missingOperations > 0) {
       warnings.add(
           String.format(
               "The store in %s was not closed properly: %d bytes at the end of its log were"
-                  + " incomplete and left out, %d unsynced operations are missing. After a crash"
+                  + " incomplete and left out, at least %d unsynced operations are missing. After a crash"
                   + " that is what was being written, and no synced commit; if files were cut or"
                   + " copied, more may be missing: compare with a backup.",
               directory, droppedTailBytes, missingOperations));
@@ -43,7 +70,7 @@ public record OpenReport(
     ignoredMarker.ifPresent(
         reason ->
             warnings.add(
-                "The marker of the last close is ignored: "
+                "The end of the log cannot be checked: "
                     + reason
                     + ". Whether the store's log was cut off since is unknown; if files were"
                     + " copied, compare with a backup."));

@@ -1,60 +1,64 @@
 package io.levee.leveldb.engine;
 
+import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.GuardedEngine;
-import io.levee.engine.RawEngine;
+import io.levee.leveldb.engine.directory.Ballast;
+import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.DiskSpace;
+import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.leveldb.engine.directory.Uninterrupted;
+import io.levee.leveldb.engine.index.Index;
+import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.index.IndexReader;
+import io.levee.leveldb.engine.index.LevelDbIndex;
+import io.levee.leveldb.engine.log.CommitLog;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
- * The order in which a directory becomes an engine: everything that can refuse comes before LevelDB
- * is let in, for LevelDB repairs, deletes and creates where it should ask.
+ * The order in which a directory becomes an engine. Everything that can refuse only reads, and
+ * comes before LevelDB is let in, because LevelDB repairs, deletes and creates without asking.
+ *
+ * @param indexDecorator wraps the index; tests inject faults with it
+ * @param stallTime how long the index may make no progress
  */
-final class Opening {
+record Opening(
+    Path directory,
+    EngineOptions options,
+    UnaryOperator<Index> indexDecorator,
+    Duration stallTime) {
 
-  /** What LevelDB itself does at an open; closes what it has opened when it fails. */
-  interface NativeOpen {
-    RawEngine open(Held held, boolean create) throws IOException;
-  }
+  /** What an engine holds besides its log and index, and gives back when it is closed. */
+  record Held(StoreLocation location, DiskSpace space, DirectoryLock lock) {}
 
-  /** What an engine holds besides LevelDB's handles, and gives back when it is closed. */
-  record Held(
-      Path directory,
-      EngineOptions options,
-      DiskSpace space,
-      DirectoryLock lock,
-      Epoch epoch,
-      NativeNames names) {
-
-    /** What the system or LevelDB says, with the names of files as everybody knows them. */
-    String plain(Exception e) {
-      return String.valueOf(e.getMessage())
-          .replace(epoch.door().toString(), directory.toString())
-          .replace(names.door().toString(), directory.toString());
-    }
-  }
-
-  /** Beside logs and merged tables, an open takes a log, two small files and a margin. */
+  /** Beside logs and compacted tables, an open takes a few small files and a margin. */
   private static final long OPEN_MARGIN_BYTES = 4 << 20;
 
-  private final Path directory;
-  private final boolean create;
-  private final EngineOptions options;
-  private final NativeOpen nativeOpen;
-
-  /** Opens {@code directory}; whether a store may be made there, {@code create} says. */
-  Opening(Path directory, boolean create, EngineOptions options, NativeOpen nativeOpen) {
-    this.directory = directory;
-    this.create = create;
-    this.options = options;
-    this.nativeOpen = nativeOpen;
+  Opening(Path directory, EngineOptions options) {
+    this(directory, options, UnaryOperator.identity(), WatchedIndex.STALL_TIME);
   }
 
-  OpenedEngine run() {
+  /** {@code check} reads an existing store before any file changes, and refuses it by throwing. */
+  OpenedEngine readWrite(boolean create, Consumer<Engine> check) {
+    return uninterrupted(() -> lockAndOpen(create, check));
+  }
+
+  OpenedEngine readOnly() {
+    return uninterrupted(this::openReadOnly);
+  }
+
+  private OpenedEngine uninterrupted(Uninterrupted.Operation<OpenedEngine> opening) {
     try {
-      return Uninterrupted.call(this::openDirectory);
+      return Uninterrupted.call(opening);
     } catch (IOException e) {
       throw unusable(e);
     }
@@ -64,18 +68,50 @@ final class Opening {
     return new EngineException(Code.DIRECTORY, directory + " cannot be used as a store: " + e, e);
   }
 
-  private OpenedEngine openDirectory() throws IOException {
+  private OpenedEngine openReadOnly() throws IOException {
+    StoreDirectory store = StoreDirectory.existing(directory);
+    DirectoryLock lock = DirectoryLock.takeForReading(store.path());
+    try {
+      store.requireCurrentFile();
+      StoreValidation validation = StoreValidation.of(store);
+      DiskSpace space = new DiskSpace(store.path(), 0);
+      IndexReader index = validation.files().openReader();
+      try {
+        RecoveredState state = RecoveredState.read(store.path(), index, options.toleratesDamage());
+        Engine engine =
+            ReadOnlyEngine.over(store.path(), index, state, space, () -> release(index, lock));
+        return new OpenedEngine(engine, validation.report(state, false, false, List.of()));
+      } catch (IOException | RuntimeException | Error e) {
+        index.close();
+        throw e;
+      }
+    } catch (IOException | RuntimeException | Error e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  private static void release(IndexReader index, DirectoryLock lock) throws IOException {
+    try (lock) {
+      index.close();
+    }
+  }
+
+  private OpenedEngine lockAndOpen(boolean create, Consumer<Engine> check) throws IOException {
     StoreDirectory store =
         create ? StoreDirectory.at(directory) : StoreDirectory.existing(directory);
     DirectoryLock lock = DirectoryLock.take(store.path());
     try {
       DiskSpace space = new DiskSpace(store.path(), options.floorBytes());
       boolean released = ballast(store, space).releaseIfNeeded();
-      Epoch epoch = Epoch.raise(store.path()); // what is read from here on nobody else adds to
+      Epoch epoch = Epoch.raise(store.path()); // from here on, no former owner confirms a write
+      Held held = new Held(new StoreLocation(store.path(), Optional.of(epoch)), space, lock);
       try {
-        return open(store, space, released, lock, epoch);
+        return store.isFresh()
+            ? create(store, epoch, held, released)
+            : recover(store, epoch, held, released, check);
       } catch (ClosedByInterruptException e) {
-        throw e; // and it is done again
+        throw e; // and the opening is repeated
       } catch (IOException e) {
         throw epoch.explain(unusable(e));
       }
@@ -85,83 +121,85 @@ final class Opening {
     }
   }
 
-  /**
-   * Changes files by the names of this epoch only: who has lost the store meanwhile reaches none.
-   */
-  private OpenedEngine open(
-      StoreDirectory store, DiskSpace space, boolean released, DirectoryLock lock, Epoch epoch)
+  private OpenedEngine create(StoreDirectory store, Epoch epoch, Held held, boolean released)
       throws IOException {
-    boolean fresh = store.isFresh();
-    CloseMarker marker = CloseMarker.read(store.path());
-    boolean mirrorMissing = false;
-    if (!fresh && !marker.isBelieved()) {
-      mirrorMissing = !MirroredLogs.restore(epoch.door()) && marker.distrust().isEmpty();
+    IndexFiles.requireNoStore(store.path());
+    RecoveredState state = RecoveredState.empty(store.path());
+    held.space().requireToOpen(Long.MAX_VALUE);
+    ballast(store, held.space()).refill();
+    store.beginCreation();
+    StoreDirectory.markFormat(epoch.door());
+    Index index = LevelDbIndex.open(store.path(), epoch, options.indexSettings(store.path()), true);
+    try {
+      store.endCreation();
+    } catch (IOException | RuntimeException e) {
+      index.close();
+      throw e;
     }
-    LogScan.Result found =
-        fresh ? requireNothing(marker) : scan(marker, store.path(), epoch.door());
-    space.requireToOpen(fresh ? Long.MAX_VALUE : found.openBytes() + OPEN_MARGIN_BYTES);
-    ballast(store, space).refill();
-    if (!fresh && !marker.isBelieved()) {
-      for (LogScan.Longer each : found.longer()) {
-        FormerFiles.cut(epoch.door().resolve(each.log().getFileName()), each.end());
-      }
-      FormerFiles.part(epoch.door());
-    }
-    NativeNames.leadAside(store.path()); // not before: its manifest would name what lies aside
-    MirroredLogs.delete(epoch.door());
-    CloseMarker.delete(epoch.door());
-    epoch.requireCurrent();
-    Held held = new Held(store.path(), options, space, lock, epoch, NativeNames.of(epoch));
-    RawEngine raw = fresh ? create(store, held) : nativeOpen.open(held, false);
     return new OpenedEngine(
-        new GuardedEngine(raw),
-        new OpenReport(
-            fresh,
-            found.droppedTailBytes(),
-            found.missingOperations(),
-            released,
-            marker.distrust(),
-            mirrorMissing));
+        new GuardedEngine(start(held, index, state)),
+        new OpenReport(true, 0, 0, released, Optional.empty(), false));
+  }
+
+  private OpenedEngine recover(
+      StoreDirectory store, Epoch epoch, Held held, boolean released, Consumer<Engine> check)
+      throws IOException {
+    StoreValidation validation = StoreValidation.of(store);
+    RecoveredState state;
+    try (IndexReader reader = validation.files().openReader()) {
+      state = RecoveredState.read(store.path(), reader, options.toleratesDamage());
+      try (Engine view = ReadOnlyEngine.over(store.path(), reader, state, held.space(), () -> {})) {
+        check.accept(view);
+      }
+    }
+    held.space().requireToOpen(validation.files().openBytes() + OPEN_MARGIN_BYTES);
+    LevelDbIndex.Settings settings = options.indexSettings(store.path());
+    LevelDbIndex.loadLibrary(settings.nativeDirectory());
+
+    // Files are changed by this epoch's names only, so an opening that was overtaken reaches none.
+    ballast(store, held.space()).refill();
+    validation.prepare(epoch);
+    StoreDirectory.markFormat(epoch.door());
+    LevelDbEngine engine =
+        start(held, LevelDbIndex.open(store.path(), epoch, settings, false), state);
+    try {
+      List<String> unmoved = engine.moveFormat1Values();
+      return new OpenedEngine(
+          new GuardedEngine(engine), validation.report(state, released, true, unmoved));
+    } catch (IOException | RuntimeException | Error e) {
+      closeAfter(e, engine::close);
+      throw e;
+    }
+  }
+
+  private LevelDbEngine start(Held held, Index opened, RecoveredState state) throws IOException {
+    Index index = indexDecorator.apply(opened);
+    CommitLog log;
+    try {
+      log = CommitLog.open(held.location().door(), state.log(), options.logSettings());
+    } catch (IOException | RuntimeException | Error e) {
+      index.close();
+      throw e;
+    }
+    LevelDbEngine engine = new LevelDbEngine(held, options, state, log, index, stallTime);
+    try {
+      engine.start();
+      return engine;
+    } catch (RuntimeException | Error e) { // no memory for a thread, perhaps
+      closeAfter(e, engine::close);
+      throw e;
+    }
+  }
+
+  private static void closeAfter(Throwable failure, Runnable close) {
+    try {
+      close.run();
+    } catch (EngineException e) {
+      failure.addSuppressed(e);
+    }
   }
 
   private Ballast ballast(StoreDirectory store, DiskSpace space) {
     return new Ballast(store.path(), options.ballastBytes(), space);
-  }
-
-  private static LogScan.Result requireNothing(CloseMarker marker) {
-    marker.requireNone();
-    return LogScan.NOTHING;
-  }
-
-  /** The lengths first: of a manifest that was cut off, a scan would blame the logs and tables. */
-  private static LogScan.Result scan(CloseMarker marker, Path directory, Path door)
-      throws IOException {
-    marker.requireLengths();
-    LogScan.Result found = scan(directory, door);
-    marker.requireWhole(found);
-    return found;
-  }
-
-  private static LogScan.Result scan(Path directory, Path door) throws IOException {
-    try {
-      return LogScan.scan(directory);
-    } catch (EngineException e) {
-      if (!UnwrittenEdits.leaveOut(door)) {
-        throw e;
-      }
-      return LogScan.scan(directory);
-    }
-  }
-
-  private RawEngine create(StoreDirectory store, Held held) throws IOException {
-    store.beginCreation();
-    RawEngine raw = nativeOpen.open(held, true);
-    try {
-      store.endCreation();
-      return raw;
-    } catch (IOException | RuntimeException e) {
-      raw.close();
-      throw e;
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.levee.leveldb.key;
 
 import io.levee.store.topic.TopicMessage;
+import java.util.List;
 
 /**
  * A message that a topic will have when it is due.
@@ -20,7 +21,14 @@ public record DelayedRecord(TopicMessage message) {
 
   /** Reads the stored form. */
   public static DelayedRecord fromBytes(byte[] key, byte[] stored) {
-    return Seal.read(
-        key, stored, in -> new DelayedRecord(PackedMessages.messages(in.rest().toArray()).get(0)));
+    return Seal.read(key, stored, DelayedRecord::read);
+  }
+
+  private static DelayedRecord read(FieldReader in) {
+    List<TopicMessage> messages = PackedMessages.messages(in.rest().toArray());
+    if (messages.isEmpty()) {
+      throw new IllegalArgumentException("the pack has no message");
+    }
+    return new DelayedRecord(messages.get(0));
   }
 }

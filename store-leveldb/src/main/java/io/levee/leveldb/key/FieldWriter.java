@@ -62,9 +62,13 @@ final class FieldWriter {
   }
 
   FieldWriter raw(Bytes value) {
-    reserve(value.size());
-    value.copyTo(0, bytes, length, value.size());
-    length += value.size();
+    return raw(value, 0, value.size());
+  }
+
+  FieldWriter raw(Bytes value, int from, int count) {
+    reserve(count);
+    value.copyTo(from, bytes, length, count);
+    length += count;
     return this;
   }
 

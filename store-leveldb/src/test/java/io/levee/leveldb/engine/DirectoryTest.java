@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -159,6 +160,8 @@ final class DirectoryTest {
   void aCreationThatNeverEndedIsDoneAgain() throws IOException {
     makeStore();
     Files.delete(store.resolve("CURRENT"));
+    Files.delete(store.resolve("levee.tail")); // the commit log begins after the creation
+    Files.delete(StoreFiles.newestSegment(store));
     try (Stream<Path> files = Files.list(store)) {
       for (Path log : files.filter(file -> file.toString().endsWith(".log")).toList()) {
         Files.write(log, new byte[1000]);

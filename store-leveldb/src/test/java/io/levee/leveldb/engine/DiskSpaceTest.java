@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.Ballast;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -31,6 +31,10 @@ final class EngineProcess {
     }
   }
 
+  static int number(byte[] key) {
+    return Integer.parseInt(new String(key, UTF_8));
+  }
+
   static byte[] key(int number) {
     return String.format("%08d", number).getBytes(UTF_8);
   }

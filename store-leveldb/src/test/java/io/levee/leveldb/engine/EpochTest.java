@@ -9,6 +9,9 @@ import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.index.NativeNames;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,12 +73,13 @@ final class EpochTest {
   }
 
   /**
-   * All but what only the former owner appends to: its own records of names, and the value files of
-   * its epoch, the first, where the write it was paused in may still end.
+   * All but the former owner's records of names, and the segment that it was paused in, where a
+   * write may still end after the part that counts.
    */
-  private List<String> filesOfTheNewOwner() throws IOException {
+  private List<String> filesOfTheNewOwner(Path pausedIn) throws IOException {
     return files().stream()
-        .filter(file -> !file.matches("levee\\.(names|former)\\.\\d+ .*|1\\d{9}\\.values .*"))
+        .filter(file -> !file.matches("levee\\.(names|former)\\.\\d+ .*"))
+        .filter(file -> !file.startsWith(pausedIn.getFileName() + " "))
         .toList();
   }
 
@@ -87,13 +91,15 @@ final class EpochTest {
       loseTheLocks();
 
       try (Engine engine = TestStore.open(store).engine()) {
+        Path pausedIn = StoreFiles.segments(store).get(StoreFiles.segments(store).size() - 2);
         TestStore.put(engine, 1_000_000, 1_000_600);
-        List<String> before = filesOfTheNewOwner();
+        engine.compact(EVERYTHING);
+        List<String> before = filesOfTheNewOwner(pausedIn);
         signal("CONT", paused);
         assertThat(paused.awaitLine("refused "))
             .startsWith("TAKEN_OVER: another process has opened " + store);
         assertThat(paused.exitCode()).isZero();
-        assertThat(filesOfTheNewOwner()).isEqualTo(before);
+        assertThat(filesOfTheNewOwner(pausedIn)).isEqualTo(before);
 
         for (int number = lastWritten(paused.readAll()); number >= 0; number--) {
           assertThat(TestStore.has(engine, number)).as("confirmed %d", number).isTrue();
@@ -162,9 +168,8 @@ final class EpochTest {
       Thread merger = untilRefused(() -> former.compact(EVERYTHING));
       int enough = 50 * race;
       await().until(() -> written.get() > enough);
-      Epoch.raise(store);
-      FormerFiles.part(store);
-      NativeNames.leadAside(store);
+      Epoch next = Epoch.raise(store);
+      IndexFiles.validate(store).prepare(next);
 
       assertTimeoutPreemptively(
           Duration.ofSeconds(60),
@@ -237,9 +242,10 @@ final class EpochTest {
   void aTableThatNoManifestNamesIsNotWrittenAgain() throws IOException {
     Engine engine = TestStore.open(store).engine();
     TestStore.put(engine, 1, 1_000);
+    Epoch next = Epoch.raise(store);
     Path unfinished = store.resolve("999999.sst");
     Files.write(unfinished, new byte[10]);
-    FormerFiles.part(store);
+    IndexFiles.validate(store).prepare(next);
     engine.close();
 
     assertThat(unfinished).doesNotExist();

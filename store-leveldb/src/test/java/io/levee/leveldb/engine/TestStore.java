@@ -1,6 +1,5 @@
 package io.levee.leveldb.engine;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,28 +9,39 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
-/** A small store to try things on: logs that rotate soon, no reserve on the disk. */
+/** A small store to try things on: segments of 32 KiB, no reserve on the disk. */
 final class TestStore {
 
-  private static final KeyRange ALL = KeyRange.closedOpen(new byte[0], new byte[] {-1, -1});
-  private static final byte[] VALUE = "x".repeat(100).getBytes(US_ASCII);
+  static final KeyRange ALL = KeyRange.closedOpen(new byte[0], new byte[] {-1, -1, -1});
+  static final int SEGMENT_BYTES = 32 << 10;
+
+  /** Long enough to stay in the log. A segment holds about 60. */
+  static final int VALUE_BYTES = 500;
 
   private TestStore() {}
 
   static EngineOptions options() {
     return EngineOptions.defaults()
-        .withWriteBufferBytes(64 << 10)
+        .withWriteBufferBytes(2 * SEGMENT_BYTES)
         .withBlockCacheBytes(1 << 20)
         .withDiskReserve(0, 0);
   }
 
-  /** Has each value in a file of its own kind, of which there are many small ones. */
   static OpenedEngine open(Path directory) {
-    return LevelDbEngine.open(directory, options().withFiledValues(ALL, VALUE.length / 10));
+    return LevelDbEngine.open(directory, options());
+  }
+
+  static byte[] value(int number) {
+    byte[] value = new byte[VALUE_BYTES];
+    new SplittableRandom(number).nextBytes(value);
+    return value;
   }
 
   /** Puts the keys from {@code first} to {@code last}, each synced in a batch of its own. */
@@ -43,22 +53,52 @@ final class TestStore {
 
   static void put(Engine engine, int number, Durability durability) {
     Batch batch = new Batch();
-    batch.put(EngineProcess.key(number), VALUE);
+    batch.put(EngineProcess.key(number), value(number));
     engine.write(batch, durability);
   }
 
-  static long endOfRecords(Path log) throws IOException {
-    LogRecords.End end = LogRecords.read(log, 0, (offset, head, gap) -> {});
-    return end.gap() == LogRecords.NONE ? Files.size(log) : end.gap();
+  /** Like {@link #put(Engine, int, int)}, but buffered. */
+  static void fill(Engine engine, int first, int last) {
+    IntStream.rangeClosed(first, last).forEach(number -> put(engine, number, Durability.BUFFERED));
   }
 
-  /** Has LevelDB given what is deferred, as one batch of its log. */
-  static void handOver(Engine engine) {
-    engine.scan(ALL, (key, value) -> false);
+  /** Deletes the chosen keys from 1 to {@code last} in one synced batch. */
+  static void delete(Engine engine, int last, IntPredicate chosen) {
+    Batch batch = new Batch();
+    IntStream.rangeClosed(1, last).filter(chosen).forEach(n -> batch.delete(EngineProcess.key(n)));
+    engine.write(batch, Durability.SYNC);
+  }
+
+  /** Brings all writes into the index, and frees the segments that are dead. */
+  static void checkpoint(Engine engine) {
+    engine.compact(KeyRange.prefix(new byte[] {'~'}));
   }
 
   static boolean has(Engine engine, int number) {
     return engine.get(EngineProcess.key(number)).isPresent();
+  }
+
+  /** The numbers of all keys. Asserts that each has its value. */
+  static List<Integer> numbers(Engine engine) {
+    List<Integer> numbers = new ArrayList<>();
+    engine.scan(
+        ALL,
+        (key, value) -> {
+          int number = EngineProcess.number(key);
+          assertThat(value).as("value of %d", number).isEqualTo(value(number));
+          return numbers.add(number);
+        });
+    return numbers;
+  }
+
+  static List<Integer> numbers(Path store) {
+    try (Engine engine = open(store).engine()) {
+      return numbers(engine);
+    }
+  }
+
+  static List<Integer> range(int first, int last) {
+    return IntStream.rangeClosed(first, last).boxed().toList();
   }
 
   /**

@@ -1,0 +1,118 @@
+package io.levee.leveldb.engine;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.ReadViews.View;
+import io.levee.leveldb.engine.index.IndexReader;
+import io.levee.leveldb.engine.log.DamagedSegmentException;
+import io.levee.leveldb.engine.log.SegmentFiles;
+import io.levee.leveldb.engine.log.ValueReader;
+import io.levee.leveldb.engine.migration.Format1Values;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** The read path: merges the overlays with the index and follows pointers into the log. */
+final class MergedReads {
+
+  private final StoreLocation location;
+  private final ReadViews views;
+  private final IndexReader index;
+  private final SegmentFiles segments;
+
+  MergedReads(StoreLocation location, ReadViews views, IndexReader index, SegmentFiles segments) {
+    this.location = location;
+    this.views = views;
+    this.index = index;
+    this.segments = segments;
+  }
+
+  Optional<byte[]> get(byte[] key) {
+    try (View view = views.enter()) {
+      Overlay.Version version = view.active().get(key);
+      if (version == null) {
+        version = view.frozen().get(key);
+      }
+      byte[] stored = version != null ? copy(version.stored()) : index.get(key);
+      return stored == null || Checkpoint.isReserved(key)
+          ? Optional.empty()
+          : Optional.of(value(key, stored, null));
+    }
+  }
+
+  boolean scan(KeyRange range, ScanVisitor visitor) {
+    while (true) {
+      try (View view = views.enter();
+          IndexReader.Cursor indexed = index.cursor(range)) {
+        Overlay.Cursor active = view.active().cursor(range);
+        // After a freeze, the index snapshot could contain writes that this view does not know.
+        if (views.isCurrent(view)) {
+          indexed.seek(range.first());
+          return merge(active, view.frozen().cursor(range), indexed, visitor);
+        }
+      }
+    }
+  }
+
+  /** Steps only after the visitor asks for more: a step may cross many deleted index keys. */
+  private boolean merge(
+      Overlay.Cursor active,
+      Overlay.Cursor frozen,
+      IndexReader.Cursor indexed,
+      ScanVisitor visitor) {
+    ValueReader values = segments.newReader();
+    while (true) {
+      byte[] key = lowest(active.key(), lowest(frozen.key(), indexed.key()));
+      if (key == null) {
+        return true;
+      }
+      boolean inActive = Arrays.equals(key, active.key());
+      boolean inFrozen = Arrays.equals(key, frozen.key());
+      boolean inIndex = Arrays.equals(key, indexed.key());
+      byte[] stored =
+          inActive ? copy(active.stored()) : inFrozen ? copy(frozen.stored()) : indexed.value();
+      if (stored != null
+          && !Checkpoint.isReserved(key)
+          && !visitor.visit(key.clone(), value(key, stored, values))) {
+        return false;
+      }
+      if (inActive) {
+        active.next();
+      }
+      if (inFrozen) {
+        frozen.next();
+      }
+      if (inIndex) {
+        indexed.next();
+      }
+    }
+  }
+
+  private static byte[] lowest(byte[] one, byte[] other) {
+    return one == null || (other != null && Arrays.compareUnsigned(other, one) < 0) ? other : one;
+  }
+
+  private static byte[] copy(byte[] stored) {
+    return stored == null ? null : stored.clone();
+  }
+
+  /** With a null {@code values}, a reader is created only if it is needed. */
+  private byte[] value(byte[] key, byte[] stored, ValueReader values) {
+    try {
+      if (StoredValues.isPointer(stored)) {
+        ValueReader reader = values != null ? values : segments.newReader();
+        return reader.read(key, StoredValues.pointer(stored));
+      }
+      return Format1Values.isPlace(stored)
+          ? Format1Values.read(location.door(), stored)
+          : StoredValues.value(stored);
+    } catch (DamagedSegmentException | Format1Values.Damaged e) {
+      String message = "a value cannot be read: " + location.plain(e) + "; restore a backup";
+      throw location.explain(EngineException.unreadableValue(key, message, e));
+    } catch (IOException e) {
+      throw location.failure(Code.FAILED, "a value cannot be read, open the store again: ", e);
+    }
+  }
+}

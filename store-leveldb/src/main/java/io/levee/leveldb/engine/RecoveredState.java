@@ -1,0 +1,82 @@
+package io.levee.leveldb.engine;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.index.IndexReader;
+import io.levee.leveldb.engine.log.LogRecovery;
+import io.levee.leveldb.engine.log.SegmentFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A store as an opening finds it: the index's checkpoint, and the log after it replayed into an
+ * overlay. Reading it changes no file.
+ *
+ * <p>An index that lost its newest writes has an older checkpoint. Replay then either restores
+ * everything, or misses a segment that was freed since and refuses.
+ *
+ * @param damage the missing or shortened segments that were tolerated
+ */
+record RecoveredState(
+    Checkpoint checkpoint, LogRecovery log, Overlay overlay, List<String> damage) {
+
+  static RecoveredState read(Path directory, IndexReader index, boolean toleratesDamage)
+      throws IOException {
+    Overlay overlay = new Overlay();
+    Optional<Checkpoint> stored = Checkpoint.read(index, directory);
+    LogRecovery log =
+        stored.isPresent()
+            ? LogRecovery.after(directory, stored.get().storeId(), stored.get().position(), overlay)
+            : LogRecovery.fromStart(directory, overlay);
+    overlay.publish();
+    Checkpoint checkpoint = stored.orElseGet(() -> new Checkpoint(log.storeId()));
+    List<String> damage = new ArrayList<>();
+    for (String loss : lostSegments(directory, checkpoint, log)) {
+      if (!toleratesDamage) {
+        throw new EngineException(
+            Code.CORRUPT,
+            loss
+                + "; put it back or restore a backup, or set skipDamagedMessages to open the store"
+                + " without the values in it");
+      }
+      damage.add(loss + ". The values that were in it cannot be read.");
+    }
+    return new RecoveredState(checkpoint, log, overlay, damage);
+  }
+
+  /** The state of a store that is being created. */
+  static RecoveredState empty(Path directory) throws IOException {
+    Overlay overlay = new Overlay();
+    LogRecovery log = LogRecovery.fromStart(directory, overlay);
+    return new RecoveredState(new Checkpoint(log.storeId()), log, overlay, List.of());
+  }
+
+  private static List<String> lostSegments(Path directory, Checkpoint checkpoint, LogRecovery log)
+      throws IOException {
+    List<String> lost = new ArrayList<>();
+    for (Map.Entry<Long, Checkpoint.Usage> segment : checkpoint.segments().entrySet()) {
+      Path file = log.segments().get(segment.getKey());
+      long length = segment.getValue().length();
+      if (file == null) {
+        lost.add(
+            SegmentFiles.path(directory, segment.getKey())
+                + " belongs to the store and is missing");
+      } else if (Files.size(file) < length) {
+        lost.add(file + " has " + Files.size(file) + " bytes instead of " + length);
+      }
+    }
+    return lost;
+  }
+
+  /** Segments that died before a crash and were not removed yet. */
+  List<Long> deadSegments() {
+    return log.segments().headMap(checkpoint.position().segment()).keySet().stream()
+        .filter(segment -> !checkpoint.segments().containsKey(segment))
+        .toList();
+  }
+}

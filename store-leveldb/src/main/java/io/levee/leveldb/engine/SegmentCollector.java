@@ -1,0 +1,188 @@
+package io.levee.leveldb.engine;
+
+import io.levee.engine.Batch;
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.Checkpoint.Usage;
+import io.levee.leveldb.engine.index.IndexReader;
+import io.levee.leveldb.engine.log.OperationVisitor;
+import io.levee.leveldb.engine.log.SegmentFiles;
+import io.levee.leveldb.engine.log.ValuePointer;
+import io.levee.leveldb.engine.log.ValueReader;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Frees mostly dead segments by moving their live values into the index, where they are stored in
+ * key order and compressed.
+ *
+ * <p>It runs on the thread that writes checkpoints, and moves a value only if the index still has
+ * that exact pointer. Newer operations on the key are in an overlay and reach the index later, so a
+ * move can neither undo a delete nor replace a newer value.
+ */
+final class SegmentCollector {
+
+  private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
+
+  /** A segment that consumers are still emptying is usually not worth copying. */
+  private static final long SETTLE_NANOS = 10_000_000_000L;
+
+  /** With this many segments' worth of garbage, it stops waiting for segments to settle. */
+  private static final int URGENT_SEGMENTS = 8;
+
+  private static final int BATCH_BYTES = 2 << 20;
+
+  private final StoreLocation location;
+  private final IndexReader index;
+  private final IndexWriter writer;
+  private final Checkpoint checkpoint;
+  private final SegmentFiles segments;
+  private final long segmentBytes;
+  private final Set<Long> unmovable = new HashSet<>();
+
+  SegmentCollector(
+      StoreLocation location,
+      IndexReader index,
+      IndexWriter writer,
+      Checkpoint checkpoint,
+      SegmentFiles segments,
+      long segmentBytes) {
+    this.location = location;
+    this.index = index;
+    this.writer = writer;
+    this.checkpoint = checkpoint;
+    this.segments = segments;
+    this.segmentBytes = segmentBytes;
+  }
+
+  /** Collects one segment if that is worthwhile at {@code nowNanos}, and returns whether it did. */
+  boolean collectOne(long nowNanos) {
+    OptionalLong victim = choose(nowNanos);
+    victim.ifPresent(this::collect);
+    return victim.isPresent();
+  }
+
+  private OptionalLong choose(long nowNanos) {
+    Candidates settled = new Candidates();
+    Candidates sparse = new Candidates();
+    for (Map.Entry<Long, Usage> segment :
+        checkpoint.segments().headMap(checkpoint.position().segment()).entrySet()) {
+      Usage usage = segment.getValue();
+      // Every file counts for something, so the short segments of brief openings go as well.
+      long size = usage.length() + segmentBytes / 64;
+      if (usage.liveBytes() >= size / 2 || unmovable.contains(segment.getKey())) {
+        continue;
+      }
+      if (nowNanos - usage.changedAtNanos() >= SETTLE_NANOS) {
+        settled.add(segment.getKey(), size, usage.liveBytes());
+      }
+      if (usage.liveBytes() < size / 4) {
+        sparse.add(segment.getKey(), size, usage.liveBytes());
+      }
+    }
+    if (sparse.garbageBytes >= URGENT_SEGMENTS * segmentBytes) {
+      return sparse.sparsest;
+    }
+    return settled.garbageBytes >= segmentBytes / 16 ? settled.sparsest : OptionalLong.empty();
+  }
+
+  private static final class Candidates {
+    long garbageBytes;
+    OptionalLong sparsest = OptionalLong.empty();
+    private double lowestShare = 1;
+
+    void add(long segment, long size, long liveBytes) {
+      garbageBytes += size - liveBytes;
+      if ((double) liveBytes / size < lowestShare) {
+        lowestShare = (double) liveBytes / size;
+        sparsest = OptionalLong.of(segment);
+      }
+    }
+  }
+
+  private void collect(long segment) {
+    Usage usage = checkpoint.segments().get(segment);
+    writer.requireRoom(usage.liveBytes());
+    Move move = new Move(usage);
+    try {
+      segments.visitIntactRecords(segment, usage.length(), move);
+    } catch (IOException e) {
+      move.skip(e);
+    }
+    move.commit();
+    if (usage.liveBytes() > 0) {
+      unmovable.add(segment);
+      log.warn(
+          "{} is kept until its last {} bytes of values are deleted, because they cannot be moved:"
+              + " {}. Check the store.",
+          SegmentFiles.path(location.directory(), segment),
+          usage.liveBytes(),
+          move.problem);
+    }
+  }
+
+  /** One pass over a segment. */
+  private final class Move implements OperationVisitor {
+    private final Usage usage;
+    private final ValueReader values = segments.newReader();
+    private final Batch batch = new Batch();
+    private String problem = "a record is damaged";
+
+    Move(Usage usage) {
+      this.usage = usage;
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {}
+
+    @Override
+    public void delete(byte[] key) {}
+
+    @Override
+    public void putLogged(byte[] key, ValuePointer pointer) {
+      if (usage.liveBytes() == 0 || !isLive(key, pointer)) {
+        return;
+      }
+      try {
+        batch.put(key, StoredValues.inline(values.read(key, pointer)));
+      } catch (IOException e) {
+        skip(e);
+        return;
+      }
+      checkpoint.release(key, pointer);
+      if (batch.sizeBytes() >= BATCH_BYTES) {
+        commit();
+      }
+    }
+
+    private boolean isLive(byte[] key, ValuePointer pointer) {
+      try {
+        return Arrays.equals(index.get(key), StoredValues.of(pointer));
+      } catch (EngineException e) {
+        if (e.code() != Code.CORRUPT) {
+          throw e;
+        }
+        problem = e.detail();
+        return false;
+      }
+    }
+
+    void skip(IOException e) {
+      location.requireOwned();
+      problem = location.plain(e);
+    }
+
+    void commit() {
+      if (!batch.isEmpty()) {
+        writer.commit(batch);
+        batch.clear();
+      }
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.levee.leveldb.engine;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.DiskSpace;
+import io.levee.leveldb.engine.log.SegmentFiles;
+import io.levee.leveldb.engine.log.SegmentPool;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Frees dead segments and manages spares. Used under {@link Checkpointer#exclusively}. */
+final class SpaceReclaimer {
+
+  private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
+
+  private final StoreLocation location;
+  private final EngineOptions options;
+  private final Checkpoint checkpoint;
+  private final ReadViews views;
+  private final SegmentFiles files;
+  private final SegmentPool pool;
+  private final DiskSpace space;
+  private final DiskUsage usage;
+
+  SpaceReclaimer(
+      StoreLocation location,
+      EngineOptions options,
+      Checkpoint checkpoint,
+      ReadViews views,
+      SegmentFiles files,
+      SegmentPool pool,
+      DiskSpace space,
+      DiskUsage usage) {
+    this.location = location;
+    this.options = options;
+    this.checkpoint = checkpoint;
+    this.views = views;
+    this.files = files;
+    this.pool = pool;
+    this.space = space;
+    this.usage = usage;
+  }
+
+  /** Whether the newest segment has enough garbage to seal it early. */
+  boolean isNewestSegmentMostlyDead() {
+    Checkpoint.Usage newest = checkpoint.segments().get(checkpoint.position().segment());
+    return newest != null
+        && newest.length() >= Math.max(4 << 10, options.segmentBytes() / 256)
+        && newest.liveBytes() < newest.length() / 4;
+  }
+
+  /** Frees the dead segments that no reader holds. Spares stay only while they are of use. */
+  void freeDeadSegments(boolean idle) {
+    List<Long> dead = views.takeUnreferenced();
+    try {
+      for (long segment : dead) {
+        files.forget(segment);
+        pool.free(segment);
+      }
+      if (pool.hasSpares() && (idle || isDiskLow())) {
+        pool.deleteSpares();
+      }
+    } catch (IOException e) {
+      throw location.failure(Code.FAILED, "a dead segment cannot be removed: ", e);
+    }
+    if (!dead.isEmpty()) {
+      usage.forget();
+    }
+  }
+
+  /** Zero-fills the next segment if the log has asked for that. Needs no lock. */
+  void prepareSpare() {
+    if (pool.isSpareRequested()) {
+      try {
+        pool.prepareSpare(isDiskLow() ? 0 : options.segmentBytes());
+      } catch (IOException | EngineException e) {
+        log.warn("The next log segment is not preallocated: {}", location.plain(e));
+      }
+    }
+  }
+
+  /** A store refuses sends at four times the engine's floor; spares must not be the reason. */
+  private boolean isDiskLow() {
+    return space.usableBytes() / 4 - 2 * options.segmentBytes() < options.floorBytes();
+  }
+}

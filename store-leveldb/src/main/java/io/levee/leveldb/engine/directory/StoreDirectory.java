@@ -1,0 +1,205 @@
+package io.levee.leveldb.engine.directory;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The directory of one store, and what may lie in it:
+ *
+ * <pre>
+ *   FORMAT-2                                     names the storage format
+ *   segment-n  levee.tail  levee.spare.n         the commit log
+ *   CURRENT  MANIFEST-n  n.log  n.sst            the index, LevelDB's data
+ *   n.mirror  n.values                           format 1 only, until they are migrated
+ *   LOCK  LOG  LOG.old  n.dbtmp  lost            LevelDB's, without data
+ *   levee.creating                               a store is being made here
+ *   levee.closed                                 the store was closed, with files of this length
+ *   levee.lock  levee.ballast  levee.native/     ours, without data
+ *   levee.epoch.n  levee.names.n  levee.former.n who may change the others, see Epoch, NativeNames
+ *   lost+found  .*                               the file system's
+ * </pre>
+ *
+ * <p>LevelDB makes a store wherever it finds no {@code CURRENT}, and deletes the tables that lie
+ * there. So this class decides whether a store is to be made, and LevelDB is told.
+ */
+public final class StoreDirectory {
+
+  /** The file that records where the commit log ends. */
+  public static final String TAIL = "levee.tail";
+
+  /** Format 1 does not know this name, so it refuses the directory before it changes anything. */
+  private static final String FORMAT = "FORMAT-2";
+
+  private static final Pattern OTHER_FORMAT = Pattern.compile("FORMAT-\\d+");
+  private static final Pattern DATA =
+      Pattern.compile(
+          "CURRENT|MANIFEST-\\d+|\\d+\\.(?:log|mirror|sst|ldb|values)|segment-\\d+|" + FORMAT);
+  private static final Pattern WITHOUT_DATA =
+      Pattern.compile("LOCK|LOG|LOG\\.old|\\d+\\.dbtmp|lost|levee\\..*|lost\\+found|\\..*");
+  private static final String CREATING = "levee.creating";
+
+  private final Path path;
+
+  private StoreDirectory(Path path) {
+    this.path = path;
+  }
+
+  /** The directory at {@code path}, made with its parents if it is missing. */
+  public static StoreDirectory at(Path path) throws IOException {
+    refuseFile(path);
+    Files.createDirectories(path);
+    return new StoreDirectory(path.toRealPath()).withoutForeignFiles();
+  }
+
+  /** The directory at {@code path} if a store is in it; neither is made, and nothing is changed. */
+  public static StoreDirectory existing(Path path) throws IOException {
+    refuseFile(path);
+    StoreDirectory directory = Files.exists(path) ? new StoreDirectory(path.toRealPath()) : null;
+    if (directory == null || directory.isUnfinished() || directory.names(DATA).isEmpty()) {
+      throw new EngineException(
+          Code.DIRECTORY, "there is no Levee store in " + path + "; name the directory of one");
+    }
+    return directory.withoutForeignFiles();
+  }
+
+  private static void refuseFile(Path path) {
+    if (Files.exists(path) && !Files.isDirectory(path)) {
+      throw new EngineException(Code.DIRECTORY, path + " is not a directory");
+    }
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /**
+   * Whether a store is to be made here. What a creation that never ended has left behind is removed
+   * first: nobody was handed that store, so nothing in it was ever acknowledged.
+   */
+  public boolean isFresh() throws IOException {
+    if (isUnfinished()) {
+      removeUnfinishedCreation();
+    }
+    requireCurrentFile();
+    return names(DATA).isEmpty();
+  }
+
+  /** Refuses data without the file {@code CURRENT}. */
+  public void requireCurrentFile() throws IOException {
+    List<String> data = names(DATA);
+    if (!data.isEmpty() && !data.contains("CURRENT")) {
+      throw new EngineException(
+          Code.CORRUPT,
+          path.resolve("CURRENT")
+              + " is missing beside "
+              + data.get(0)
+              + "; put it back (it holds the name of the newest MANIFEST and a line feed)"
+              + " or restore a backup");
+    }
+  }
+
+  /** Whether the store here, which exists, still has storage format 1. */
+  public boolean isFormat1() throws IOException {
+    return !Files.exists(path.resolve(FORMAT)) && names(NumberedFiles.SEGMENT).isEmpty();
+  }
+
+  /** Durably marks the store behind {@code door} as format 2, unless it is marked. */
+  public static void markFormat(Path door) throws IOException {
+    Path marker = door.resolve(FORMAT);
+    if (!Files.exists(marker)) {
+      Files.writeString(marker, "Levee storage format 2. Older releases cannot open this store.\n");
+      DurableFiles.force(marker);
+      DurableFiles.force(door);
+    }
+  }
+
+  /** Notes, for good, that a store is being made. */
+  public void beginCreation() throws IOException {
+    Files.write(path.resolve(CREATING), new byte[0]);
+    DurableFiles.force(path);
+  }
+
+  /** Notes, for good, that the store is made; its parents' entries are durable as well. */
+  public void endCreation() throws IOException {
+    for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
+      DurableFiles.forceIfPossible(parent);
+    }
+    Files.delete(path.resolve(CREATING));
+    DurableFiles.force(path);
+  }
+
+  /** Whether a creation was begun here and never ended; one that has left data is refused. */
+  private boolean isUnfinished() throws IOException {
+    if (!Files.exists(path.resolve(CREATING))) {
+      return false;
+    }
+    for (String name : names(DATA)) {
+      if (NumberedFiles.TABLE.matcher(name).matches()
+          || NumberedFiles.SEGMENT.matcher(name).matches()
+          || (name.endsWith(".log") && holdsBytes(name))) {
+        throw new EngineException(
+            Code.CORRUPT,
+            path.resolve(CREATING)
+                + " says that this store was never finished, but "
+                + name
+                + " holds data; delete that marker if the store is to be kept");
+      }
+    }
+    return true;
+  }
+
+  private void removeUnfinishedCreation() throws IOException {
+    Files.deleteIfExists(path.resolve("levee.closed")); // before the files that it lists
+    for (String name : names(DATA)) {
+      Files.delete(path.resolve(name));
+    }
+  }
+
+  /** Whether a file holds anything but the zeros that LevelDB reserves. */
+  private boolean holdsBytes(String name) throws IOException {
+    try (InputStream in = Files.newInputStream(path.resolve(name))) {
+      byte[] part = new byte[1 << 16];
+      for (int read = in.read(part); read >= 0; read = in.read(part)) {
+        for (int i = 0; i < read; i++) {
+          if (part[i] != 0) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  private StoreDirectory withoutForeignFiles() throws IOException {
+    for (String name : names(Pattern.compile(".*"))) {
+      if (OTHER_FORMAT.matcher(name).matches() && !name.equals(FORMAT)) {
+        throw new EngineException(
+            Code.DIRECTORY,
+            path + " has storage " + name + "; open it with the release of Levee that wrote it");
+      }
+      if (!DATA.matcher(name).matches() && !WITHOUT_DATA.matcher(name).matches()) {
+        throw new EngineException(
+            Code.DIRECTORY,
+            path + " holds " + name + ", which is not a store's; give the store its own directory");
+      }
+    }
+    return this;
+  }
+
+  private List<String> names(Pattern pattern) throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(pattern.asMatchPredicate())
+          .sorted()
+          .toList();
+    }
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * Guards for a store's directory: the lock, the epoch that fences a former owner, free disk space,
+ * and file access that interrupts cannot break.
+ *
+ * <p>Internal. This package knows the names of the store's files, but not their contents.
+ */
+package io.levee.leveldb.engine.directory;

@@ -1,0 +1,152 @@
+package io.levee.leveldb.engine.index;
+
+import io.levee.engine.EngineException;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/**
+ * An uncompressed data or index block of a table. Immutable.
+ *
+ * <pre>
+ *   block = entry*, restart offset u32*, restart count u32
+ *   entry = shared varint, unshared varint, value length varint, key suffix, value
+ *   key   = user key, type u8 (0 tombstone, 1 value), sequence u56
+ * </pre>
+ *
+ * <p>Entries are sorted by user key, newest first. An entry at a restart offset shares no prefix.
+ */
+final class Block {
+
+  /** The largest array that every JVM allocates. */
+  static final int MAX_BYTES = Integer.MAX_VALUE - 16;
+
+  private static final int KEY_TRAILER_BYTES = 8;
+
+  private final Path table;
+  private final long offset;
+  private final byte[] bytes;
+  private final int restarts;
+  private final int entriesEnd;
+
+  /** {@code table} and {@code offset} locate the block in error messages. */
+  Block(Path table, long offset, byte[] bytes, int length) {
+    this.table = table;
+    this.offset = offset;
+    this.bytes = bytes;
+    long count = length < 4 ? 0 : ByteReader.littleEndian(bytes, length - 4, 4);
+    if (count < 1 || count > (length - 4) / 4) {
+      throw corrupt("bad block contents");
+    }
+    this.restarts = (int) count;
+    this.entriesEnd = length - 4 - 4 * restarts;
+  }
+
+  int heapBytes() {
+    return bytes.length;
+  }
+
+  /** An iterator that is positioned before the first entry. */
+  Entries entries() {
+    return new Entries();
+  }
+
+  private EngineException corrupt(String what) {
+    return ReadErrors.corrupt(table, what, offset);
+  }
+
+  /** Iterates over the block. The accessors require that the last move returned true. */
+  final class Entries {
+    private final ByteReader in = new ByteReader(bytes, 0, entriesEnd);
+    private byte[] key = new byte[64];
+    private int keyLength;
+    private int valueStart;
+
+    /** Moves to the newest entry of the first user key at or after {@code target}. */
+    boolean seek(byte[] target) {
+      int low = 0;
+      int high = restarts - 1;
+      while (low < high) {
+        int middle = (low + high + 1) >>> 1;
+        restartAt(middle);
+        if (next() && compareKey(target) < 0) {
+          low = middle;
+        } else {
+          high = middle - 1;
+        }
+      }
+      restartAt(low);
+      while (next()) {
+        if (compareKey(target) >= 0) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    boolean next() {
+      if (in.remaining() == 0) {
+        return false;
+      }
+      long shared = in.varint();
+      long unshared = in.varint();
+      long valueLength = in.varint();
+      if ((shared | unshared | valueLength) < 0
+          || shared > keyLength
+          || unshared > in.remaining()
+          || valueLength > in.remaining() - unshared
+          || shared + unshared < KEY_TRAILER_BYTES) {
+        throw corrupt("bad entry in block");
+      }
+      keyLength = (int) (shared + unshared);
+      if (keyLength > key.length) {
+        key = Arrays.copyOf(key, keyLength);
+      }
+      System.arraycopy(bytes, in.position(), key, (int) shared, (int) unshared);
+      valueStart = in.position() + (int) unshared;
+      in.position(valueStart + (int) valueLength);
+      if ((key[keyLength - KEY_TRAILER_BYTES] & 0xFF) > 1) {
+        throw corrupt("bad entry type in block");
+      }
+      return true;
+    }
+
+    int compareKey(byte[] other) {
+      return Arrays.compareUnsigned(key, 0, keyLength - KEY_TRAILER_BYTES, other, 0, other.length);
+    }
+
+    byte[] key() {
+      return Arrays.copyOf(key, keyLength - KEY_TRAILER_BYTES);
+    }
+
+    long sequence() {
+      return ByteReader.littleEndian(key, keyLength - 7, 7);
+    }
+
+    boolean isTombstone() {
+      return key[keyLength - KEY_TRAILER_BYTES] == 0;
+    }
+
+    byte[] value() {
+      return Arrays.copyOfRange(bytes, valueStart, in.position());
+    }
+
+    /** The data block that this entry of an index block points to. */
+    TableFile.Handle handle() {
+      TableFile.Handle handle =
+          TableFile.Handle.read(new ByteReader(bytes, valueStart, in.position()));
+      if (!handle.endsBy(offset)) {
+        throw corrupt("bad block handle");
+      }
+      return handle;
+    }
+
+    private void restartAt(int restart) {
+      long position = ByteReader.littleEndian(bytes, entriesEnd + 4 * restart, 4);
+      if (position > entriesEnd) {
+        throw corrupt("bad restart offset in block");
+      }
+      in.position((int) position);
+      keyLength = 0;
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.levee.leveldb.engine.index;
+
+/** Reads LevelDB's integer encodings from a part of an array. */
+final class ByteReader {
+
+  private final byte[] bytes;
+  private final int limit;
+  private int position;
+
+  ByteReader(byte[] bytes, int position, int limit) {
+    this.bytes = bytes;
+    this.position = position;
+    this.limit = limit;
+  }
+
+  /** The unsigned little-endian number in {@code length} bytes at {@code offset}. */
+  static long littleEndian(byte[] bytes, int offset, int length) {
+    long value = 0;
+    for (int i = length - 1; i >= 0; i--) {
+      value = value << 8 | (bytes[offset + i] & 0xFF);
+    }
+    return value;
+  }
+
+  /** The next varint, or -1 if it is truncated or exceeds 63 bits. */
+  long varint() {
+    long value = 0;
+    for (int shift = 0; shift < 63 && position < limit; shift += 7) {
+      byte part = bytes[position++];
+      value |= (part & 0x7FL) << shift;
+      if (part >= 0) {
+        return value;
+      }
+    }
+    return -1;
+  }
+
+  int position() {
+    return position;
+  }
+
+  void position(int newPosition) {
+    position = newPosition;
+  }
+
+  int remaining() {
+    return limit - position;
+  }
+}

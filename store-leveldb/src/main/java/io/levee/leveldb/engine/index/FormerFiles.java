@@ -1,0 +1,115 @@
+package io.levee.leveldb.engine.index;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.directory.PositionalFile;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Parts the files of a store that was not closed from an owner that may still live. {@link Epoch}
+ * has taken the names from it; it still writes, through memory maps, to what it has open:
+ *
+ * <ul>
+ *   <li><b>its log</b>. LevelDB reads it once, at this open, and then begins another. A batch that
+ *       comes after the epoch was raised is not answered. So a copy takes its place, without what
+ *       lies behind its batches.
+ *   <li><b>its manifest</b>. It is read twice, here and by LevelDB, and must not change in between.
+ *       So a copy takes its place.
+ *   <li><b>a table that it has not finished</b>. No manifest names it, and LevelDB may give its
+ *       number, and so its file, to another table. So it is deleted. What a manifest names is never
+ *       written again.
+ * </ul>
+ */
+final class FormerFiles {
+
+  private static final Pattern UNFINISHED = Pattern.compile("(\\d+)\\.dbtmp");
+  private static final String COPY = "levee.manifest";
+  private static final String CUT = "levee.cut";
+  private static final int COPY_BUFFER_BYTES = 128 << 10;
+
+  private FormerFiles() {}
+
+  /**
+   * Leaves exactly the validated state in {@code door}, in files that no former owner has open.
+   *
+   * <p>The order keeps every intermediate state valid. The manifest goes first, because edits added
+   * since validation may name files that are deleted here. Logs go newest first, because shortening
+   * an older one first would leave a hole in the sequence numbers.
+   */
+  static void replace(Path door, Manifest manifest, SortedMap<Long, LogPrefix> logs)
+      throws IOException {
+    Path manifestFile = door.resolve(manifest.file().getFileName());
+    LogRecords.write(door.resolve(COPY), manifest.edits());
+    install(door.resolve(COPY), manifestFile);
+
+    TreeMap<Long, Path> onDisk = new TreeMap<>(NumberedFiles.in(door, NumberedFiles.LOG));
+    for (Map.Entry<Long, Path> log : onDisk.descendingMap().entrySet()) {
+      if (manifest.needsLog(log.getKey()) && !logs.containsKey(log.getKey())) {
+        Files.delete(log.getValue());
+        DurableFiles.force(door);
+      }
+    }
+    for (Map.Entry<Long, LogPrefix> log : new TreeMap<>(logs).descendingMap().entrySet()) {
+      LogPrefix source = log.getValue();
+      copy(door.resolve(source.file().getFileName()), source.end(), door.resolve(CUT));
+      install(door.resolve(CUT), door.resolve(NumberedFiles.logName(log.getKey())));
+    }
+    deleteUnnamed(door, manifest, manifestFile);
+  }
+
+  private static void copy(Path source, long bytes, Path target) throws IOException {
+    Files.deleteIfExists(target);
+    try (PositionalFile out = PositionalFile.open(target, CREATE_NEW, WRITE)) {
+      if (bytes == 0) {
+        return; // the source need not exist
+      }
+      try (PositionalFile in = PositionalFile.open(source, READ)) {
+        ByteBuffer buffer = ByteBuffer.allocate(COPY_BUFFER_BYTES);
+        for (long at = 0; at < bytes; at += COPY_BUFFER_BYTES) {
+          buffer.clear().limit((int) Math.min(COPY_BUFFER_BYTES, bytes - at));
+          if (!in.read(buffer, at)) {
+            throw new EOFException(source + " was truncated while the store was being opened");
+          }
+          out.write(buffer.flip(), at);
+        }
+      }
+    }
+  }
+
+  private static void install(Path copy, Path target) throws IOException {
+    DurableFiles.force(copy);
+    Files.move(copy, target, ATOMIC_MOVE);
+    DurableFiles.force(target.getParent());
+  }
+
+  private static void deleteUnnamed(Path door, Manifest manifest, Path manifestFile)
+      throws IOException {
+    for (Map.Entry<Long, Path> table : NumberedFiles.in(door, NumberedFiles.TABLE).entrySet()) {
+      if (!manifest.tables().containsKey(table.getKey())) {
+        Files.deleteIfExists(table.getValue());
+      }
+    }
+    for (Path other : NumberedFiles.in(door, NumberedFiles.MANIFEST).values()) {
+      if (!other.equals(manifestFile)) {
+        Files.deleteIfExists(other);
+      }
+    }
+    for (Path unfinished : NumberedFiles.in(door, UNFINISHED).values()) {
+      Files.deleteIfExists(unfinished);
+    }
+  }
+}

@@ -1,0 +1,204 @@
+package io.levee.leveldb.engine.index;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * LevelDB's files, validated before the native library sees them.
+ *
+ * <p>LevelDB skips, deletes and recreates what it cannot read. So opening has two phases: {@link
+ * #validate} only reads and makes every decision that can refuse the store, and {@link #prepare}
+ * then makes the directory match what was validated.
+ */
+public final class IndexFiles {
+
+  /** Chooses the files to replay in a store that was not closed. Must not change any. */
+  public interface LogSelector {
+
+    /** Returns the contents of each log that {@code manifest} needs, by log number. */
+    SortedMap<Long, LogPrefix> select(Manifest manifest) throws IOException;
+  }
+
+  private final CloseMarker marker;
+  private final Manifest manifest;
+  private final boolean manifestRepaired;
+  private final List<ReadOnlyIndex.Table> tables;
+  private final LogScan.Result scan;
+
+  private IndexFiles(
+      CloseMarker marker,
+      Manifest manifest,
+      boolean manifestRepaired,
+      List<ReadOnlyIndex.Table> tables,
+      LogScan.Result scan) {
+    this.marker = marker;
+    this.manifest = manifest;
+    this.manifestRepaired = manifestRepaired;
+    this.tables = tables;
+    this.scan = scan;
+  }
+
+  /**
+   * Validates the database in {@code directory} without changing any file.
+   *
+   * @throws EngineException {@code CORRUPT}, naming the file, if one is damaged or missing
+   */
+  public static IndexFiles validate(Path directory) throws IOException {
+    return validate(directory, manifest -> neededLogs(directory, manifest));
+  }
+
+  /** As {@link #validate(Path)}, with other files standing in for the logs after a crash. */
+  public static IndexFiles validate(Path directory, LogSelector afterCrash) throws IOException {
+    CloseMarker marker = CloseMarker.read(directory);
+    // Lengths first, or a truncated manifest would be reported as a missing log or table.
+    marker.requireLengths();
+    Manifest written = Manifest.read(directory);
+    if (marker.isBelieved()) {
+      written.requireWhole();
+    }
+    Map<Long, Path> onDisk = NumberedFiles.in(directory, NumberedFiles.TABLE);
+    Manifest manifest = written.withoutUnwrittenEdits(onDisk.keySet());
+    List<ReadOnlyIndex.Table> tables = verifyTables(directory, manifest, onDisk);
+
+    SortedMap<Long, LogPrefix> logs =
+        marker.isBelieved() ? neededLogs(directory, manifest) : afterCrash.select(manifest);
+    if (manifest.logNumber() != 0 && !logs.containsKey(manifest.logNumber())) {
+      throw missing(directory.resolve(NumberedFiles.logName(manifest.logNumber())));
+    }
+    LogScan.Result scan = LogScan.scan(manifest, logs);
+    marker.requireWhole(scan);
+    boolean repaired = manifest.edits().size() < written.edits().size();
+    return new IndexFiles(marker, manifest, repaired, tables, scan);
+  }
+
+  private static SortedMap<Long, LogPrefix> neededLogs(Path directory, Manifest manifest)
+      throws IOException {
+    SortedMap<Long, LogPrefix> logs = new TreeMap<>();
+    NumberedFiles.in(directory, NumberedFiles.LOG)
+        .forEach((number, file) -> logs.put(number, LogPrefix.whole(file)));
+    logs.keySet().removeIf(number -> !manifest.needsLog(number));
+    return logs;
+  }
+
+  private static List<ReadOnlyIndex.Table> verifyTables(
+      Path directory, Manifest manifest, Map<Long, Path> onDisk) throws IOException {
+    List<ReadOnlyIndex.Table> tables = new ArrayList<>();
+    for (Map.Entry<Long, TableSpan> entry : manifest.tables().entrySet()) {
+      long number = entry.getKey();
+      TableSpan span = entry.getValue();
+      Path file = onDisk.get(number);
+      if (file == null) {
+        throw missing(directory.resolve(String.format(Locale.ROOT, "%06d.sst", number)));
+      }
+      // Longer is fine: LevelDB truncates a table after syncing it, which a power cut can undo.
+      long size = Files.size(file);
+      if (size < span.bytes()) {
+        throw new EngineException(
+            Code.CORRUPT,
+            file + " has " + size + " bytes instead of " + span.bytes() + "; restore a backup");
+      }
+      TableFile.verify(file, span.bytes());
+      tables.add(new ReadOnlyIndex.Table(file, manifest.level(number), span.bytes(), span.keys()));
+    }
+    return List.copyOf(tables);
+  }
+
+  private static EngineException missing(Path file) {
+    return new EngineException(
+        Code.CORRUPT,
+        file + " belongs to the store and is missing; put it back or restore a backup");
+  }
+
+  /** Whether the store has a valid close marker. */
+  public boolean wasClosed() {
+    return marker.isBelieved();
+  }
+
+  /** Why a close marker was ignored; empty if it is valid or there is none. */
+  public Optional<String> ignoredMarker() {
+    return marker.distrust();
+  }
+
+  /** The bytes of torn records at the end of the logs, which are left out. */
+  public long droppedTailBytes() {
+    return scan.droppedTailBytes();
+  }
+
+  /** Operations that the manifest has counted and that are in no log. */
+  public long missingOperations() {
+    return scan.missingOperations();
+  }
+
+  /** The disk space that opening may need: the logs as tables, a manifest and a compaction. */
+  public long openBytes() {
+    long logBytes = scan.logs().values().stream().mapToLong(LogPrefix::end).sum();
+    return manifest.bytes() + manifest.firstLevelsBytes() + logBytes;
+  }
+
+  /** Opens exactly what was validated, without the native library. Use before {@link #prepare}. */
+  public IndexReader openReader() throws IOException {
+    return ReadOnlyIndex.open(
+        tables,
+        nonEmptyLogs().stream().map(l -> new ReadOnlyIndex.Log(l.file(), l.end())).toList());
+  }
+
+  /**
+   * Makes the changes that LevelDB needs before its native open, so that it sees what {@link
+   * #openReader} sees. After an interruption at any point, validation finds the same contents.
+   */
+  public void prepare(Epoch epoch) throws IOException {
+    Path door = epoch.door();
+    if (!wasClosed() || manifestRepaired || scan.hasTails()) {
+      requireStillPresent(door);
+      CloseMarker.delete(door); // it records lengths that are about to change
+      FormerFiles.replace(door, manifest, scan.logs());
+    }
+    // Not earlier: a former owner could add a table that is stored aside to the live manifest.
+    NativeNames.leadAside(door);
+    CloseMarker.delete(door);
+  }
+
+  /** A former owner that ran on until the epoch was raised may have made the validation stale. */
+  private void requireStillPresent(Path door) throws IOException {
+    List<Path> files = new ArrayList<>(List.of(manifest.file()));
+    tables.forEach(table -> files.add(table.path()));
+    nonEmptyLogs().forEach(log -> files.add(log.file()));
+    for (Path file : files) {
+      if (!Files.exists(door.resolve(file.getFileName()))) {
+        throw new NoSuchFileException(
+            file.toString(), null, "deleted while the store was being opened");
+      }
+    }
+  }
+
+  private List<LogPrefix> nonEmptyLogs() {
+    return scan.logs().values().stream().filter(log -> log.end() > 0).toList();
+  }
+
+  /** Refuses to create a store where a close marker shows that one has lost all its files. */
+  public static void requireNoStore(Path directory) throws IOException {
+    CloseMarker.read(directory).requireNone();
+  }
+
+  /**
+   * Syncs the files that LevelDB has released and records their lengths in the close marker.
+   *
+   * @return false if that failed; the next open then treats the store as crashed
+   */
+  public static boolean markClosed(Path door) {
+    return CloseMarker.writeIfPossible(door);
+  }
+}

@@ -1,0 +1,104 @@
+package io.levee.leveldb.engine.index;
+
+import static io.levee.leveldb.engine.index.LogRecords.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.LogRecords.HEADER_BYTES;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/**
+ * Writes a log from its beginning, as {@link LogRecords} draws it. A record is given piece by
+ * piece, so that a large one is never in memory twice. Used by one thread at a time, and not again
+ * after it has failed.
+ */
+final class LogWriter {
+
+  /** Takes the bytes of the log in their order. */
+  interface Sink {
+    void write(ByteBuffer bytes, long offset) throws IOException;
+  }
+
+  /** What puts the bytes of a record. */
+  interface Payload {
+    void writeTo(LogWriter out) throws IOException;
+  }
+
+  private final Sink sink;
+  private final ByteBuffer buffer =
+      ByteBuffer.allocate(8 * BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  private long endOffset; // of what the sink has
+  private int fragmentAt; // in the buffer
+  private int room; // for more payload in this fragment
+  private boolean first; // whether this fragment begins its record
+
+  LogWriter(Sink sink) {
+    this.sink = sink;
+  }
+
+  /** Writes one record; the sink has all of it when this returns. */
+  void append(Payload payload) throws IOException {
+    first = true;
+    beginFragment();
+    payload.writeTo(this);
+    endFragment(first ? LogRecords.FULL : LogRecords.LAST);
+    flush();
+  }
+
+  /** Where the last record ends. */
+  long endOffset() {
+    return endOffset;
+  }
+
+  /** Adds a byte to the record that is being appended. */
+  void put(byte one) throws IOException {
+    makeRoom();
+    buffer.put(one);
+    room--;
+  }
+
+  /** Adds bytes to the record that is being appended. */
+  void put(byte[] bytes) throws IOException {
+    for (int at = 0; at < bytes.length; ) {
+      makeRoom();
+      int length = Math.min(room, bytes.length - at);
+      buffer.put(bytes, at, length);
+      room -= length;
+      at += length;
+    }
+  }
+
+  private void makeRoom() throws IOException {
+    if (room == 0) {
+      endFragment(first ? LogRecords.FIRST : LogRecords.MIDDLE);
+      first = false;
+      beginFragment();
+    }
+  }
+
+  private void beginFragment() throws IOException {
+    if (buffer.remaining() < BLOCK_BYTES + HEADER_BYTES) {
+      flush();
+    }
+    int left = (int) (BLOCK_BYTES - (endOffset + buffer.position()) % BLOCK_BYTES);
+    if (left < HEADER_BYTES) {
+      buffer.put(new byte[left]);
+      left = BLOCK_BYTES;
+    }
+    fragmentAt = buffer.position();
+    buffer.position(fragmentAt + HEADER_BYTES);
+    room = left - HEADER_BYTES;
+  }
+
+  private void endFragment(int kind) {
+    int length = buffer.position() - fragmentAt - HEADER_BYTES;
+    buffer.putShort(fragmentAt + 4, (short) length).put(fragmentAt + 6, (byte) kind);
+    buffer.putInt(fragmentAt, LogRecords.crc(buffer.array(), fragmentAt + 6, 1 + length));
+  }
+
+  private void flush() throws IOException {
+    sink.write(buffer.flip(), endOffset);
+    endOffset += buffer.limit();
+    buffer.clear();
+  }
+}

@@ -1,0 +1,280 @@
+package io.levee.leveldb.engine.index;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.engine.KeyRange;
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * What LevelDB's manifest says belongs to a database. A manifest is a log whose records are edits;
+ * an edit is a sequence of fields, each a tag and its values:
+ *
+ * <pre>
+ *   1 comparator      text          5 compaction pointer  level, key
+ *   2 log number      varint        6 table removed       level, number
+ *   3 next file       varint        7 table added         level, number, bytes, key, key
+ *   4 last sequence   varint        9 previous log        varint
+ *
+ *   text, key = length varint, bytes
+ * </pre>
+ *
+ * <p>The file {@code CURRENT} holds the name of the manifest and a line feed.
+ */
+public final class Manifest {
+
+  private static final Pattern CURRENT = Pattern.compile("(MANIFEST-\\d+)\n");
+
+  /** LevelDB's own part of a key in a table: sequence number and kind. */
+  private static final int KEY_TRAILER_BYTES = 8;
+
+  /** LevelDB's {@code kNumLevels}. */
+  private static final int LEVELS = 7;
+
+  private static final String COMPARATOR = "leveldb.BytewiseComparator";
+
+  private final Path file;
+  private final NavigableMap<Long, TableSpan> tables = new TreeMap<>();
+  private final Map<Long, Long> levels = new HashMap<>();
+  private final List<byte[]> edits = new ArrayList<>();
+  private LogRecords.End end;
+  private boolean hasNextFile;
+  private long firstLogNumber;
+  private long logNumber;
+  private long previousLogNumber;
+  private long lastSequence;
+  private long lastSequenceBeforeLog;
+
+  private Manifest(Path file) {
+    this.file = file;
+  }
+
+  /** Reads the manifest that {@code CURRENT} names, leaving out a torn last edit. */
+  static Manifest read(Path directory) throws IOException {
+    Manifest manifest = new Manifest(current(directory));
+    manifest.read();
+    return manifest;
+  }
+
+  /** This manifest without its {@link UnwrittenEdits}; itself if it has none. */
+  Manifest withoutUnwrittenEdits(Set<Long> tablesOnDisk) {
+    if (tablesOnDisk.containsAll(tables.keySet())) {
+      return this;
+    }
+    List<byte[]> kept = UnwrittenEdits.leaveOut(edits, tablesOnDisk);
+    if (kept.size() == edits.size()) {
+      return this;
+    }
+    Manifest repaired = new Manifest(file);
+    repaired.end = end;
+    kept.forEach(edit -> repaired.apply(0, edit)); // parsed before, so no offset is reported
+    return repaired;
+  }
+
+  /** Refuses a torn last edit, which a closed store cannot have. */
+  void requireWhole() {
+    if (end.droppedBytes() > 0) {
+      throw damaged(end.gap());
+    }
+  }
+
+  Path file() {
+    return file;
+  }
+
+  /** The records that this state was built from. */
+  List<byte[]> edits() {
+    return edits;
+  }
+
+  int level(long table) {
+    return Math.toIntExact(levels.get(table));
+  }
+
+  /** The log that LevelDB started when it was last opened; 0 for none. */
+  public long firstLogNumber() {
+    return firstLogNumber;
+  }
+
+  /** The file that {@code CURRENT} names in {@code directory}; it is there. */
+  private static Path current(Path directory) throws IOException {
+    Path current = directory.resolve("CURRENT");
+    var name = CURRENT.matcher(Files.readString(current, ISO_8859_1));
+    if (!name.matches()) {
+      throw new EngineException(
+          Code.CORRUPT,
+          current
+              + " does not hold the name of a MANIFEST and a line feed"
+              + "; write that of the newest one, or restore a backup");
+    }
+    Path manifest = directory.resolve(name.group(1));
+    if (!Files.exists(manifest)) {
+      throw new EngineException(
+          Code.CORRUPT,
+          manifest + ", named in CURRENT, is missing; put it back or restore a backup");
+    }
+    return manifest;
+  }
+
+  /** The tables that belong to the database, by their numbers. */
+  NavigableMap<Long, TableSpan> tables() {
+    return tables;
+  }
+
+  /** What the two levels take that LevelDB merges first: an open may begin to rewrite them. */
+  long firstLevelsBytes() {
+    return tables.entrySet().stream()
+        .filter(table -> levels.get(table.getKey()) <= 1)
+        .mapToLong(table -> table.getValue().bytes())
+        .sum();
+  }
+
+  /** The oldest log that holds what is in no table; 0 for none. */
+  public long logNumber() {
+    return logNumber;
+  }
+
+  /** Whether the log {@code number} is replayed at an open. */
+  public boolean needsLog(long number) {
+    return number >= logNumber || (number == previousLogNumber && number != 0);
+  }
+
+  /** The sequence number that was given last when the manifest was written last. */
+  long lastSequence() {
+    return lastSequence;
+  }
+
+  /** An upper bound for what was given before the first record of {@link #logNumber}. */
+  public long lastSequenceBeforeLog() {
+    return lastSequenceBeforeLog;
+  }
+
+  long bytes() {
+    return end.validBytes();
+  }
+
+  private void read() throws IOException {
+    end =
+        LogRecords.read(
+            file,
+            Integer.MAX_VALUE,
+            (offset, edit, gap) -> {
+              if (gap != LogRecords.NONE) {
+                throw damaged(gap);
+              }
+              apply(offset, edit);
+            });
+    // CURRENT names a manifest only after its first complete state was synced.
+    if (!hasNextFile) {
+      throw damaged(end.validBytes());
+    }
+  }
+
+  private void apply(long offset, byte[] record) {
+    edits.add(record);
+    ByteBuffer edit = ByteBuffer.wrap(record);
+    long logBefore = logNumber;
+    try {
+      while (edit.hasRemaining()) {
+        applyField(offset, edit);
+      }
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw damaged(offset);
+    }
+    if (logNumber != logBefore) {
+      lastSequenceBeforeLog = lastSequence;
+    }
+    if (firstLogNumber == 0) {
+      firstLogNumber = logNumber;
+    }
+  }
+
+  private void applyField(long offset, ByteBuffer edit) {
+    int tag = (int) varint(edit);
+    switch (tag) {
+      case 1 -> requireComparator(text(edit));
+      case 2 -> logNumber = varint(edit);
+      case 3 -> {
+        varint(edit);
+        hasNextFile = true;
+      }
+      case 4 -> lastSequence = varint(edit);
+      case 5 -> {
+        varint(edit);
+        text(edit);
+      }
+      case 6 -> remove(varint(edit), varint(edit));
+      case 7 -> {
+        long level = varint(edit);
+        if (level >= LEVELS) {
+          throw damaged(offset);
+        }
+        long table = varint(edit);
+        tables.put(table, new TableSpan(varint(edit), KeyRange.closed(key(edit), key(edit))));
+        levels.put(table, level);
+      }
+      case 9 -> previousLogNumber = varint(edit);
+      default -> throw damaged(offset);
+    }
+  }
+
+  /** A table that sinks a level is removed and added in one edit, in this order. */
+  private void remove(long level, long table) {
+    if (levels.remove(table, level)) {
+      tables.remove(table);
+    }
+  }
+
+  private void requireComparator(String comparator) {
+    if (!comparator.equals(COMPARATOR)) {
+      throw new EngineException(
+          Code.DIRECTORY, file + " is of a database ordered by " + comparator + ", not a store's");
+    }
+  }
+
+  private EngineException damaged(long offset) {
+    return new EngineException(
+        Code.CORRUPT, file + " is damaged at byte " + offset + "; restore a backup");
+  }
+
+  static String text(ByteBuffer in) {
+    return new String(bytes(in), ISO_8859_1);
+  }
+
+  private static byte[] key(ByteBuffer in) {
+    byte[] key = bytes(in);
+    return Arrays.copyOf(key, Math.max(0, key.length - KEY_TRAILER_BYTES));
+  }
+
+  private static byte[] bytes(ByteBuffer in) {
+    byte[] bytes = new byte[Math.toIntExact(Math.min(varint(in), in.remaining() + 1L))];
+    in.get(bytes);
+    return bytes;
+  }
+
+  static long varint(ByteBuffer in) {
+    long value = 0;
+    for (int shift = 0; shift < 63; shift += 7) {
+      byte part = in.get();
+      value |= (part & 0x7FL) << shift;
+      if (part >= 0) {
+        return value;
+      }
+    }
+    throw new IllegalArgumentException("a number of more than 63 bits");
+  }
+}

@@ -1,0 +1,183 @@
+package io.levee.leveldb.engine.index;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The path by which LevelDB reaches the store during one {@link Epoch}. It passes through a
+ * symbolic link to the epoch's mark, so it stops resolving when the next epoch begins:
+ *
+ * <pre>
+ *   levee.names.7 -> levee.epoch.7           store/levee.names.7/..  is the store
+ *   levee.names.7 -> levee.former.7/names    store/levee.names.7/..  is a scratch directory
+ * </pre>
+ *
+ * <p>LevelDB retries a failed flush forever, which blocks writes and close. The next owner
+ * therefore redirects the old link to a scratch directory, where the flush succeeds harmlessly.
+ * Writes are confirmed through the mark and not the link, so they stay fenced.
+ */
+public final class NativeNames {
+
+  private static final Pattern LINK = Pattern.compile("levee\\.names\\.(\\d{1,18})");
+  private static final Pattern ASIDE = Pattern.compile("levee\\.former\\.(\\d{1,18})");
+  private static final String LINK_PREFIX = "levee.names.";
+  private static final String ASIDE_PREFIX = "levee.former.";
+  private static final String UNFINISHED = "levee.names.new";
+
+  private final Epoch epoch;
+  private final Path name;
+  private final Path aside;
+  private AsciiAlias alias; // null unless file() needed one
+
+  private NativeNames(Epoch epoch, Path name, Path aside) {
+    this.epoch = epoch;
+    this.name = name;
+    this.aside = aside;
+  }
+
+  /** The name for {@code epoch}, which has just begun. */
+  public static NativeNames of(Epoch epoch) {
+    Path mark = epoch.mark();
+    String number = mark.getFileName().toString().substring(Epoch.PREFIX.length());
+    Path link = mark.resolveSibling(LINK_PREFIX + number);
+    Path aside = mark.resolveSibling(ASIDE_PREFIX + number);
+    try {
+      Files.createSymbolicLink(link, mark.getFileName());
+      return new NativeNames(epoch, link, aside);
+    } catch (UnsupportedOperationException | IOException e) {
+      return new NativeNames(epoch, mark, aside); // a file system without links
+    }
+  }
+
+  /**
+   * Redirects the links of former epochs to scratch directories, and deletes those that were
+   * redirected before. A former owner that is closing may delete the same files concurrently.
+   */
+  public static void leadAside(Path directory) throws IOException {
+    for (Map.Entry<Long, Path> each : NumberedFiles.in(directory, LINK).entrySet()) {
+      Path link = each.getValue();
+      Path aside = directory.resolve(ASIDE_PREFIX + each.getKey());
+      // A copy that follows links makes directories of them.
+      if (Files.exists(aside) || !Files.isSymbolicLink(link) || !lead(link, aside)) {
+        deleteAll(link);
+      }
+    }
+    for (Map.Entry<Long, Path> aside : NumberedFiles.in(directory, ASIDE).entrySet()) {
+      if (!Files.exists(directory.resolve(LINK_PREFIX + aside.getKey()), NOFOLLOW_LINKS)) {
+        deleteIfPossible(aside.getValue());
+      }
+    }
+  }
+
+  /** Returns false if the owner of the link is deleting it concurrently. */
+  private static boolean lead(Path link, Path aside) throws IOException {
+    Path unfinished = link.resolveSibling(UNFINISHED);
+    try {
+      Path place = Files.createDirectories(aside.resolve("names"));
+      Files.deleteIfExists(unfinished);
+      Files.createSymbolicLink(unfinished, link.getParent().relativize(place));
+      Files.move(unfinished, link, ATOMIC_MOVE);
+      return true;
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  /** Leftovers are harmless, and the next opening deletes them. */
+  private static void deleteIfPossible(Path aside) {
+    try {
+      deleteAll(aside);
+    } catch (IOException e) {
+      return;
+    }
+  }
+
+  private static void deleteAll(Path path) throws IOException {
+    for (Path each : entries(path)) {
+      deleteAll(each);
+    }
+    try {
+      Files.deleteIfExists(path);
+    } catch (DirectoryNotEmptyException e) {
+      deleteAll(path); // LevelDB created a table meanwhile
+    }
+  }
+
+  private static List<Path> entries(Path path) throws IOException {
+    if (!Files.isDirectory(path, NOFOLLOW_LINKS)) {
+      return List.of();
+    }
+    try (Stream<Path> found = Files.list(path)) {
+      return found.toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
+    }
+  }
+
+  /** The store's directory by way of the link. */
+  public Path door() {
+    return name.resolve("..");
+  }
+
+  /** The directory to open LevelDB in. It is valid until {@link #release}. */
+  File file() throws IOException {
+    if (alias == null && AsciiAlias.isNeeded(name)) {
+      alias = AsciiAlias.of(name.getParent());
+    }
+    return new Door(nativeDoor());
+  }
+
+  /** The message of {@code e}, with this epoch's indirect paths replaced by {@code directory}. */
+  String plainMessage(Exception e, Path directory) {
+    return String.valueOf(e.getMessage())
+        .replace(epoch.door().toString(), directory.toString())
+        .replace(nativeDoor().toString(), directory.toString());
+  }
+
+  /** An alias replaces only the store's directory, so the path still passes through the link. */
+  private Path nativeDoor() {
+    return alias == null ? door() : alias.path().resolve(name.getFileName()).resolve("..");
+  }
+
+  /** Removes the link and the alias once LevelDB is closed. The next opening deletes leftovers. */
+  public void release() {
+    try {
+      if (alias != null) {
+        alias.close();
+      }
+      if (Files.isSymbolicLink(name)) {
+        Files.deleteIfExists(name);
+      }
+    } catch (IOException e) {
+      return;
+    }
+    deleteIfPossible(aside);
+  }
+
+  /** Keeps leveldbjni from canonicalising the path, which would bypass the link. */
+  private static final class Door extends File {
+    private static final long serialVersionUID = 1L;
+
+    Door(Path path) {
+      super(path.toString());
+    }
+
+    @Override
+    public String getCanonicalPath() {
+      return getPath();
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.levee.leveldb.engine.index;
+
+import static java.nio.file.StandardOpenOption.READ;
+
+import io.levee.leveldb.engine.directory.PositionalFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.zip.DataFormatException;
+
+/**
+ * Reads the blocks of a LevelDB table and verifies their checksums. Thread-safe.
+ *
+ * <pre>
+ *   table  = data block*, metaindex block, index block, footer
+ *   block  = contents, compression u8 (0 none, 1 Snappy), masked CRC-32C u32
+ *   footer = metaindex handle, index handle, padding to 40 bytes, magic u64
+ *   handle = offset varint, length of the contents varint
+ * </pre>
+ */
+final class TableFile implements AutoCloseable {
+
+  /** The location of a block. */
+  record Handle(long offset, long length) {
+
+    static Handle read(ByteReader in) {
+      return new Handle(in.varint(), in.varint());
+    }
+
+    /** Whether the handle is well-formed and its block ends at or before {@code limit}. */
+    boolean endsBy(long limit) {
+      return offset >= 0
+          && offset <= limit
+          && length >= 0
+          && length <= Block.MAX_BYTES - TRAILER_BYTES
+          && end() <= limit;
+    }
+
+    long end() {
+      return offset + length + TRAILER_BYTES;
+    }
+  }
+
+  private record Footer(Handle metaindex, Handle index) {}
+
+  private static final int FOOTER_BYTES = 48;
+  private static final int HANDLES_BYTES = 40;
+  private static final int TRAILER_BYTES = 5;
+  private static final long MAGIC = 0xDB4775248B80FB57L;
+  private static final int UNCOMPRESSED = 0;
+  private static final int SNAPPY = 1;
+
+  private final Path path;
+  private final long bytes;
+  private final PositionalFile file;
+
+  /** Opens a table. {@code bytes} is its length in the manifest; the file may be longer. */
+  TableFile(Path path, long bytes) throws IOException {
+    this.path = path;
+    this.bytes = bytes;
+    try {
+      this.file = PositionalFile.open(path, READ);
+    } catch (NoSuchFileException e) {
+      throw ReadErrors.of(path, e);
+    }
+  }
+
+  /**
+   * Checks, in two reads, the parts that LevelDB 1.13 parses without verifying them: the footer,
+   * the metaindex block and the index block.
+   *
+   * @throws io.levee.engine.EngineException {@code CORRUPT} if one is damaged or the file is
+   *     missing
+   */
+  static void verify(Path table, long bytes) throws IOException {
+    try (TableFile file = new TableFile(table, bytes)) {
+      Footer footer = file.footer();
+      long start = footer.metaindex().offset();
+      byte[] both = file.read(start, (int) (footer.index().end() - start));
+      file.verifyBlock(footer.metaindex(), both, 0);
+      file.verifyBlock(footer.index(), both, (int) (footer.index().offset() - start));
+    }
+  }
+
+  /** Like {@link #verify}, but for the index block and every data block. */
+  static void verifyData(Path table, long bytes) throws IOException {
+    try (TableFile file = new TableFile(table, bytes)) {
+      Block.Entries index = file.index().entries();
+      while (index.next()) {
+        file.readVerified(index.handle());
+      }
+    }
+  }
+
+  /** The index block's checksum, which tells tables apart; -1 if the table is unfinished. */
+  static long fingerprint(Path table) throws IOException {
+    try (PositionalFile file = PositionalFile.open(table, READ)) {
+      byte[] tail = new byte[4 + FOOTER_BYTES];
+      long start = file.size() - tail.length;
+      boolean finished =
+          start >= 0
+              && file.read(ByteBuffer.wrap(tail), start)
+              && ByteReader.littleEndian(tail, 4 + HANDLES_BYTES, 8) == MAGIC;
+      return finished ? ByteReader.littleEndian(tail, 0, 4) : -1;
+    }
+  }
+
+  Block index() throws IOException {
+    return block(footer().index());
+  }
+
+  Block block(Handle handle) throws IOException {
+    byte[] stored = readVerified(handle);
+    int length = (int) handle.length();
+    if (stored[length] == UNCOMPRESSED) {
+      return new Block(path, handle.offset(), stored, length);
+    }
+    try {
+      byte[] contents = Snappy.decompress(stored, length);
+      return new Block(path, handle.offset(), contents, contents.length);
+    } catch (DataFormatException e) {
+      throw ReadErrors.corrupt(path, e.getMessage(), handle.offset());
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+
+  /** The footer has no checksum, so its handles must account for every byte up to it. */
+  private Footer footer() throws IOException {
+    long start = bytes - FOOTER_BYTES;
+    if (start < 0) {
+      throw ReadErrors.corrupt(path, "file is too short to be a table", 0);
+    }
+    byte[] footer = read(start, FOOTER_BYTES);
+    if (ByteReader.littleEndian(footer, HANDLES_BYTES, 8) != MAGIC) {
+      throw ReadErrors.corrupt(path, "bad magic number", start + HANDLES_BYTES);
+    }
+    ByteReader in = new ByteReader(footer, 0, HANDLES_BYTES);
+    Handle metaindex = Handle.read(in);
+    Handle index = Handle.read(in);
+    if (!metaindex.endsBy(start)
+        || !index.endsBy(start)
+        || metaindex.end() != index.offset()
+        || index.end() != start
+        || start - metaindex.offset() > Block.MAX_BYTES) {
+      throw ReadErrors.corrupt(path, "bad block handle in footer", start);
+    }
+    return new Footer(metaindex, index);
+  }
+
+  private byte[] readVerified(Handle handle) throws IOException {
+    byte[] stored = read(handle.offset(), (int) handle.length() + TRAILER_BYTES);
+    verifyBlock(handle, stored, 0);
+    return stored;
+  }
+
+  private void verifyBlock(Handle handle, byte[] stored, int start) {
+    int trailer = start + (int) handle.length();
+    int crc = LogRecords.crc(stored, start, trailer + 1 - start);
+    if (crc != (int) ByteReader.littleEndian(stored, trailer + 1, 4)) {
+      throw ReadErrors.corrupt(path, "block checksum mismatch", handle.offset());
+    }
+    if (stored[trailer] != UNCOMPRESSED && stored[trailer] != SNAPPY) {
+      throw ReadErrors.corrupt(path, "bad block type", handle.offset());
+    }
+  }
+
+  private byte[] read(long offset, int length) throws IOException {
+    byte[] result = new byte[length];
+    if (!file.read(ByteBuffer.wrap(result), offset)) {
+      throw ReadErrors.corrupt(path, "table of " + bytes + " bytes is truncated", file.size());
+    }
+    return result;
+  }
+}

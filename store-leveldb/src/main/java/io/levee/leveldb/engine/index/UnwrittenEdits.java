@@ -1,0 +1,105 @@
+package io.levee.leveldb.engine.index;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Edits that are in a manifest though LevelDB took them for unwritten.
+ *
+ * <p>When it cannot force its manifest, as for want of a file descriptor, it goes on without the
+ * edit, does the work once more under other numbers, and deletes the tables that the edit names. So
+ * the next open would miss them. They hold nothing that is not in others: what was merged into them
+ * is still there, or was merged again; and what came from memory is in another table, byte by byte.
+ */
+final class UnwrittenEdits {
+
+  /** Where a table belongs to the database: one may move from level to level. */
+  private record Place(long level, long table) {}
+
+  /** An edit, the tables that it adds with what they hold, and those that it removes. */
+  private static final class Edit {
+    private final byte[] bytes;
+    private final Map<Place, String> added = new HashMap<>();
+    private final Set<Place> removed = new HashSet<>();
+
+    Edit(byte[] bytes) {
+      this.bytes = bytes;
+      for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
+        readField(in);
+      }
+    }
+
+    private void readField(ByteBuffer in) {
+      switch ((int) Manifest.varint(in)) {
+        case 1 -> Manifest.text(in);
+        case 5 -> {
+          Manifest.varint(in);
+          Manifest.text(in);
+        }
+        case 6 -> removed.add(new Place(Manifest.varint(in), Manifest.varint(in)));
+        case 7 -> {
+          Place table = new Place(Manifest.varint(in), Manifest.varint(in));
+          // Its keys have the numbers of their operations, so that no other table is the same.
+          added.put(table, Manifest.varint(in) + Manifest.text(in) + Manifest.text(in));
+        }
+        default -> Manifest.varint(in);
+      }
+    }
+  }
+
+  private final List<Edit> edits = new ArrayList<>();
+  private final Set<Long> tables;
+
+  private UnwrittenEdits(Set<Long> tables) {
+    this.tables = tables;
+  }
+
+  /**
+   * Returns {@code edits} without the unwritten ones, or all of them if a table is missing for
+   * another reason.
+   */
+  static List<byte[]> leaveOut(List<byte[]> edits, Set<Long> tablesOnDisk) {
+    UnwrittenEdits found = new UnwrittenEdits(tablesOnDisk);
+    edits.forEach(edit -> found.edits.add(new Edit(edit)));
+    return found.leaveOut() ? found.edits.stream().map(edit -> edit.bytes).toList() : edits;
+  }
+
+  private boolean leaveOut() {
+    Optional<Edit> missing = ofMissingTable();
+    while (missing.isPresent() && isUnwritten(missing.get())) {
+      edits.remove(missing.get());
+      missing = ofMissingTable();
+    }
+    return missing.isEmpty();
+  }
+
+  /** An edit that has added a table which belongs to the database and is not there. */
+  private Optional<Edit> ofMissingTable() {
+    Map<Place, Edit> addedBy = new HashMap<>();
+    for (Edit edit : edits) {
+      edit.removed.forEach(addedBy::remove);
+      edit.added.keySet().forEach(table -> addedBy.put(table, edit));
+    }
+    addedBy.keySet().removeIf(place -> tables.contains(place.table()));
+    return addedBy.values().stream().findFirst();
+  }
+
+  private boolean isUnwritten(Edit edit) {
+    List<Edit> later = edits.subList(edits.indexOf(edit) + 1, edits.size());
+    if (edit.removed.isEmpty()) {
+      return edit.added.values().stream()
+          .allMatch(held -> later.stream().anyMatch(each -> each.added.containsValue(held)));
+    }
+    return edit.removed.stream()
+        .allMatch(
+            place ->
+                tables.contains(place.table())
+                    || later.stream().anyMatch(each -> each.removed.contains(place)));
+  }
+}

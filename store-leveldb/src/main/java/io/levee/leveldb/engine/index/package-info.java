@@ -1,0 +1,7 @@
+/**
+ * The sorted index behind the commit log: its interface, the LevelDB binding, and the validation
+ * that LevelDB 1.13 needs before it may open its files.
+ *
+ * <p>Internal. This package does not know what keys and values mean.
+ */
+package io.levee.leveldb.engine.index;

@@ -1,0 +1,240 @@
+package io.levee.leveldb.engine.log;
+
+import io.levee.engine.Batch;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.directory.PositionalFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Appends batches to the newest segment. Used by one thread at a time, and only closed after any
+ * call has failed.
+ *
+ * <p>A segment is synced before the next one begins, so only the newest can have a torn end. Each
+ * opening begins a new segment, because a former owner may still write to the previous one.
+ */
+public final class CommitLog implements AutoCloseable {
+
+  /**
+   * How the log is written.
+   *
+   * @param segmentBytes a segment ends before the record that would make it longer, unless that is
+   *     its first record
+   * @param loggedKeys the keys whose values may stay in the log
+   * @param loggedBytes the length from which they do
+   */
+  public record Settings(long segmentBytes, KeyRange loggedKeys, int loggedBytes) {}
+
+  private static final int BUFFER_BYTES = 256 << 10;
+  private static final int PREALLOCATION_BYTES = 256 << 10;
+
+  /** Only for syncs up to this size does writing zeros first pay. */
+  private static final int SMALL_SYNC_BYTES = 64 << 10;
+
+  private static final int SMALL_SYNCS_BEFORE_ZEROS = 8;
+
+  private final Path directory;
+  private final long storeId;
+  private final long segmentBytes;
+  private final SegmentPool pool;
+  private final RecordWriter writer;
+  private final SortedMap<Long, Long> sealedLengths;
+  private final AtomicLong appendedBytes = new AtomicLong();
+  private PositionalFile tail;
+  private PositionalFile segment;
+  private Path segmentPath;
+  private LogPosition position;
+  private long syncedOffset;
+  private long fileBytes;
+  private long smallSyncedBytes;
+  private long smallSyncsInARow;
+  private volatile long unusedBytes;
+
+  private CommitLog(Path directory, LogRecovery recovered, Settings settings) throws IOException {
+    this.directory = directory;
+    this.storeId = recovered.storeId();
+    this.segmentBytes = settings.segmentBytes();
+    this.pool = new SegmentPool(directory);
+    this.sealedLengths = new TreeMap<>(recovered.lengths());
+    this.writer =
+        new RecordWriter(
+            storeId,
+            settings.loggedKeys(),
+            settings.loggedBytes(),
+            (int) Math.min(BUFFER_BYTES, segmentBytes));
+  }
+
+  /** Makes what was recovered durable and continues after it in a new segment. */
+  public static CommitLog open(Path directory, LogRecovery recovered, Settings settings)
+      throws IOException {
+    recovered.syncReplayed(directory);
+    CommitLog log = new CommitLog(directory, recovered, settings);
+    log.beginSegmentAfter(recovered.end());
+    try {
+      log.tail = log.currentTail().install(directory);
+    } catch (IOException e) {
+      log.segment.close();
+      throw e;
+    }
+    return log;
+  }
+
+  /**
+   * Appends {@code batch} as one record and reports its operations to {@code visitor}. When this
+   * returns, the record survives the process; with {@code sync} it also survives a power cut.
+   */
+  public void append(Batch batch, boolean sync, OperationVisitor visitor) throws IOException {
+    int bytes = writer.recordBytes(batch);
+    if (position.offset() + bytes > segmentBytes && position.offset() > SegmentHeader.BYTES) {
+      roll();
+    }
+    int unsynced = Math.toIntExact(position.offset() - syncedOffset);
+    writer.write(batch, bytes, position, unsynced, segment::write, visitor);
+    position =
+        new LogPosition(position.segment(), position.offset() + bytes, position.nextRecord() + 1);
+    if (sync && position.offset() - syncedOffset <= SMALL_SYNC_BYTES) {
+      preallocate(bytes);
+    } else if (position.offset() - syncedOffset > SMALL_SYNC_BYTES) {
+      smallSyncsInARow = 0;
+    }
+    fileBytes = Math.max(fileBytes, position.offset());
+    unusedBytes = fileBytes - position.offset();
+    appendedBytes.addAndGet(bytes);
+    if (sync) {
+      sync();
+    } else {
+      writeTail();
+    }
+  }
+
+  /** Keeps the next small syncs inside allocated blocks, in this segment and in the next. */
+  private void preallocate(int writtenBytes) throws IOException {
+    long half = segmentBytes / 2;
+    if (smallSyncedBytes < half && smallSyncedBytes + writtenBytes >= half) {
+      pool.requestSpare();
+    }
+    smallSyncedBytes += writtenBytes;
+    // Between large writes, zeros would be overwritten at once, and slow those writes down.
+    if (++smallSyncsInARow >= SMALL_SYNCS_BEFORE_ZEROS
+        && position.offset() > fileBytes
+        && position.offset() < segmentBytes) {
+      fileBytes = Math.min(segmentBytes, position.offset() + PREALLOCATION_BYTES);
+      SegmentPool.writeZeros(segment, position.offset(), fileBytes);
+    }
+  }
+
+  /** Makes all appended records survive a power cut. */
+  public void sync() throws IOException {
+    if (syncedOffset < position.offset()) {
+      segment.sync();
+      syncedOffset = position.offset();
+      writeTail();
+    }
+  }
+
+  /**
+   * Fails unless the newest segment still has its name. Called after a write and before its
+   * confirmation: a new owner takes the names away first and reads the log afterwards, so it sees
+   * every write that passes this check.
+   */
+  public void requireOwned() throws IOException {
+    if (!Files.exists(segmentPath)) {
+      throw new NoSuchFileException(
+          segmentPath.toString(), null, "the newest segment was removed while the store was open");
+    }
+  }
+
+  /** Seals the newest segment and begins the next. */
+  public void roll() throws IOException {
+    sync();
+    if (position.offset() >= segmentBytes / 2 && fileBytes <= 2 * segmentBytes) {
+      pool.allowReuse(position.segment());
+    } else {
+      trim();
+    }
+    segment.close();
+    sealedLengths.put(position.segment(), position.offset());
+    beginSegmentAfter(position);
+    writeTail();
+    tail.sync();
+  }
+
+  private void beginSegmentAfter(LogPosition end) throws IOException {
+    long number = end.segment() + 1;
+    segment = pool.create(new SegmentHeader(storeId, number, end.nextRecord(), end.offset()));
+    segmentPath = SegmentFiles.path(directory, number);
+    position = new LogPosition(number, SegmentHeader.BYTES, end.nextRecord());
+    syncedOffset = position.offset();
+    fileBytes = segment.size();
+    smallSyncedBytes = 0;
+    unusedBytes = fileBytes - position.offset();
+  }
+
+  private void trim() throws IOException {
+    if (fileBytes > position.offset()) {
+      segment.truncate(position.offset());
+    }
+  }
+
+  private LogTail currentTail() {
+    return new LogTail(storeId, position, syncedOffset);
+  }
+
+  private void writeTail() throws IOException {
+    tail.write(currentTail().encode(), 0);
+  }
+
+  /** The end of the last record. */
+  public LogPosition position() {
+    return position;
+  }
+
+  /** The lengths of the segments that were sealed or replayed since the last call. */
+  public SortedMap<Long, Long> takeSealedLengths() {
+    SortedMap<Long, Long> taken = new TreeMap<>(sealedLengths);
+    sealedLengths.clear();
+    return taken;
+  }
+
+  /** Frees segments. For any thread. */
+  public SegmentPool pool() {
+    return pool;
+  }
+
+  /** The bytes of the newest segment's file after its last record. For any thread. */
+  public long unusedBytes() {
+    return unusedBytes;
+  }
+
+  /** The bytes appended since the log was opened. For any thread. */
+  public long appendedBytes() {
+    return appendedBytes.get();
+  }
+
+  /** Syncs the log and its tail and gives unused space back. Only {@link #close} may follow. */
+  public void finish() throws IOException {
+    sync();
+    tail.sync();
+    trim();
+    pool.deleteSpares();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      segment.close();
+    } finally {
+      tail.close();
+    }
+  }
+
+  /** Durably notes that the log in {@code directory}, a copy, ends at {@code end}. */
+  public static void markEnd(Path directory, long storeId, LogPosition end) throws IOException {
+    new LogTail(storeId, end, end.offset()).install(directory).close();
+  }
+}

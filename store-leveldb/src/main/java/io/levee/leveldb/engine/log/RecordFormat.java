@@ -1,0 +1,66 @@
+package io.levee.leveldb.engine.log;
+
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/**
+ * The layout and checksums of a log record, which holds one batch. Numbers are big-endian.
+ *
+ * <pre>
+ *   record    = header, operation*, checksum u32
+ *   header    = number u64, operation bytes u32, unsynced bytes u32, checksum u32
+ *   operation = 'P', key, value | 'V', key, value, checksum u32 | 'D', key
+ *   key, value = length varint, bytes
+ * </pre>
+ *
+ * <p>"Unsynced bytes" is how far before this record the segment had last been synced. It tells a
+ * hole that a power cut left from damage.
+ *
+ * <p>Every checksum is a CRC-32C salted with store id, segment number and offset. So neither an old
+ * record in a reused file nor a record inside a message body passes as a record.
+ */
+final class RecordFormat {
+
+  static final int CHECKSUM_BYTES = Integer.BYTES;
+  static final int HEADER_BYTES = Long.BYTES + 2 * Integer.BYTES + CHECKSUM_BYTES;
+  static final int OVERHEAD_BYTES = HEADER_BYTES + CHECKSUM_BYTES;
+
+  static final byte PUT = 'P';
+  static final byte PUT_LOGGED = 'V';
+  static final byte DELETE = 'D';
+
+  private final long storeId;
+  private final ByteBuffer scratch = ByteBuffer.allocate(5 * Long.BYTES);
+  private final CRC32C crc = new CRC32C();
+
+  /** For one thread at a time. */
+  RecordFormat(long storeId) {
+    this.storeId = storeId;
+  }
+
+  int headerChecksum(long segment, long offset, long number, int length, int unsynced) {
+    salt(segment, offset).putLong(number).putInt(length).putInt(unsynced);
+    crc.reset();
+    crc.update(scratch.flip());
+    return (int) crc.getValue();
+  }
+
+  /** Starts the checksum over the operations of the record at {@code offset}. */
+  void beginOperations(CRC32C operations, long segment, long offset) {
+    operations.reset();
+    operations.update(salt(segment, offset).flip());
+  }
+
+  /** Consumes {@code value}, which begins at {@code offset}. */
+  int valueChecksum(long segment, long offset, byte[] key, ByteBuffer value) {
+    crc.reset();
+    crc.update(salt(segment, offset).flip());
+    crc.update(key);
+    crc.update(value);
+    return (int) crc.getValue();
+  }
+
+  private ByteBuffer salt(long segment, long offset) {
+    return scratch.clear().putLong(storeId).putLong(segment).putLong(offset);
+  }
+}

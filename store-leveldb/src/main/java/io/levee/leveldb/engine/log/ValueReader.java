@@ -1,0 +1,95 @@
+package io.levee.leveldb.engine.log;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Reads and verifies logged values for one get or scan. When values follow each other in a segment,
+ * it reads ahead, so a page of one queue takes a few system calls.
+ *
+ * <p>It caches bytes, so it may only read values that were written before it was created.
+ */
+public final class ValueReader {
+
+  private static final int MAX_WINDOW_BYTES = 64 << 10;
+
+  /** Copying a larger gap costs more than another system call. */
+  private static final int MAX_GAP_BYTES = 4 << 10;
+
+  private final SegmentFiles files;
+  private final RecordFormat format;
+  private ByteBuffer window = ByteBuffer.allocate(0);
+  private long windowSegment;
+  private long windowOffset;
+  private long previousEnd;
+
+  ValueReader(SegmentFiles files, RecordFormat format) {
+    this.files = files;
+    this.format = format;
+  }
+
+  /**
+   * The value of {@code key} at {@code pointer}.
+   *
+   * @throws DamagedSegmentException if the value is damaged or its segment is missing
+   */
+  public byte[] read(byte[] key, ValuePointer pointer) throws IOException {
+    byte[] value = new byte[pointer.length()];
+    int checksum;
+    if (value.length >= MAX_WINDOW_BYTES / 4) {
+      readFully(pointer, ByteBuffer.wrap(value), pointer.offset());
+      ByteBuffer trailer = ByteBuffer.allocate(RecordFormat.CHECKSUM_BYTES);
+      readFully(pointer, trailer, pointer.offset() + value.length);
+      checksum = trailer.getInt(0);
+    } else {
+      int index = load(pointer);
+      checksum = window.get(index, value).getInt(index + value.length);
+    }
+    if (checksum
+        != format.valueChecksum(pointer.segment(), pointer.offset(), key, ByteBuffer.wrap(value))) {
+      throw files.damaged(pointer.segment(), "is damaged at byte " + pointer.offset(), null);
+    }
+    return value;
+  }
+
+  private int load(ValuePointer pointer) throws IOException {
+    int needed = pointer.length() + RecordFormat.CHECKSUM_BYTES;
+    long offset = pointer.offset();
+    boolean ahead = pointer.segment() == windowSegment && offset >= windowOffset;
+    if (!ahead || offset + needed > windowOffset + window.limit()) {
+      boolean sequential = ahead && offset - previousEnd <= MAX_GAP_BYTES;
+      int wanted = sequential ? Math.min(MAX_WINDOW_BYTES, 4 * window.limit()) : 0;
+      if (wanted <= needed || !readAhead(pointer, wanted, needed)) {
+        readFully(pointer, resetWindow(needed), offset);
+      }
+      windowSegment = pointer.segment();
+      windowOffset = offset;
+    }
+    previousEnd = offset + needed;
+    return (int) (offset - windowOffset);
+  }
+
+  private boolean readAhead(ValuePointer pointer, int wanted, int needed) throws IOException {
+    try {
+      files.read(pointer.segment(), resetWindow(wanted), pointer.offset());
+    } catch (DamagedSegmentException e) {
+      return false; // the bad sector may lie after this value; the exact read reports it if not
+    }
+    return window.flip().limit() >= needed;
+  }
+
+  private ByteBuffer resetWindow(int bytes) {
+    windowSegment = 0;
+    if (window.capacity() < bytes) {
+      window = ByteBuffer.allocate(bytes);
+    }
+    return window.clear().limit(bytes);
+  }
+
+  private void readFully(ValuePointer pointer, ByteBuffer bytes, long offset) throws IOException {
+    if (!files.read(pointer.segment(), bytes, offset)) {
+      throw files.damaged(
+          pointer.segment(), "ends inside the value at byte " + pointer.offset(), null);
+    }
+  }
+}

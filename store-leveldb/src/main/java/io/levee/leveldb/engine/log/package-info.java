@@ -1,0 +1,7 @@
+/**
+ * The commit log: segment files, their record format, appending, replay, and reading values back.
+ *
+ * <p>Internal. This package knows nothing about the index. {@code docs/storage-format.md} describes
+ * the bytes.
+ */
+package io.levee.leveldb.engine.log;

@@ -1,0 +1,39 @@
+package io.levee.leveldb.engine.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+/** How long an answer about the free space stands. */
+final class DiskAnswerTest {
+
+  private static final long GIB = 1L << 30;
+
+  private final CountingDisk disk = new CountingDisk();
+  private long nanos = -5; // an origin of its own, as the system's clock has
+  private final DiskSpace space = new DiskSpace(Path.of("store"), disk, 0, () -> nanos);
+
+  @Test
+  void withPlentyOfRoomAnAnswerStandsForAMoment() {
+    disk.usableBytes = 100 * GIB;
+    assertThat(space.usableBytes()).isEqualTo(100 * GIB);
+
+    disk.usableBytes = 99 * GIB;
+    nanos += 20_000_000;
+    assertThat(space.usableBytes()).isEqualTo(100 * GIB);
+
+    nanos++;
+    assertThat(space.usableBytes()).isEqualTo(99 * GIB);
+    assertThat(disk.questions).isEqualTo(2);
+  }
+
+  @Test
+  void withLittleRoomTheDiskIsAskedEachTime() {
+    disk.usableBytes = 7 * GIB;
+    assertThat(space.usableBytes()).isEqualTo(7 * GIB);
+
+    disk.usableBytes = 1;
+    assertThat(space.usableBytes()).isEqualTo(1);
+  }
+}

@@ -1,0 +1,177 @@
+package io.levee.leveldb.engine.index;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.engine.Batch;
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/** Creates, opens, copies and damages a small index whose keys are numbers. */
+public final class IndexFixture {
+
+  /** Covers every key that {@link #key} returns. */
+  public static final KeyRange ALL = KeyRange.closedOpen(new byte[0], new byte[] {-1});
+
+  private static final byte[] VALUE = "x".repeat(100).getBytes(US_ASCII);
+
+  private IndexFixture() {}
+
+  /** Opens the index in {@code args[0]} and writes to it until the process is killed. */
+  public static void main(String[] args) throws IOException {
+    try (Index index = open(Path.of(args[0]))) {
+      for (int number = 0; number < Integer.MAX_VALUE; number++) {
+        put(index, number, number);
+        System.out.println("wrote " + number);
+      }
+    }
+  }
+
+  /** Creates an empty index. Closing it leaves no marker, as a kill does. */
+  public static Index create(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    return LevelDbIndex.open(directory, Epoch.raise(directory), settings(directory, 4 << 20), true);
+  }
+
+  /** Validates, prepares and opens an index. */
+  public static Index open(Path directory) throws IOException {
+    return open(directory, 4 << 20);
+  }
+
+  static Index open(Path directory, long writeBufferBytes) throws IOException {
+    IndexFiles files = IndexFiles.validate(directory);
+    Epoch epoch = Epoch.raise(directory);
+    files.prepare(epoch);
+    return LevelDbIndex.open(directory, epoch, settings(directory, writeBufferBytes), false);
+  }
+
+  /** Opens an index that was prepared in {@code epoch}. */
+  public static Index openPrepared(Path directory, Epoch epoch) throws IOException {
+    return LevelDbIndex.open(directory, epoch, settings(directory, 4 << 20), false);
+  }
+
+  private static LevelDbIndex.Settings settings(Path directory, long writeBufferBytes) {
+    return new LevelDbIndex.Settings(
+        writeBufferBytes, 1 << 20, 100, 4096, true, directory.resolve("levee.native"));
+  }
+
+  /** The key with that number. */
+  public static byte[] key(int number) {
+    return String.format(Locale.ROOT, "%08d", number).getBytes(US_ASCII);
+  }
+
+  /** Writes each key from {@code first} to {@code last} in a batch of its own. */
+  static void put(Index index, int first, int last) {
+    for (int number = first; number <= last; number++) {
+      Batch batch = new Batch();
+      batch.put(key(number), VALUE);
+      index.write(batch);
+    }
+  }
+
+  /** The numbers from 1 to {@code last}. */
+  public static List<Integer> upTo(int last) {
+    return IntStream.rangeClosed(1, last).boxed().toList();
+  }
+
+  /** The numbers of all keys in {@code index}. */
+  public static List<Integer> keys(IndexReader index) {
+    List<Integer> numbers = new ArrayList<>();
+    try (IndexReader.Cursor cursor = index.cursor(ALL)) {
+      for (cursor.seek(ALL.first()); cursor.key() != null; cursor.next()) {
+        numbers.add(Integer.valueOf(new String(cursor.key(), US_ASCII)));
+      }
+    }
+    return numbers;
+  }
+
+  /** The numbers of all keys that validation has found. */
+  public static List<Integer> keys(IndexFiles files) throws IOException {
+    try (IndexReader reader = files.openReader()) {
+      return keys(reader);
+    }
+  }
+
+  /** The file with the highest number among those that match {@code name}. */
+  public static Path newest(Path directory, Pattern name) throws IOException {
+    SortedMap<Long, Path> files = NumberedFiles.in(directory, name);
+    return files.get(files.lastKey());
+  }
+
+  /** Truncates {@code file}, or pads it with zeros. */
+  public static void resize(Path file, long length) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.setLength(length);
+    }
+  }
+
+  /** Flips a bit of the byte at {@code offset}. A second call restores it. */
+  public static void flip(Path file, long offset) throws IOException {
+    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+      open.seek(offset);
+      int flipped = open.read() ^ (1 << (offset % 8));
+      open.seek(offset);
+      open.write(flipped);
+    }
+  }
+
+  /** Replaces {@code file} with a log of {@code records}. */
+  public static void writeLog(Path file, List<byte[]> records) throws IOException {
+    LogRecords.write(file, records);
+  }
+
+  /** Copies the regular files of {@code directory} to the new directory {@code target}. */
+  public static Path copy(Path directory, Path target) throws IOException {
+    Files.createDirectory(target);
+    for (Path file : regularFiles(directory)) {
+      Files.copy(file, target.resolve(file.getFileName()));
+    }
+    return target;
+  }
+
+  /** The bytes of each regular file, by name. */
+  public static Map<Path, ByteBuffer> contents(Path directory) throws IOException {
+    Map<Path, ByteBuffer> contents = new TreeMap<>();
+    for (Path file : regularFiles(directory)) {
+      contents.put(file.getFileName(), ByteBuffer.wrap(Files.readAllBytes(file)));
+    }
+    return contents;
+  }
+
+  static List<Path> regularFiles(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(file -> Files.isRegularFile(file)).toList();
+    }
+  }
+
+  /** Asserts that {@code call} reports damage with {@code part} and changes no file. */
+  public static void assertCorrupt(Path directory, String part, ThrowingCallable call)
+      throws IOException {
+    Map<Path, ByteBuffer> before = contents(directory);
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            EngineException.class,
+            e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(Code.CORRUPT))
+        .hasMessageContaining(part);
+    assertThat(contents(directory)).isEqualTo(before);
+  }
+}
