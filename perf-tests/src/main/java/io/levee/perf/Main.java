@@ -14,6 +14,7 @@ import picocli.CommandLine.ParseResult;
       ListCommand.class,
       RunCommand.class,
       CompareCommand.class,
+      BaselineCommand.class,
       ReportCommand.class,
       HeadLatency.class,
       Reclaim.class,

@@ -1,0 +1,75 @@
+package io.levee.perf.baseline;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A build of the store that child JVMs can run. */
+public final class Build {
+
+  private final String classPath;
+  private final Path location;
+
+  private Build(String classPath, Path location) {
+    this.classPath = classPath;
+    this.location = location;
+  }
+
+  /** The build on this JVM's class path. */
+  public static Build running() {
+    return new Build(System.getProperty("java.class.path"), locationOf(LevelDbMessageStore.class));
+  }
+
+  /** A checkout in which levee-cli or perf-tests has been packaged. */
+  public static Build ofCheckout(Path checkout) throws IOException {
+    for (String module : List.of("levee-cli", "perf-tests")) {
+      Path jars = checkout.resolve(module).resolve("target/lib");
+      if (Files.isDirectory(jars)) {
+        return ofClassPath(jars + File.separator + "*");
+      }
+    }
+    throw new IOException(
+        checkout + " is not a built checkout. Run 'mvn -DskipTests package' in it.");
+  }
+
+  /** The store and its dependencies. The first entry identifies the commit. */
+  public static Build ofClassPath(String classPath) throws IOException {
+    List<Path> entries =
+        Stream.of(classPath.split(File.pathSeparator, -1))
+            .map(entry -> Path.of(entry.replaceFirst("\\*$", "")))
+            .toList();
+    for (Path entry : entries) {
+      // The JVM would skip a mistyped entry and could load another build from a later one.
+      if (!Files.exists(entry)) {
+        throw new IOException("Class path entry " + entry + " does not exist.");
+      }
+    }
+    // The benchmark comes last: the manifest of its jar adds this build's own jars.
+    return new Build(classPath + File.pathSeparator + locationOf(Worker.class), entries.get(0));
+  }
+
+  String classPath() {
+    return classPath;
+  }
+
+  /** The commit that is checked out where the build's classes are. */
+  String commit() throws InterruptedException {
+    Path absolute = location.toAbsolutePath();
+    Path directory = Files.isDirectory(absolute) ? absolute : absolute.getParent();
+    try {
+      return Tool.run("git", "-C", directory.toString(), "describe", "--always", "--dirty");
+    } catch (IOException e) {
+      System.err.println("No commit found for " + location + ": " + e.getMessage());
+      return "unknown";
+    }
+  }
+
+  private static Path locationOf(Class<?> type) {
+    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
+  }
+}
