@@ -34,6 +34,7 @@
     <module>examples</module>
     <module>examples/spring-boot</module>
     <module>perf-tests</module>
+    <module>fault-tests</module>
     <module>compatibility</module>
   </modules>
 

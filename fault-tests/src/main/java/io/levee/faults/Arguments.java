@@ -1,0 +1,93 @@
+package io.levee.faults;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The command line. The header of {@code scripts/fault-campaign} explains it. */
+record Arguments(
+    long seed,
+    int jobs,
+    OptionalInt round,
+    Optional<Path> baseline,
+    Optional<Path> fixtures,
+    Path keep,
+    List<Selection> selections) {
+
+  record Selection(Campaign campaign, int rounds) {}
+
+  /** Throws {@link IllegalArgumentException} with a message for the user. */
+  static Arguments parse(List<String> words) {
+    long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
+    int jobs = 2;
+    OptionalInt round = OptionalInt.empty();
+    Optional<Path> baseline = Optional.empty();
+    Optional<Path> fixtures = Optional.empty();
+    Path keep = Path.of(System.getProperty("java.io.tmpdir"), "levee-bad-rounds");
+    List<Selection> selections = new ArrayList<>();
+    Deque<String> rest = new ArrayDeque<>(words);
+    while (!rest.isEmpty()) {
+      String word = rest.pop();
+      if (word.startsWith("--") && rest.isEmpty()) {
+        throw new IllegalArgumentException(word + " needs a value");
+      }
+      switch (word) {
+        case "--seed" -> seed = Long.parseLong(rest.pop());
+        case "--jobs" -> jobs = atLeast(1, word, rest.pop());
+        case "--round" -> round = OptionalInt.of(atLeast(0, word, rest.pop()));
+        case "--baseline" -> baseline = Optional.of(Path.of(rest.pop()).toAbsolutePath());
+        case "--fixtures" -> fixtures = Optional.of(Path.of(rest.pop()));
+        case "--keep" -> keep = Path.of(rest.pop());
+        default -> selections.addAll(select(word));
+      }
+    }
+    if (selections.isEmpty()) {
+      throw new IllegalArgumentException("Name at least one campaign");
+    }
+    return new Arguments(seed, jobs, round, baseline, fixtures, keep, List.copyOf(selections));
+  }
+
+  private static List<Selection> select(String word) {
+    List<Campaign> all =
+        List.of(
+            new KillCampaign(),
+            new PowerCutCampaign(),
+            new IoErrorCampaign(),
+            new DamageCampaign(),
+            new DiskFullCampaign());
+    if (word.equals("all")) {
+      return all.stream().map(campaign -> new Selection(campaign, campaign.fullRounds())).toList();
+    }
+    String[] parts = word.split("=", 2);
+    for (Campaign campaign : all) {
+      if (campaign.name().equals(parts[0])) {
+        int rounds = parts.length == 1 ? campaign.fullRounds() : atLeast(1, parts[0], parts[1]);
+        return List.of(new Selection(campaign, rounds));
+      }
+    }
+    throw new IllegalArgumentException("Unknown campaign or option: " + word);
+  }
+
+  private static int atLeast(int minimum, String name, String text) {
+    if (!text.matches("\\d{1,9}") || Integer.parseInt(text) < minimum) {
+      throw new IllegalArgumentException(
+          name + " needs a number from " + minimum + ", not " + text);
+    }
+    return Integer.parseInt(text);
+  }
+
+  String rerunCommand(Campaign campaign, int rounds, int badRound) {
+    return "scripts/fault-campaign --seed %d%s --round %d %s=%d"
+        .formatted(
+            seed,
+            baseline.map(directory -> " --baseline " + directory).orElse(""),
+            badRound,
+            campaign.name(),
+            rounds);
+  }
+}

@@ -1,0 +1,80 @@
+package io.levee.faults;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+
+/** A pool of {@link InspectorMain} processes. */
+final class Inspectors implements AutoCloseable {
+
+  private final JvmLauncher launcher;
+  private final Deque<ChildProcess> idle = new ConcurrentLinkedDeque<>();
+
+  record Request(InspectorMain.Mode mode, Path directory, StoreSettings settings, long seed) {}
+
+  Inspectors(JvmLauncher launcher) {
+    this.launcher = launcher;
+  }
+
+  /** Returns the events of one request. They go to {@code transcript} even if it throws. */
+  List<Event> inspect(Request request, List<Event> transcript)
+      throws IOException, InterruptedException, BadRoundException {
+    ChildProcess pooled = idle.poll();
+    ChildProcess child = pooled == null ? start() : pooled;
+    boolean reusable = false;
+    try {
+      List<Event> events = run(child, request, transcript);
+      reusable = true;
+      return events;
+    } finally {
+      if (reusable) {
+        idle.push(child);
+      } else {
+        child.close();
+      }
+    }
+  }
+
+  /** As {@link #inspect}, in a JVM that has not loaded the native library yet. */
+  List<Event> inspectInNewJvm(Request request, List<Event> transcript)
+      throws IOException, InterruptedException, BadRoundException {
+    try (ChildProcess child = start()) {
+      return run(child, request, transcript);
+    }
+  }
+
+  private ChildProcess start() throws IOException {
+    return ChildProcess.start(launcher.command(List.of(), InspectorMain.class));
+  }
+
+  private static List<Event> run(ChildProcess child, Request request, List<Event> transcript)
+      throws IOException, InterruptedException, BadRoundException {
+    child.send(
+        String.join(
+            " ",
+            request.mode().name(),
+            request.settings().format(),
+            Long.toString(request.seed()),
+            request.directory().toString()));
+    boolean done;
+    List<Event> events;
+    try {
+      done = child.await(Event.Type.DONE, 1);
+    } finally {
+      events = child.takeEvents();
+      transcript.addAll(events);
+    }
+    Verdicts.requireNoError(events);
+    if (!done) {
+      throw Verdicts.abort(events);
+    }
+    return events;
+  }
+
+  @Override
+  public void close() {
+    idle.forEach(ChildProcess::close);
+  }
+}

@@ -1,0 +1,158 @@
+package io.levee.faults;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** Makes system calls of the workload fail, once or from then on, by strace injection. */
+final class IoErrorCampaign implements Campaign {
+
+  /**
+   * System calls that fail together.
+   *
+   * @param names in strace's syntax, where "?" marks a call that some platforms lack
+   * @param maxCount the latest call that fails first; strace counts per thread and system call
+   */
+  private record Target(String names, int maxCount) {}
+
+  private static final List<Target> TARGETS =
+      List.of(
+          new Target("write", 60),
+          new Target("pwrite64,pwritev,writev", 150),
+          new Target("pwrite64,pwritev,writev", 40),
+          new Target("fsync", 30),
+          new Target("fdatasync", 60),
+          new Target("msync", 20),
+          new Target("fsync,fdatasync,msync", 40),
+          new Target("ftruncate,fallocate", 12),
+          new Target("?rename,?renameat,renameat2", 12),
+          new Target("?unlink,unlinkat,?link,linkat", 12));
+
+  private static final int TRANSACTIONS = 80;
+  private static final int MAX_ATTEMPTS = 5;
+
+  @Override
+  public String name() {
+    return "io-error";
+  }
+
+  @Override
+  public int fullRounds() {
+    return 200;
+  }
+
+  @Override
+  public int maxSeriesLength() {
+    return 4;
+  }
+
+  /** A store with a stuck index is idle for 20 s before it fails. */
+  @Override
+  public int threadsPerJob() {
+    return 3;
+  }
+
+  @Override
+  public void checkPrerequisites() throws IOException {
+    Commands.run(
+        "strace", "-f", "--seccomp-bpf", "-e", "trace=fsync", "-e", "status=failed", "true");
+  }
+
+  /** Series do not differ, but a short run should still use all its threads. */
+  @Override
+  public int variants() {
+    return 6;
+  }
+
+  @Override
+  public Series start(Testbed testbed, int number, SplittableRandom random) throws IOException {
+    Path directory = testbed.newDirectory();
+    StoreUnderTest store =
+        new StoreUnderTest(
+            testbed,
+            directory.resolve("store"),
+            StoreSettings.random(random),
+            Ledger.Guarantee.ALL);
+    return new Injections(testbed, store, directory);
+  }
+
+  private static final class Injections extends StoreSeries {
+    private final Testbed testbed;
+    private final Path trace;
+
+    Injections(Testbed testbed, StoreUnderTest store, Path directory) {
+      super(store, directory);
+      this.testbed = testbed;
+      this.trace = directory.resolve("strace.txt");
+    }
+
+    @Override
+    public String run(SplittableRandom random)
+        throws IOException, InterruptedException, BadRoundException {
+      boolean lasting = random.nextBoolean();
+      // A run that never reaches the chosen call tests nothing, so try an earlier one.
+      for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+        Target target = TARGETS.get(random.nextInt(TARGETS.size()));
+        int count = 1 + random.nextInt(target.maxCount()) / attempt;
+        String error = random.nextInt(4) == 0 ? "ENOSPC" : "EIO";
+        String fault = "error=" + error + ":when=" + count + (lasting ? "+" : "");
+        List<Event> events = runWith(target, fault, random.nextLong());
+        if (Files.readString(trace).contains("(INJECTED)")) {
+          return (lasting ? "lasting-" : "one-off-") + reaction(events);
+        }
+        Verdicts.requireHealthy(events);
+      }
+      return "not-injected";
+    }
+
+    private List<Event> runWith(Target target, String fault, long seed)
+        throws IOException, InterruptedException, BadRoundException {
+      List<String> strace =
+          List.of(
+              "strace",
+              "-fqqy",
+              "--seccomp-bpf",
+              "--output=" + trace,
+              "--signal=none",
+              "--status=failed",
+              "--trace=" + target.names(),
+              "--inject=" + target.names() + ":" + fault);
+      String output = "-D" + ChildOutput.WRITEV_PROPERTY + "=" + target.names().equals("write");
+      Workload workload = new Workload(seed, TRANSACTIONS, Workload.FEW_STRAGGLERS, true);
+      int status = store().start(testbed.product(), strace, List.of(output), workload).awaitExit();
+
+      List<Event> events = store().finish();
+      Verdicts.requireNoError(events);
+      if (status != 0) {
+        throw Verdicts.abort(events);
+      }
+      Verdicts.requireTimelyAnswers(events);
+      // If the fault stopped the store during its first read, that read proves nothing.
+      boolean partialRead = Event.any(events, Event.Type.READ_REFUSED);
+      if (partialRead) {
+        Verdicts.requireNone(events, Event.Type.CONFIRMED, "UNREADABLE");
+      } else {
+        store().record(events);
+      }
+      store().verify();
+      return events;
+    }
+
+    private static String reaction(List<Event> events) {
+      if (Event.any(events, Event.Type.OPEN_REFUSED)) {
+        return "open-refused";
+      }
+      return Event.any(events, Event.Type.FAILED) ? "fail-stop" : "continued";
+    }
+
+    @Override
+    public void keep(Path target) throws IOException {
+      super.keep(target);
+      if (Files.exists(trace)) {
+        Files.copy(trace, target.resolve(trace.getFileName()));
+      }
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.levee.faults;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+
+/** Starts child JVMs on one build of the product, tuned for a short life. */
+final class JvmLauncher {
+
+  private static final List<String> OPTIONS =
+      List.of(
+          "-Xmx256m",
+          "-Xshare:auto",
+          "-XX:TieredStopAtLevel=1",
+          "-XX:CompileThresholdScaling=4",
+          "-XX:+UseSerialGC",
+          "-XX:-UsePerfData",
+          "-XX:-CreateCoredumpOnCrash",
+          "-Dorg.slf4j.simpleLogger.showThreadName=false",
+          "-Dorg.slf4j.simpleLogger.showDateTime=false",
+          "-Dorg.slf4j.simpleLogger.defaultLogLevel=info");
+
+  private final Path directory;
+  private final String classPath;
+
+  private JvmLauncher(Path directory, String classPath) {
+    this.directory = directory;
+    this.classPath = classPath;
+  }
+
+  /** Copies the class path to {@code directory}, so a build during a campaign does no harm. */
+  static JvmLauncher prepare(List<Path> classPath, Path directory)
+      throws IOException, InterruptedException {
+    Files.createDirectories(directory);
+    List<String> jars = new ArrayList<>();
+    for (Path entry : classPath) {
+      Path jar = directory.resolve(jars.size() + ".jar");
+      if (Files.isDirectory(entry)) {
+        pack(entry, jar); // class-data sharing works only with jars
+        jars.add(jar.toString());
+      } else if (Files.exists(entry)) {
+        jars.add(Files.copy(entry, jar).toString());
+      }
+    }
+    JvmLauncher launcher = new JvmLauncher(directory, String.join(File.pathSeparator, jars));
+    launcher.archiveClasses();
+    return launcher;
+  }
+
+  private static void pack(Path classes, Path jar) throws IOException {
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+      out.setLevel(0);
+      for (Path path : Directories.list(classes)) {
+        if (Files.isRegularFile(classes.resolve(path))) {
+          out.putNextEntry(new JarEntry(path.toString()));
+          Files.copy(classes.resolve(path), out);
+        }
+      }
+    }
+  }
+
+  /** Runs a short workload and saves its classes for class-data sharing. */
+  private void archiveClasses() throws IOException, InterruptedException {
+    List<String> command =
+        command(
+            List.of("-XX:ArchiveClassesAtExit=" + archive()),
+            WorkloadMain.class,
+            directory.resolve("store").toString(),
+            StoreSettings.random(new SplittableRandom(0)).format(),
+            new Workload(0, 30, Workload.FEW_STRAGGLERS, true).format());
+    try (ChildProcess child = ChildProcess.start(command)) {
+      child.awaitExit();
+      if (child.count(Event.Type.CONFIRMED) == 0) {
+        List<Event> output = child.takeEvents().stream().limit(10).toList();
+        throw new IOException("The workload does not run even without faults: " + output);
+      }
+    } catch (BadRoundException e) {
+      throw new IOException("The workload hangs even without faults: " + e.getMessage(), e);
+    }
+  }
+
+  List<String> command(List<String> jvmOptions, Class<?> main, String... arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(OPTIONS);
+    command.add("-XX:ErrorFile=" + directory.resolve("hs_err_%p.log"));
+    if (Files.exists(archive())) {
+      command.add("-XX:SharedArchiveFile=" + archive());
+    }
+    command.addAll(jvmOptions);
+    command.addAll(List.of("-cp", classPath, main.getName()));
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  private Path archive() {
+    return directory.resolve("classes.jsa");
+  }
+}

@@ -1,0 +1,88 @@
+package io.levee.faults;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** A tmpfs, or a file system on a loop device, mounted below a working directory. */
+final class ScratchFileSystem {
+
+  private static final int UNMOUNT_ATTEMPTS = 50;
+
+  private final Path mountPoint;
+  private final List<String> mountArguments;
+  private boolean mounted;
+
+  private ScratchFileSystem(Path directory, String... mountArguments) throws IOException {
+    this.mountPoint = Files.createDirectory(directory.resolve("mount"));
+    this.mountArguments = List.of(mountArguments);
+  }
+
+  static void checkPrerequisites(String... programs) throws IOException {
+    if (!System.getProperty("user.name").equals("root")) {
+      throw new IOException("mounting needs root");
+    }
+    for (String program : programs) {
+      if (!Commands.exists(program)) {
+        throw new IOException(program + " is not installed");
+      }
+    }
+  }
+
+  /** Creates and mounts a file system of {@code type} tmpfs, ext4 or xfs. */
+  static ScratchFileSystem create(String type, long bytes, Path directory) throws IOException {
+    ScratchFileSystem fileSystem;
+    if (type.equals("tmpfs")) {
+      fileSystem = new ScratchFileSystem(directory, "-t", "tmpfs", "-o", "size=" + bytes, "tmpfs");
+    } else {
+      String image = directory.resolve("image").toString();
+      try (RandomAccessFile file = new RandomAccessFile(image, "rw")) {
+        file.setLength(bytes);
+      }
+      Commands.run("mkfs." + type, "-q", image);
+      fileSystem = new ScratchFileSystem(directory, "-o", "loop", image);
+    }
+    fileSystem.mount();
+    return fileSystem;
+  }
+
+  Path resolve(String name) {
+    return mountPoint.resolve(name);
+  }
+
+  void mount() throws IOException {
+    List<String> command = new ArrayList<>(List.of("mount"));
+    command.addAll(mountArguments);
+    command.add(mountPoint.toString());
+    Commands.run(command.toArray(String[]::new));
+    mounted = true;
+  }
+
+  /** Stops all I/O without writing the page cache or the journal. Works for ext4 too. */
+  void shutDown() throws IOException {
+    if (!mounted) {
+      // xfs_io would shut down the file system that holds the mount point.
+      throw new IllegalStateException(mountPoint + " is not mounted");
+    }
+    Commands.run("xfs_io", "-F", "-x", "-c", "shutdown", mountPoint.toString());
+  }
+
+  void unmount() throws IOException {
+    for (int attempt = 1; mounted; attempt++) {
+      try {
+        Commands.run("umount", mountPoint.toString());
+        mounted = false;
+      } catch (IOException e) {
+        // A process that another thread is starting briefly inherits our open files.
+        if (attempt == UNMOUNT_ATTEMPTS) {
+          throw e;
+        }
+        LockSupport.parkNanos(100_000_000);
+      }
+    }
+  }
+}

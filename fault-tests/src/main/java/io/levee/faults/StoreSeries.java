@@ -1,0 +1,35 @@
+package io.levee.faults;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** A series that owns a store and the working directory around it. */
+abstract class StoreSeries implements Campaign.Series {
+
+  private final StoreUnderTest store;
+  private final Path directory;
+
+  StoreSeries(StoreUnderTest store, Path directory) {
+    this.store = store;
+    this.directory = directory;
+  }
+
+  final StoreUnderTest store() {
+    return store;
+  }
+
+  /** Called when no process uses the working directory any more, before it is deleted. */
+  void release() throws IOException {}
+
+  @Override
+  public void keep(Path target) throws IOException {
+    store.keep(target);
+  }
+
+  @Override
+  public final void close() throws IOException {
+    store.close();
+    release();
+    Directories.delete(directory);
+  }
+}

@@ -1,0 +1,112 @@
+package io.levee.faults;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What all campaigns of a run share: builds of the product, inspectors and scratch space. */
+final class Testbed implements AutoCloseable {
+
+  private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+  private static final long MIN_SHARED_MEMORY_BYTES = 1L << 30;
+
+  private final Path work;
+  private final Path memory;
+  private final JvmLauncher product;
+  private final Optional<JvmLauncher> baseline;
+  private final Optional<Path> fixtures;
+  private final Inspectors inspectors;
+
+  /**
+   * The product is the one on this JVM's class path.
+   *
+   * @param work an empty directory, which the caller deletes
+   * @param baseline a built checkout that writes format 1
+   * @param fixtures a directory of zipped format 1 stores, used without a baseline
+   */
+  Testbed(Path work, Optional<Path> baseline, Optional<Path> fixtures)
+      throws IOException, InterruptedException {
+    this.work = work;
+    this.fixtures = fixtures;
+    this.product = JvmLauncher.prepare(ownClassPath(), work.resolve("product"));
+    this.baseline =
+        baseline.isEmpty()
+            ? Optional.empty()
+            : Optional.of(JvmLauncher.prepare(classPath(baseline.get()), work.resolve("baseline")));
+    this.inspectors = new Inspectors(product);
+    this.memory = createMemoryDirectory(work);
+  }
+
+  private static List<Path> ownClassPath() {
+    return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(entry -> !entry.isEmpty())
+        .map(Path::of)
+        .toList();
+  }
+
+  private static List<Path> classPath(Path checkout) throws IOException {
+    List<Path> classPath = new ArrayList<>();
+    try (Stream<Path> jars = Files.list(checkout.resolve("levee-cli/target/lib"))) {
+      classPath.add(
+          Path.of(Testbed.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
+      jars.filter(jar -> jar.getFileName().toString().matches("(levee-store|leveldbjni|slf4j).*"))
+          .sorted()
+          .forEach(classPath::add);
+    } catch (URISyntaxException e) {
+      throw new IOException("Cannot locate the workload's classes", e);
+    }
+    return classPath;
+  }
+
+  /** Syncs on copies only cost time, so copies go to a tmpfs if a suitable one is there. */
+  private static Path createMemoryDirectory(Path work) throws IOException {
+    if (Files.isWritable(SHARED_MEMORY)
+        && Files.getFileStore(SHARED_MEMORY).getUsableSpace() >= MIN_SHARED_MEMORY_BYTES) {
+      Path directory = Files.createTempDirectory(SHARED_MEMORY, "levee-faults-");
+      // A store loads its native library from its own directory, which noexec prevents.
+      Path probe = Files.createFile(directory.resolve("probe"));
+      if (probe.toFile().setExecutable(true) && Files.isExecutable(probe)) {
+        return directory;
+      }
+      Directories.delete(directory);
+    }
+    return Files.createDirectory(work.resolve("copies"));
+  }
+
+  Path newDirectory() throws IOException {
+    return Files.createTempDirectory(work, "series-");
+  }
+
+  Path newMemoryDirectory() throws IOException {
+    return Files.createTempDirectory(memory, "series-");
+  }
+
+  JvmLauncher product() {
+    return product;
+  }
+
+  Optional<JvmLauncher> baseline() {
+    return baseline;
+  }
+
+  Optional<Path> fixtures() {
+    return fixtures;
+  }
+
+  Inspectors inspectors() {
+    return inspectors;
+  }
+
+  @Override
+  public void close() throws IOException {
+    inspectors.close();
+    Directories.delete(memory);
+  }
+}

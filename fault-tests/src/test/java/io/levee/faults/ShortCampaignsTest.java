@@ -1,0 +1,70 @@
+package io.levee.faults;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** A few rounds of the campaigns that need no root. {@code -Dlevee.faults.seed} varies them. */
+@Execution(ExecutionMode.CONCURRENT) // an I/O error can leave a store idle for 20 s
+class ShortCampaignsTest {
+
+  private static final Path FIXTURES =
+      Path.of("../compatibility/src/test/resources/fixtures/format-1");
+  private static final String SEED = System.getProperty("levee.faults.seed", "1");
+
+  private static Testbed testbed;
+
+  @BeforeAll
+  static void prepare(@TempDir Path work) throws IOException, InterruptedException {
+    testbed = new Testbed(work, Optional.empty(), Optional.of(FIXTURES));
+  }
+
+  @AfterAll
+  static void release() throws IOException {
+    if (testbed != null) {
+      testbed.close();
+    }
+  }
+
+  @Test
+  void kills() throws InterruptedException {
+    assertGood("kill=10");
+  }
+
+  @Test
+  void damage() throws InterruptedException {
+    assertGood("damage=80");
+  }
+
+  @Test
+  void ioErrors() throws InterruptedException {
+    try {
+      new IoErrorCampaign().checkPrerequisites();
+    } catch (IOException e) {
+      assumeTrue(false, "strace is missing or may not trace: " + e.getMessage());
+    }
+    assertGood("io-error=4");
+  }
+
+  private static void assertGood(String selection) throws InterruptedException {
+    Arguments arguments =
+        Arguments.parse(List.of("--seed", SEED, "--keep", "target/bad-rounds", selection));
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    int status = Main.runCampaigns(testbed, arguments, new PrintStream(output, true, UTF_8));
+    System.out.print(output.toString(UTF_8));
+    assertThat(status).as("%s", output.toString(UTF_8)).isEqualTo(Main.GOOD);
+  }
+}
