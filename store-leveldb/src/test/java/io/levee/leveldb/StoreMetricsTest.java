@@ -47,6 +47,9 @@ class StoreMetricsTest {
           .withWriteBufferBytes(1 << 20)
           .withHousekeepingIntervalMillis(0);
 
+  /** Dead values wait for a compaction only in tables; a checkpoint frees those in the log. */
+  private static final StoreOptions IN_TABLES = BY_HAND.withLogValueBytes(1 << 20);
+
   private final MemoryDisk disk = new MemoryDisk();
 
   @TempDir private Path parent;
@@ -192,7 +195,7 @@ class StoreMetricsTest {
 
   @Test
   void deadSpaceIsToldUntilItIsCompacted() {
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(parent.resolve("store"), BY_HAND)) {
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(parent.resolve("store"), IN_TABLES)) {
       store.declare(ORDERS);
       store.declare(BILLS);
       store.runHousekeeping(); // looks for what died in earlier sessions
@@ -226,7 +229,7 @@ class StoreMetricsTest {
 
   @Test
   void aRemovedCollectionIsDeadSpaceUntilItIsCompacted() {
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(parent.resolve("store"), BY_HAND)) {
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(parent.resolve("store"), IN_TABLES)) {
       store.collections().declare("effects");
       store.runHousekeeping(); // looks for what died in earlier sessions
       fillCollection(store, "effects");

@@ -222,6 +222,11 @@ final class Checkpoint {
     return storeId;
   }
 
+  /** Whether the index contains exactly the log up to {@code end}, and says so. */
+  boolean isAt(LogPosition end) {
+    return position.equals(end) && !segments.isEmpty();
+  }
+
   /** The index contains every record before this position, and none after it. */
   LogPosition position() {
     return position;

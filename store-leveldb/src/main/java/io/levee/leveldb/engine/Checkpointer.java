@@ -25,7 +25,7 @@ final class Checkpointer {
   private final Checkpoint checkpoint;
   private final ReadViews views;
   private final long overlayLimit;
-  private LogAppender.Frozen pending;
+  private volatile LogAppender.Frozen pending;
   private volatile EngineException failure;
 
   Checkpointer(
@@ -74,13 +74,28 @@ final class Checkpointer {
     if (failure != null && !writesWithoutIndex()) {
       throw stopped();
     }
+    if (failure != null && unindexedHeapBytes() >= Runtime.getRuntime().maxMemory() / 4) {
+      throw new EngineException(
+          Code.FAILED,
+          "the commits that the damaged index cannot take fill a quarter of the heap; raise -Xmx to"
+              + " go on draining. The damage: "
+              + failure.detail(),
+          failure);
+    }
   }
 
   /** Lets an operator drain a store whose index has a damaged table. */
   private boolean writesWithoutIndex() {
-    return failure.code() == Code.CORRUPT
-        && options.toleratesDamage()
-        && appender.overlayBytes() < Runtime.getRuntime().maxMemory() / 4;
+    return isStoppedByDamage() && options.toleratesDamage();
+  }
+
+  boolean isStoppedByDamage() {
+    return failure != null && failure.code() == Code.CORRUPT;
+  }
+
+  private long unindexedHeapBytes() {
+    LogAppender.Frozen frozen = pending;
+    return appender.overlayBytes() + (frozen == null ? 0 : frozen.overlay().heapBytes());
   }
 
   private EngineException stopped() {
@@ -118,7 +133,7 @@ final class Checkpointer {
 
   /** Whether the index contains the whole log. Requires {@link #exclusively}. */
   boolean isUpToDate() {
-    return pending == null && appender.position().equals(checkpoint.position());
+    return pending == null && checkpoint.isAt(appender.position());
   }
 
   /** Runs {@code work} as the only writer of the index. */

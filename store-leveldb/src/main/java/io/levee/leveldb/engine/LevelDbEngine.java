@@ -161,7 +161,8 @@ public final class LevelDbEngine implements RawEngine {
             }
           });
     } catch (EngineException e) {
-      if (e.code() != Code.DISK_FULL) {
+      // The values can be read where they are, so neither cause may keep the store from opening.
+      if (e.code() != Code.DISK_FULL && !checkpointer.isStoppedByDamage()) {
         throw e;
       }
       return List.of(

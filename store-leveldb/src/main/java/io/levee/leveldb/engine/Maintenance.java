@@ -66,6 +66,7 @@ final class Maintenance {
     checkpointer.exclusively(
         () -> {
           checkpointer.checkpoint();
+          reclaimer.freeDeadSegments(false); // so that the next segment can reuse one
           sealNewestSegmentIfDead();
           reclaimer.freeDeadSegments(false);
         });

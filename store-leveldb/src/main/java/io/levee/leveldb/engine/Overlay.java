@@ -144,7 +144,7 @@ final class Overlay implements OperationVisitor {
     return new Cursor(new byte[0], null);
   }
 
-  /** An upper estimate of the heap it takes. For the writer only. */
+  /** An upper estimate of the heap it takes. For the writer, or once it is frozen. */
   long heapBytes() {
     return heapBytes;
   }

@@ -119,8 +119,7 @@ final class SegmentCollector {
     if (usage.liveBytes() > 0) {
       unmovable.add(segment);
       log.warn(
-          "{} is kept until its last {} bytes of values are deleted, because they cannot be moved:"
-              + " {}. Check the store.",
+          "{} is kept, because {} bytes of its values cannot be moved: {}. Check the store.",
           SegmentFiles.path(location.directory(), segment),
           usage.liveBytes(),
           move.problem);

@@ -134,6 +134,24 @@ final class CheckpointTest {
   }
 
   @Test
+  void damageThatStopsTheIndexPutsTheMoveOfValueFilesOffAndTheStoreOpens() throws IOException {
+    try (Engine engine = TestStore.open(store).engine()) {
+      TestStore.fill(engine, 1, 100);
+    }
+    Path values = Files.createFile(store.resolve("1000000000.values"));
+    index.beforeWrite = batch -> fail(Code.CORRUPT);
+    EngineOptions tolerant = TestStore.options().withToleratesDamage(true);
+
+    try (Engine engine = index.open(store, tolerant, WatchedIndex.STALL_TIME)) {
+      TestStore.delete(engine, 50, number -> true);
+      assertThat(values).exists();
+    }
+
+    assertThat(TestStore.numbers(store)).isEqualTo(range(51, 100));
+    assertThat(values).doesNotExist();
+  }
+
+  @Test
   void aTableThatCannotBeCompactedStopsTheWrites() throws IOException {
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.fill(engine, 1, 5_000);

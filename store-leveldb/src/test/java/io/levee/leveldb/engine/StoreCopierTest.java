@@ -77,6 +77,15 @@ final class StoreCopierTest {
   }
 
   @Test
+  void anEngineThatHasNeverBeenWrittenToCanBeCopied() {
+    try (Engine engine = TestStore.open(temporary.resolve("store")).engine()) {
+      engine.checkpointTo(temporary.resolve("copy"));
+    }
+
+    assertThat(TestStore.numbers(temporary.resolve("copy"))).isEmpty();
+  }
+
+  @Test
   void usingTheCopyDoesNotChangeTheOriginal() {
     Path copy = temporary.resolve("copy");
     try (Engine engine = TestStore.open(temporary.resolve("store")).engine()) {

@@ -81,9 +81,6 @@ final class ValueMover {
 
   private List<LiveValue> findByRecords(long file) throws IOException {
     ValueRecords records = ValueRecords.read(files.get(file));
-    if (records.hasDamage()) {
-      kept.put(file, "it has a damaged record");
-    }
     if (records.hasDamage() || records.hasTornTail()) {
       unparsed.add(file);
     }

@@ -158,8 +158,8 @@ final class Format1ValuesTest {
     Path file = append(1, 1, 3, VALUE_BYTES);
     flip(file, offset);
 
-    assertKept(file, moveAll());
-    assertMoved(1, 2, 3);
+    assertThat(moveAll()).isEmpty();
+    assertAllMoved();
   }
 
   @Test
@@ -199,8 +199,8 @@ final class Format1ValuesTest {
       assertThat(Format1Values.isPlace(stored) ? Format1Values.read(store, stored) : stored)
           .isEqualTo(value(number));
     }
-    assertKept(damaged, moveAll());
-    assertMoved(1, 2, 3, 4, 5, 6);
+    assertThat(moveAll()).isEmpty();
+    assertAllMoved();
   }
 
   /** Appends a record for each key to a value file, and stores its place in the index. */
