@@ -41,6 +41,10 @@
         <!-- <property name="writeBufferSize" value="32mb"/> -->
         <!-- <property name="blockCacheSize" value="64mb"/> -->
 
+        <!-- Records from this size on stay in the commit log, uncompressed. With 1mb all are compressed,
+             which takes less disk for text and is slower. -->
+        <!-- <property name="logValueSize" value="256"/> -->
+
         <!-- The largest body that is stored together with its header. -->
         <!-- <property name="inlineLimit" value="4kb"/> -->
 

@@ -1,5 +1,6 @@
 package io.levee.cli;
 
+import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Batch;
@@ -19,6 +20,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +77,15 @@ final class CheckTest {
 
   @Test
   void aTableWithFlippedBytesIsDamaged() throws IOException {
-    Path table = only(".sst");
+    // Several blocks: without the first, which holds the checkpoint, the store does not open.
+    try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
+      StoreTransaction sends = store.begin();
+      for (int number = 0; number < 1_000; number++) {
+        sends.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("message " + number)));
+      }
+      sends.commit();
+    }
+    Path table = Collections.max(files(".*\\.sst"), comparingLong(file -> file.toFile().length()));
     byte[] bytes = Files.readAllBytes(table);
     bytes[bytes.length / 3] ^= 1;
     Files.write(table, bytes);

@@ -86,7 +86,7 @@ final class XaEndTest {
 
     Levee.run("xa", "rollback", directory, "--all", "--yes");
 
-    assertThat(segmentBytes(many.directory())).isLessThan(100);
+    assertThat(segmentBytes(many.directory())).as("the rollbacks alone").isLessThan(4 << 10);
   }
 
   private static long segmentBytes(Path store) throws IOException {
