@@ -104,6 +104,9 @@ final class SurvivingRecords {
     }
 
     private boolean isReadToTheEnd() {
+      if (Arrays.compareUnsigned(from, range.end()) >= 0) {
+        return true; // even an empty scan fails if the damage goes on past the range
+      }
       try {
         engine.scan(KeyRange.closedOpen(from, range.end()), this::visit);
         return true;

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -31,7 +32,11 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *   PREFIX, 00               store id u64, segment u64, offset u64, next record u64, segments u32,
  *                            (first key byte u8, live bytes u64)*
  *   PREFIX, 01, segment u64  length u64, live bytes u64
+ *   PREFIX, 02, slot u8      batch number u64, in the slot of that number modulo 16
  * </pre>
+ *
+ * <p>The batch numbers show an index that lost a write but kept a later one. LevelDB does not
+ * notice that if the older of two logs is emptied.
  *
  * <p>Used by one thread, except for {@link #loggedBytes}.
  */
@@ -44,6 +49,7 @@ final class Checkpoint {
   private static final int ENTRY_OVERHEAD_BYTES = 8;
 
   private static final int FIRST_BYTES = 256;
+  private static final int BATCH_SLOTS = 16;
   private static final byte[] KEY = Arrays.copyOf(PREFIX, PREFIX.length + 1);
 
   /** The use of one segment. */
@@ -70,6 +76,7 @@ final class Checkpoint {
   private final SortedSet<Long> changed = new TreeSet<>();
   private final AtomicLongArray loggedByFirstByte = new AtomicLongArray(FIRST_BYTES);
   private LogPosition position = LogPosition.START;
+  private long batches;
 
   /** The state of an index that contains nothing of the log yet. */
   Checkpoint(long storeId) {
@@ -100,7 +107,9 @@ final class Checkpoint {
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new EngineException(
           Code.CORRUPT,
-          "the index in " + directory + " has a damaged checkpoint; restore a backup",
+          "the index in "
+              + directory
+              + " has a damaged checkpoint or lost a write; restore a backup",
           e);
     }
   }
@@ -124,7 +133,23 @@ final class Checkpoint {
       usage.liveBytes = value.getLong();
       checkpoint.segments.put(ByteBuffer.wrap(key).getLong(KEY.length), usage);
     }
+    checkpoint.batches = lastBatch(cursor);
     return checkpoint;
+  }
+
+  private static long lastBatch(IndexReader.Cursor cursor) {
+    LongSummaryStatistics numbers = new LongSummaryStatistics();
+    for (cursor.next(); cursor.key() != null && isReserved(cursor.key()); cursor.next()) {
+      numbers.accept(ByteBuffer.wrap(cursor.value()).getLong());
+    }
+    if (numbers.getCount() == 0) {
+      return 0;
+    }
+    long expected = Math.min(numbers.getMax(), BATCH_SLOTS);
+    require(
+        numbers.getCount() == expected && numbers.getMin() == numbers.getMax() - expected + 1,
+        "a batch before the last is missing");
+    return numbers.getMax();
   }
 
   private static void require(boolean condition, String otherwise) {
@@ -197,6 +222,11 @@ final class Checkpoint {
       }
     }
     changed.clear();
+    batches++;
+    byte[] slot = {2, (byte) (batches % BATCH_SLOTS)};
+    batch.put(
+        ByteBuffer.allocate(PREFIX.length + slot.length).put(PREFIX).put(slot).array(),
+        ByteBuffer.allocate(Long.BYTES).putLong(batches).array());
     ByteBuffer out =
         ByteBuffer.allocate(4 * Long.BYTES + Integer.BYTES + FIRST_BYTES * (1 + Long.BYTES));
     out.putLong(storeId).putLong(position.segment()).putLong(position.offset());

@@ -17,7 +17,7 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
       Format1Logs logs = Format1Logs.validate(store.path());
       return new StoreValidation(logs.files(), Optional.of(logs));
     }
-    return new StoreValidation(IndexFiles.validate(store.path()), Optional.empty());
+    return new StoreValidation(IndexFiles.validateWithOptionalLog(store.path()), Optional.empty());
   }
 
   /** Changes the files so that LevelDB opens exactly what was validated. */

@@ -249,6 +249,36 @@ final class CrashRecoveryTest {
   }
 
   @Test
+  void anIndexThatLostACheckpointButKeptALaterOneIsRefused() throws IOException {
+    ScriptedIndex index = new ScriptedIndex();
+    try (Engine engine = index.open(store)) {
+      for (int number = 1; number <= 20; number++) {
+        index.losesWrites = number == 19;
+        TestStore.put(engine, number, number);
+        TestStore.checkpoint(engine);
+      }
+    }
+
+    assertRefusedUnchanged("lost a write");
+  }
+
+  @Test
+  void aCopyWithoutItsEmptyFilesOpensClosedOrKilled() throws IOException {
+    Map<String, ByteBuffer> killed;
+    try (Engine engine = TestStore.open(running).engine()) {
+      TestStore.put(engine, 1, 10);
+      TestStore.checkpoint(engine); // leaves LevelDB's log empty
+      killed = StoreFiles.read(running);
+    }
+
+    for (Map<String, ByteBuffer> files : List.of(killed, StoreFiles.read(running))) {
+      files.values().removeIf(bytes -> !bytes.hasRemaining());
+      assertThat(files.keySet()).noneMatch(name -> name.endsWith(".log"));
+      assertThat(TestStore.numbers(StoreFiles.write(files, store))).isEqualTo(range(1, 10));
+    }
+  }
+
+  @Test
   void aRefusalByTheCallersCheckChangesNothing() throws IOException {
     Map<String, ByteBuffer> files = killedAfter(engine -> TestStore.put(engine, 1, 100));
     StoreFiles.write(files, store);

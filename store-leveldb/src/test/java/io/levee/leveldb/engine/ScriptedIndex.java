@@ -14,6 +14,7 @@ import java.util.function.LongSupplier;
 final class ScriptedIndex implements Index {
 
   volatile Consumer<Batch> beforeWrite = batch -> {};
+  volatile boolean losesWrites;
   volatile LongSupplier progress = () -> 0;
 
   /** Completed when a write has begun to wait in {@link #pause}. */
@@ -51,7 +52,9 @@ final class ScriptedIndex implements Index {
   @Override
   public void write(Batch batch) {
     beforeWrite.accept(batch);
-    index.write(batch);
+    if (!losesWrites) {
+      index.write(batch);
+    }
   }
 
   @Override

@@ -104,6 +104,8 @@ final class CloseMarker {
       Path path = directory.resolve(file.getKey());
       if (Files.exists(path)) {
         requireLength(path, file.getValue());
+      } else if (file.getValue() == 0) {
+        continue; // some tools do not copy empty files
       } else if (file.getKey().endsWith(".values")) {
         throw damaged(
             path, " is missing; it had " + file.getValue() + " bytes when the store was closed");

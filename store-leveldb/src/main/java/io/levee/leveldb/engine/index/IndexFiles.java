@@ -60,6 +60,14 @@ public final class IndexFiles {
     return validate(directory, manifest -> neededLogs(directory, manifest));
   }
 
+  /**
+   * As {@link #validate(Path)}, for a caller that notices lost writes itself. A missing log then
+   * counts as an empty one, which is what tools that skip empty files leave out of a copy.
+   */
+  public static IndexFiles validateWithOptionalLog(Path directory) throws IOException {
+    return validate(directory, manifest -> logsOrEmpty(directory, manifest));
+  }
+
   /** As {@link #validate(Path)}, with other files standing in for the logs after a crash. */
   public static IndexFiles validate(Path directory, LogSelector afterCrash) throws IOException {
     CloseMarker marker = CloseMarker.read(directory);
@@ -74,7 +82,7 @@ public final class IndexFiles {
     List<ReadOnlyIndex.Table> tables = verifyTables(directory, manifest, onDisk);
 
     SortedMap<Long, LogPrefix> logs =
-        marker.isBelieved() ? neededLogs(directory, manifest) : afterCrash.select(manifest);
+        marker.isBelieved() ? logsOrEmpty(directory, manifest) : afterCrash.select(manifest);
     if (manifest.logNumber() != 0 && !logs.containsKey(manifest.logNumber())) {
       throw missing(directory.resolve(NumberedFiles.logName(manifest.logNumber())));
     }
@@ -82,6 +90,16 @@ public final class IndexFiles {
     marker.requireWhole(scan);
     boolean repaired = manifest.edits().size() < written.edits().size();
     return new IndexFiles(marker, manifest, repaired, tables, scan);
+  }
+
+  private static SortedMap<Long, LogPrefix> logsOrEmpty(Path directory, Manifest manifest)
+      throws IOException {
+    SortedMap<Long, LogPrefix> logs = neededLogs(directory, manifest);
+    long number = manifest.logNumber();
+    if (number != 0) {
+      logs.putIfAbsent(number, new LogPrefix(directory.resolve(NumberedFiles.logName(number)), 0));
+    }
+    return logs;
   }
 
   private static SortedMap<Long, LogPrefix> neededLogs(Path directory, Manifest manifest)
