@@ -101,11 +101,12 @@ final class CloseMarker {
    */
   void requireLengths() throws IOException {
     for (Map.Entry<String, Long> file : lengths().entrySet()) {
+      if (file.getValue() == 0) {
+        continue; // some tools do not copy empty files
+      }
       Path path = directory.resolve(file.getKey());
       if (Files.exists(path)) {
         requireLength(path, file.getValue());
-      } else if (file.getValue() == 0) {
-        continue; // some tools do not copy empty files
       } else if (file.getKey().endsWith(".values")) {
         throw damaged(
             path, " is missing; it had " + file.getValue() + " bytes when the store was closed");
