@@ -29,7 +29,7 @@ class EarlierDeadSpaceTest {
   private static final StoreOptions BY_HAND =
       StoreOptions.DEFAULT
           .withDiskReserveBytes(0)
-          .withWriteBufferBytes(4 << 20)
+          .withWriteBufferBytes(128 << 20) // one table a session: LevelDB compacts nothing itself
           .withLogValueBytes(1 << 20) // in tables, only a compaction frees them
           .withHousekeepingIntervalMillis(0);
   private static final int MESSAGES = 3_000;
