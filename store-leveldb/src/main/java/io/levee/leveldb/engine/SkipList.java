@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  *
  * <p>It remembers the last insert position for each key prefix. Keys with one prefix mostly arrive
  * in order, so an insert takes a few comparisons. With {@code ConcurrentSkipListMap}, which
- * searches from the top, inserts took almost half of the committer's CPU time.
+ * searches from the top, inserts took almost half of the committer's samples in Java code.
  */
 final class SkipList<V> {
 

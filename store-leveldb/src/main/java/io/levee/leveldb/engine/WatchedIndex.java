@@ -29,7 +29,7 @@ final class WatchedIndex implements AutoCloseable {
   private final Path directory;
   private final Duration stallTime;
 
-  /** The running calls, plus one until the close. Whoever brings it to 0 closes the index. */
+  /** The running calls, plus one until the close. The index is closed when it reaches 0. */
   private final AtomicInteger users = new AtomicInteger(1);
 
   private volatile boolean stalled;

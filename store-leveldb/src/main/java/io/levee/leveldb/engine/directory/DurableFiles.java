@@ -7,7 +7,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 
@@ -48,15 +47,6 @@ public final class DurableFiles {
   public static AsynchronousFileChannel openToForce(Path path, OpenOption option)
       throws IOException {
     return AsynchronousFileChannel.open(path, option);
-  }
-
-  /** Forces a file that LevelDB may delete meanwhile, once a synced table holds its content. */
-  public static void forceIfPresent(Path file) throws IOException {
-    try {
-      force(file);
-    } catch (NoSuchFileException e) {
-      return;
-    }
   }
 
   /** Forces a directory that this process may not be allowed to read. */

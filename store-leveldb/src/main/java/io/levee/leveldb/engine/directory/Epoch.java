@@ -74,11 +74,6 @@ public final class Epoch {
     return mark.resolve("..");
   }
 
-  /** How often an epoch was begun here, with this one. */
-  public long number() {
-    return Long.parseLong(mark.getFileName().toString().substring(PREFIX.length()));
-  }
-
   /** The empty directory that is there as long as this epoch lasts. */
   public Path mark() {
     return mark;

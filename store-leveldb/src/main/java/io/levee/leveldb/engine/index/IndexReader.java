@@ -15,7 +15,7 @@ public interface IndexReader extends AutoCloseable {
   /** An iterator over a snapshot. Used by one thread, and closed before its index. */
   interface Cursor extends AutoCloseable {
 
-    /** Moves to the first entry at or after {@code key}, which must lie in the cursor's range. */
+    /** Moves to the first entry at or after {@code key}, which must be in the cursor's range. */
     void seek(byte[] key);
 
     /** The current key, or null once the range is exhausted. */

@@ -23,11 +23,6 @@ public final class InfoLog {
     this.file = directory.resolve(FILE);
   }
 
-  /** Whether {@code path} is the current or previous info log, whose length overstates its size. */
-  public static boolean isOne(Path path) {
-    return path.endsWith(FILE) || path.endsWith(FILE + ".old");
-  }
-
   /** Best effort: on an error the file stays large. */
   void keepSmall() {
     try {
