@@ -116,7 +116,7 @@ final class Maintenance {
       upToDateAtNanos = now;
       checkpointer.checkpoint();
     }
-    collected = collector.collectOne(now);
+    collected = collector.collectOne(now, reclaimer.isDiskLow());
     reclaimer.freeDeadSegments(idle);
   }
 

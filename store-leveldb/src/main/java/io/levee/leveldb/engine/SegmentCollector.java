@@ -61,14 +61,17 @@ final class SegmentCollector {
     this.segmentBytes = segmentBytes;
   }
 
-  /** Collects one segment if that is worthwhile at {@code nowNanos}, and returns whether it did. */
-  boolean collectOne(long nowNanos) {
-    OptionalLong victim = choose(nowNanos);
+  /**
+   * Collects one segment if that is worthwhile at {@code nowNanos}, and returns whether it did. On
+   * a low disk it copies more for less, so that draining one of several queues makes room.
+   */
+  boolean collectOne(long nowNanos, boolean diskLow) {
+    OptionalLong victim = choose(nowNanos, diskLow);
     victim.ifPresent(this::collect);
     return victim.isPresent();
   }
 
-  private OptionalLong choose(long nowNanos) {
+  private OptionalLong choose(long nowNanos, boolean diskLow) {
     Candidates settled = new Candidates();
     Candidates sparse = new Candidates();
     for (Map.Entry<Long, Usage> segment :
@@ -76,10 +79,11 @@ final class SegmentCollector {
       Usage usage = segment.getValue();
       // Every file counts for something, so the short segments of brief openings go as well.
       long size = usage.length() + segmentBytes / 64;
-      if (usage.liveBytes() >= size / 2 || unmovable.contains(segment.getKey())) {
+      long mostLiveBytes = diskLow ? size * 3 / 4 : size / 2;
+      if (usage.liveBytes() >= mostLiveBytes || unmovable.contains(segment.getKey())) {
         continue;
       }
-      if (nowNanos - usage.changedAtNanos() >= SETTLE_NANOS) {
+      if (diskLow || nowNanos - usage.changedAtNanos() >= SETTLE_NANOS) {
         settled.add(segment.getKey(), size, usage.liveBytes());
       }
       if (usage.liveBytes() < size / 4) {

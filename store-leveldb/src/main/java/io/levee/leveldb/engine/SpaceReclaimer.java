@@ -81,8 +81,8 @@ final class SpaceReclaimer {
     }
   }
 
-  /** A store refuses sends at four times the engine's floor; spares must not be the reason. */
-  private boolean isDiskLow() {
-    return space.usableBytes() / 4 - 2 * options.segmentBytes() < options.floorBytes();
+  /** A store refuses sends at four times the engine's floor, and a broker a little earlier. */
+  boolean isDiskLow() {
+    return (space.usableBytes() - 8 * options.segmentBytes()) / 5 < options.floorBytes();
   }
 }

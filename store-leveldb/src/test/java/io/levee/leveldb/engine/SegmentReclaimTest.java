@@ -157,6 +157,19 @@ final class SegmentReclaimTest {
   }
 
   @Test
+  void onALowDiskDeletingAThirdOfEachSegmentMakesRoom() throws IOException {
+    long floorBytes = Files.getFileStore(temporary).getUsableSpace() / 3;
+    try (Engine engine =
+        LevelDbEngine.open(store, TestStore.options().withDiskReserve(floorBytes, 0)).engine()) {
+      TestStore.fill(engine, 1, 600);
+      TestStore.delete(engine, 600, number -> number % 3 == 0);
+
+      await().atMost(PATIENCE).until(() -> StoreFiles.segments(store).size() == 1);
+      assertThat(TestStore.numbers(engine)).hasSize(400).noneMatch(number -> number % 3 == 0);
+    }
+  }
+
+  @Test
   void relocationNeitherUndoesADeleteNorReplacesANewerValue() throws IOException {
     ScriptedIndex index = new ScriptedIndex();
     index.beforeWrite =
