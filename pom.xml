@@ -48,6 +48,8 @@
     <levee.module.name />
     <!-- For the command line: -Dlevee.test.jvmArgs="-Xmx2g -XX:+UseZGC". -->
     <levee.test.jvmArgs />
+    <!-- JUnit tags that a plain "mvn verify" leaves out. The profile "ci" runs them too. -->
+    <levee.test.excludedTags>slow</levee.test.excludedTags>
 
     <activemq.version>6.3.1</activemq.version>
     <activemq.oldest.version>6.1.8</activemq.oldest.version>
@@ -639,7 +641,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>-ea ${levee.test.jvmArgs}</argLine>
+            <!-- Test JVMs end before the optimizing compiler pays for itself. -->
+            <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
+            <excludedGroups>${levee.test.excludedTags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
           </configuration>
@@ -703,4 +707,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Adds the tests tagged "slow". For those alone: mvn verify -Pci -Dgroups=slow -->
+    <profile>
+      <id>ci</id>
+      <properties>
+        <levee.test.excludedTags />
+      </properties>
+    </profile>
+  </profiles>
 </project>
