@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** docs/topics.md names for each statement the tests that carry its number, and no others. */
+/** Each guarantee in docs/log-topics.md lists exactly the tests that carry its number. */
 class TopicsDocumentTest {
 
-  private static final String NAME = "topics.md";
+  private static final String NAME = "log-topics.md";
   private static final int STATEMENTS = 129;
 
   private static final Pattern ROW =
