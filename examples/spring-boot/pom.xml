@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An application of its own, to be copied: its parent is Spring Boot's, and so are the versions, ActiveMQ's included. -->
+<!-- A standalone application to copy. Spring Boot's parent POM manages the versions, including ActiveMQ's. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -16,7 +16,7 @@
   <artifactId>levee-example-spring-boot</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <name>Levee example with Spring Boot</name>
-  <description>An application with a broker inside, whose messages survive its restarts.</description>
+  <description>An application with an embedded broker whose messages survive restarts.</description>
 
   <properties>
     <java.version>17</java.version>
@@ -32,12 +32,12 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-activemq</artifactId>
     </dependency>
-    <!-- The starter brings the client only. -->
+    <!-- The starter includes only the client. -->
     <dependency>
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-broker</artifactId>
     </dependency>
-    <!-- The broker keeps what overflows its memory in it. -->
+    <!-- ActiveMQ uses this for non-persistent messages that overflow memory. -->
     <dependency>
       <groupId>org.apache.activemq</groupId>
       <artifactId>activemq-kahadb-store</artifactId>

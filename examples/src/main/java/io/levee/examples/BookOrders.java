@@ -14,6 +14,9 @@ import io.levee.store.PageRequest;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import jakarta.transaction.RollbackException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -22,18 +25,18 @@ import javax.sql.XADataSource;
 import org.h2.jdbcx.JdbcDataSource;
 
 /**
- * Takes each order from the queue {@code orders}, writes a row into the table {@code bookings}, and
- * sends a message to the queue {@code invoices}: all three or none, whatever fails or dies.
+ * Consumes each order from the queue {@code orders}, inserts a row into the table {@code bookings}
+ * and enqueues a message on {@code invoices}, in one XA transaction.
  *
- * <p>{@link #book} is the transaction. {@link #run} is what it needs: both resources are open and
- * known to {@link Narayana}, and what an earlier run left in doubt is ended, before any work.
+ * <p>{@link #book} is the transaction. {@link #run} opens both resources, registers them with
+ * {@link Narayana} and recovers in-doubt branches before it starts any new work.
  */
 public final class BookOrders {
 
   static final Destination ORDERS = Destination.queue("orders");
   static final Destination INVOICES = Destination.queue("invoices");
 
-  /** Who begins the transactions. */
+  /** Narayana's node identifier for this process. */
   static final String NODE = "book-orders";
 
   /** The names of the resources in Narayana's log. */
@@ -51,7 +54,7 @@ public final class BookOrders {
     this.bookings = bookings;
   }
 
-  /** The directory for all data, then new orders to put into the queue. */
+  /** Arguments: the data directory, then any new orders to enqueue. */
   public static void main(String[] args) throws Exception {
     if (args.length == 0) {
       System.err.println("usage: java -jar levee-examples.jar DIRECTORY [ORDER...]");
@@ -62,11 +65,13 @@ public final class BookOrders {
   }
 
   /**
-   * H2 is here because it needs no server. {@code WRITE_DELAY=0} makes a prepare outlive the
-   * process; the other option keeps H2 from closing under a transaction when the process is told to
-   * end. For more than trying out take a database with a stronger XA: H2 can lose in a power cut
-   * what it has prepared, and answers errors of a commit without a code, which leaves them to an
-   * operator.
+   * H2 is used because it needs no server. {@code WRITE_DELAY=0} lets a prepared branch survive a
+   * process crash, and {@code DB_CLOSE_ON_EXIT=FALSE} stops H2's shutdown hook from closing the
+   * database during a transaction.
+   *
+   * <p>In production, use a database with stronger XA support. H2 can lose a prepared branch in a
+   * power failure, and it reports commit errors without an XA error code, so an operator has to
+   * resolve them.
    */
   static XADataSource database(Path directory) {
     JdbcDataSource database = new JdbcDataSource();
@@ -76,7 +81,7 @@ public final class BookOrders {
     return database;
   }
 
-  /** What is opened last is closed first: Narayana must not outlive what it decides about. */
+  /** Narayana is opened last so that it is closed before the resources that it recovers. */
   static void run(Path directory, XADataSource database, List<String> newOrders) throws Exception {
     try (MessageStore store =
             LevelDbMessageStore.open(directory.resolve("queues"), StoreOptions.DEFAULT);
@@ -103,7 +108,7 @@ public final class BookOrders {
     transaction.commit();
   }
 
-  /** An order that cannot be booked stays in the queue, for the next run; the others go on. */
+  /** An order that cannot be booked stays in the queue for the next run. */
   private void bookAll(MessageStore store) throws Exception {
     long after = 0;
     Page<StoredMessage> page = new Page<>(List.of(), true);
@@ -111,8 +116,15 @@ public final class BookOrders {
       page = store.browse(ORDERS, PageRequest.after(after, 100));
       for (StoredMessage order : page.items()) {
         after = order.position().sequence();
-        bookIfPossible(order, order.body().orElseThrow().toUtf8());
+        bookIfPossible(order, text(store, order));
       }
+    }
+  }
+
+  /** Uses {@code openBody} because {@code order.body()} is empty for a body above 4 KiB. */
+  private static String text(MessageStore store, StoredMessage order) throws IOException {
+    try (InputStream body = store.openBody(order.position()).orElseThrow()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
@@ -126,9 +138,9 @@ public final class BookOrders {
   }
 
   /**
-   * One order. After a {@link RollbackException} nothing has happened. Any other exception of the
-   * commit leaves the outcome open, or to an operator: end the program, and let the recovery of the
-   * next start decide.
+   * Books one order. After a {@link RollbackException} nothing has changed. After any other
+   * exception from the commit the outcome is unknown: exit, and let recovery at the next start (or
+   * an operator) resolve it.
    */
   private void book(StoredMessage order, String text) throws Exception {
     narayana.transactions().begin();

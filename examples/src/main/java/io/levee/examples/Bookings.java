@@ -9,11 +9,11 @@ import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
 
 /**
- * The table of bookings. Its key is the order's number in the queue: a second booking of an order
- * is refused, also when two programs take the same one.
+ * The bookings table. Its primary key is the order's sequence in the queue, so an order cannot be
+ * booked twice.
  *
- * <p>The connection is closed with it, not after each statement: closing it before the transaction
- * is committed would roll the work back.
+ * <p>The connection stays open until {@link #close}: closing it before the commit would roll the
+ * work back.
  */
 final class Bookings implements AutoCloseable {
 
@@ -30,7 +30,7 @@ final class Bookings implements AutoCloseable {
     }
   }
 
-  /** What the transaction manager is given. */
+  /** The resource to enlist with the transaction manager. */
   XAResource resource() throws SQLException {
     return connection.getXAResource();
   }

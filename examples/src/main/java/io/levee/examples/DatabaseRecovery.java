@@ -11,8 +11,8 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * Lets Narayana find the branches in doubt of a database, over a connection of its own. The
- * connection is kept from scan to scan, and replaced when it broke.
+ * Lets Narayana find a database's in-doubt branches. It uses its own connection, which is reused
+ * between scans and replaced if it breaks.
  */
 final class DatabaseRecovery implements XAResourceRecoveryHelper, AutoCloseable {
 
@@ -20,7 +20,7 @@ final class DatabaseRecovery implements XAResourceRecoveryHelper, AutoCloseable 
   private final XADataSource database;
   private XAConnection connection; // null before the first scan; guarded by this
 
-  /** For {@code database}, whose resources are enlisted under {@code name}. */
+  /** {@code name} must be the name under which the database is enlisted. */
   DatabaseRecovery(String name, XADataSource database) {
     this.name = name;
     this.database = database;
@@ -41,9 +41,9 @@ final class DatabaseRecovery implements XAResourceRecoveryHelper, AutoCloseable 
   }
 
   /**
-   * H2 2.4.240 rolls back the first branch that it is told to after a scan, and for the next ones
-   * its own connection instead, without a word. So there is a scan before each. Other databases do
-   * with a {@link NamedResource}.
+   * Works around H2 2.4.240, which rolls back only the first branch after a recovery scan. For
+   * later ones it silently rolls back its own connection instead, so this class scans before every
+   * rollback. For other databases, use a plain {@link NamedResource}.
    */
   private static final class H2Resource extends NamedResource {
 

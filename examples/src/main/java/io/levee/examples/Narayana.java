@@ -30,11 +30,10 @@ import java.util.List;
 import javax.transaction.xa.XAResource;
 
 /**
- * Narayana as the transaction manager of this process: its log in a directory, its recovery in the
- * background, no sockets.
+ * Sets up Narayana with a file-based transaction log, background recovery and no sockets.
  *
- * <p>Narayana lives in static fields: there is one for a process, configured before anything else
- * of it is used, and once it is closed there is no second.
+ * <p>Narayana keeps its state in static fields. Create one instance per process, before any other
+ * use of Narayana. It cannot be restarted after {@link #close}.
  */
 final class Narayana implements AutoCloseable {
 
@@ -44,22 +43,23 @@ final class Narayana implements AutoCloseable {
   private final List<XAResourceRecoveryHelper> helpers = new ArrayList<>();
 
   /**
-   * Starts it.
+   * Configures and starts Narayana.
    *
-   * @param log where decisions are kept; as precious as the data, and of one process at a time
-   * @param node who began a transaction, in at most 28 bytes. It is part of each XID. Two processes
-   *     that share a queue or a database must have different ones, or they roll back each other's
-   *     work; and it must not change while anything is in doubt.
+   * @param log the directory of the transaction log. Protect it like the data, and use it from one
+   *     process at a time
+   * @param node the node identifier, at most 28 bytes, which becomes part of each XID. Processes
+   *     that share a resource need different identifiers, or they roll back each other's branches.
+   *     Do not change it while a branch is in doubt.
    */
   Narayana(Path log, String node) throws CoreEnvironmentBeanException {
+    // Set all three object stores, or Narayana writes some files to the working directory.
     for (String store : new String[] {null, "communicationStore", "stateStore"}) {
       BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
-          .setObjectStoreDir(
-              log.toString()); // all three, or some of it lands where the JVM started
+          .setObjectStoreDir(log.toString());
     }
     CoreEnvironmentBean core = BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class);
     core.setNodeIdentifier(node);
-    core.setProcessImplementationClassName(UuidProcessId.class.getName()); // others take a port
+    core.setProcessImplementationClassName(UuidProcessId.class.getName()); // needs no port
     BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class)
         .setTransactionStatusManagerEnable(false);
     configureRecovery(BeanPopulator.getDefaultInstance(RecoveryEnvironmentBean.class));
@@ -79,8 +79,8 @@ final class Narayana implements AutoCloseable {
   }
 
   /**
-   * What is prepared and not in the log was never decided: it is rolled back, if this node began it
-   * and is not working on it right now.
+   * A prepared branch with no entry in the log is an orphan. It is rolled back if this node started
+   * it and its transaction is no longer running.
    */
   private static void configureOrphans(JTAEnvironmentBean jta, String node) {
     jta.setXAResourceRecordWrappingPlugin(new ResourceNames());
@@ -92,16 +92,16 @@ final class Narayana implements AutoCloseable {
             JTAActionStatusServiceXAResourceOrphanFilter.class.getName()));
   }
 
-  /** Has the branches in doubt of a resource looked for; before {@link #startRecovery}. */
+  /** Registers a resource for recovery. Call this before {@link #startRecovery}. */
   void recoverWith(XAResourceRecoveryHelper helper) {
     helpers.add(helper);
     resources.addXAResourceRecoveryHelper(helper);
   }
 
   /**
-   * Ends what an earlier process left in doubt, and looks again every two minutes from then on. The
-   * first scan rolls back at once what nobody decided, for nothing is in work yet. Later ones leave
-   * everything alone that they have not known for 20 s, as is Narayana's default.
+   * Resolves the branches that an earlier run left in doubt, then scans every two minutes. The
+   * first scan rolls back orphans immediately, because no transaction is running yet. Later scans
+   * wait for Narayana's default safety interval of 20 seconds.
    */
   void startRecovery() {
     int usualMillis = jtaPropertyManager.getJTAEnvironmentBean().getOrphanSafetyInterval();
@@ -116,17 +116,17 @@ final class Narayana implements AutoCloseable {
   }
 
   /**
-   * Makes a resource take part in the transaction of this thread.
+   * Enlists a resource in this thread's transaction.
    *
-   * @param name under which the recovery knows it
+   * @param name the name under which the resource is registered for recovery
    */
   void enlist(String name, XAResource resource) throws RollbackException, SystemException {
     if (!transactions.getTransaction().enlistResource(new NamedResource(name, resource))) {
-      throw new RollbackException(name + " cannot take part in the transaction; see the log");
+      throw new RollbackException("Cannot enlist " + name + ". See Narayana's log for the cause.");
     }
   }
 
-  /** Rolls back because of {@code reason}, which stays what the caller is told. */
+  /** Rolls back. A failure to do so is added to {@code reason} as a suppressed exception. */
   void rollback(Throwable reason) {
     try {
       transactions.rollback();
@@ -135,7 +135,7 @@ final class Narayana implements AutoCloseable {
     }
   }
 
-  /** Waits for a scan that is under way. The resources must still be open. */
+  /** Waits for a running recovery scan. The resources must still be open. */
   @Override
   public void close() {
     helpers.forEach(resources::removeXAResourceRecoveryHelper);

@@ -1,7 +1,5 @@
 /**
- * Programs to read and to copy from. {@link io.levee.examples.BookOrders} is one transaction over a
- * Levee queue and a database, with Narayana.
- *
- * <p>They use what every program can use, and nothing of this project knows them.
+ * Example programs that use only the public API. {@link io.levee.examples.BookOrders} runs an XA
+ * transaction across a Levee queue and a database, with Narayana.
  */
 package io.levee.examples;

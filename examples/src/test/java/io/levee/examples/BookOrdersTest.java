@@ -23,10 +23,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.XAConnection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example as a reader runs it, in processes of its own. */
+/** Runs the example in child JVMs, because Narayana can be started only once per process. */
 class BookOrdersTest {
 
   @TempDir Path directory;
@@ -44,6 +45,7 @@ class BookOrdersTest {
   }
 
   @Test
+  @Tag("slow")
   void everyOrderIsBookedHoweverManyThereAre() throws Exception {
     String[] orders =
         IntStream.rangeClosed(1, 101).mapToObj(i -> i + " pears").toArray(String[]::new);
@@ -67,6 +69,17 @@ class BookOrdersTest {
   }
 
   @Test
+  @Tag("slow")
+  void anOrderAboveTheInlineLimitDoesNotBlockTheQueue() throws Exception {
+    String large = "x".repeat(StoreOptions.DEFAULT.inlineBytes() + 1);
+
+    assertThat(run(large, "2 pears"))
+        .satisfiesExactly(
+            first -> assertThat(first).startsWith("not booked: " + large),
+            second -> assertThat(second).isEqualTo("booked: 2 pears"));
+  }
+
+  @Test
   void whatWasDecidedWhenTheProcessDiedIsCompletedByTheNextStart() throws Exception {
     dieAt("commit");
 
@@ -77,6 +90,7 @@ class BookOrdersTest {
   }
 
   @Test
+  @Tag("slow")
   void whatWasNotDecidedWhenTheProcessDiedIsGivenBackByTheNextStart() throws Exception {
     dieAt("prepare");
 
@@ -86,6 +100,7 @@ class BookOrdersTest {
   }
 
   @Test
+  @Tag("slow")
   void allThatWasNotDecidedIsRolledBackByOneStart() throws Exception {
     die(UndecidedBookings.class);
     assertThat(bookingsInDoubt()).isEqualTo(2);

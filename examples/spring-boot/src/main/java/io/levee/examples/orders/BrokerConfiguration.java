@@ -8,13 +8,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * The broker inside the application. Spring Boot makes connections to a broker, but no broker with
- * a store of its own.
+ * The embedded broker. Spring Boot configures connections to a broker, but not a broker with a
+ * persistent store.
  */
 @Configuration(proxyBeanMethods = false)
 class BrokerConfiguration {
 
-  /** Takes its settings from {@code levee.*}. The broker starts and stops it. */
+  /** Configured by the {@code levee.*} properties. The broker starts and stops it. */
   @Bean(destroyMethod = "")
   @ConfigurationProperties("levee")
   LeveePersistenceAdapter store() {
@@ -27,8 +27,8 @@ class BrokerConfiguration {
     broker.setBrokerName("orders");
     broker.setDataDirectoryFile(store.getDirectory().getAbsoluteFile().getParentFile());
     broker.setPersistenceAdapter(store);
-    broker.getManagementContext().setCreateConnector(false); // JMX, but no port for it
-    broker.setUseShutdownHook(false); // Spring stops it, after those who use it
+    broker.getManagementContext().setCreateConnector(false); // no remote JMX port
+    broker.setUseShutdownHook(false); // Spring stops the broker after its clients
     return broker;
   }
 }

@@ -3,7 +3,7 @@ package io.levee.examples.orders;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.stereotype.Component;
 
-/** Takes orders. */
+/** Sends orders. */
 @Component
 class OrderDesk {
 
@@ -15,7 +15,7 @@ class OrderDesk {
     this.jms = jms;
   }
 
-  /** When this returns, the order survives a power cut. */
+  /** Returns once the order is durable. */
   void place(String order) {
     jms.convertAndSend(ORDERS, order);
   }

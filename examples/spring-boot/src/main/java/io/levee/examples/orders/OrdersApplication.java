@@ -5,7 +5,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Places its arguments as orders, and packs what was ordered until it is stopped. */
+/** Sends each command-line argument as an order, and consumes orders until it is stopped. */
 @SpringBootApplication
 public class OrdersApplication {
 
@@ -17,7 +17,7 @@ public class OrdersApplication {
   static CommandLineRunner placeArguments(OrderDesk desk) {
     return arguments -> {
       for (String argument : arguments) {
-        if (!argument.startsWith("--")) { // those are settings
+        if (!argument.startsWith("--")) { // skip Spring options
           desk.place(argument);
         }
       }

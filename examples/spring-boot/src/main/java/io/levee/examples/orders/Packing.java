@@ -5,13 +5,13 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.stereotype.Component;
 
-/** Packs what was ordered. */
+/** Consumes orders. */
 @Component
 class Packing {
 
   private static final Logger LOG = LoggerFactory.getLogger(Packing.class);
 
-  /** The order is gone when this returns. After an exception it comes again. */
+  /** The order is acknowledged when this returns, and redelivered if it throws. */
   @JmsListener(destination = OrderDesk.ORDERS)
   void pack(String order) {
     LOG.info("Packed {}", order);

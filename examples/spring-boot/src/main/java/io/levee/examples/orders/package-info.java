@@ -1,2 +1,2 @@
-/** A Spring Boot application with an ActiveMQ broker inside, whose messages lie in Levee. */
+/** A Spring Boot application with an embedded ActiveMQ broker that stores messages in Levee. */
 package io.levee.examples.orders;
