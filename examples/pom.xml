@@ -12,7 +12,7 @@
 
   <artifactId>levee-examples</artifactId>
   <name>Levee examples</name>
-  <description>Programs to read and to copy from.</description>
+  <description>Example programs, and the tests that run the manual's examples.</description>
 
   <properties>
     <levee.module.name>io.levee.examples</levee.module.name>
@@ -36,7 +36,7 @@
       <artifactId>h2</artifactId>
     </dependency>
 
-    <!-- Narayana, and what it runs on. Its own POM brings much more, and leaves the logging out. -->
+    <!-- Narayana and its runtime dependencies. Its own POM pulls in much more, but omits the logging library. -->
     <dependency>
       <groupId>org.jboss.narayana.jta</groupId>
       <artifactId>narayana-jta</artifactId>
@@ -68,6 +68,17 @@
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For the manual's examples that start a broker. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-jms-adapter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-broker</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

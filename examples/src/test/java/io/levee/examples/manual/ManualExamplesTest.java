@@ -1,0 +1,121 @@
+package io.levee.examples.manual;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.examples.manual.JavaExample.Program;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Compiles every Java example in the README and the manual, runs it on a new store, and compares
+ * its output with the page. {@link JavaExample} describes how to write one.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ManualExamplesTest {
+
+  private static final Pattern JAVA_CALL = Pattern.compile("\\w\\.\\w+\\(.*\\);");
+
+  @TempDir static Path directory;
+
+  private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+  private final StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8);
+
+  private ExampleRunner runner; // null before the first example
+
+  static List<JavaExample> examples() throws IOException {
+    return JavaExample.in(MarkdownPage.manual());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("examples")
+  void exampleRunsAndPrintsWhatThePageShows(JavaExample example) throws IOException {
+    Program program = example.program();
+
+    String output = run(compile(program), program.className());
+
+    assertThat(output).as("the output of %s", example).isEqualTo(example.output());
+  }
+
+  @Test
+  void theReadmeExampleTurnsAnOrderIntoAnInvoice() throws IOException {
+    MarkdownPage readme = MarkdownPage.read(MarkdownPage.ROOT.resolve("README.md"));
+    Program program = JavaExample.in(List.of(readme)).get(0).program();
+    Path classes = compile(program);
+
+    run(classes, program.className());
+
+    Path left = ExampleRunner.filesOf(classes).resolve("example-data/store");
+    try (MessageStore store = LevelDbMessageStore.openExisting(left, StoreOptions.DEFAULT)) {
+      assertThat(store.find(Destination.queue("orders")).orElseThrow().messageCount()).isZero();
+      assertThat(store.find(Destination.queue("invoices")).orElseThrow().messageCount()).isOne();
+    }
+  }
+
+  @Test
+  void theReadmeAndTheDeveloperPagesHaveExamples() throws IOException {
+    assertThat(examples())
+        .extracting(example -> example.page().name())
+        .contains("README.md", "docs/embed.md", "docs/log-topics.md", "docs/xa.md");
+  }
+
+  @Test
+  void javaCodeIsTaggedAsJava() throws IOException {
+    for (MarkdownPage page : MarkdownPage.manual()) {
+      assertThat(page.blocks())
+          .as("blocks in %s that look like Java but would not be run", page.name())
+          .noneMatch(
+              block -> !block.language().equals("java") && JAVA_CALL.matcher(block.text()).find());
+      assertThat(page.prose().lines())
+          .as("indented code in %s that looks like Java but would not be run", page.name())
+          .noneMatch(line -> line.startsWith("    ") && JAVA_CALL.matcher(line).find());
+    }
+  }
+
+  private Path compile(Program program) throws IOException {
+    Path classes = Files.createTempDirectory(directory, "example");
+    Path source =
+        Files.writeString(classes.resolve(program.className() + ".java"), program.source());
+    Iterable<? extends JavaFileObject> units = files.getJavaFileObjects(source);
+    List<String> options = List.of("-proc:none", "-d", classes.toString());
+    StringWriter errors = new StringWriter();
+
+    boolean compiled = compiler.getTask(errors, files, null, options, null, units).call();
+
+    assertThat(compiled).withFailMessage(errors::toString).isTrue();
+    return classes;
+  }
+
+  private String run(Path classes, String mainClass) throws IOException {
+    if (runner == null || !runner.isAlive()) {
+      runner = new ExampleRunner(Files.createTempDirectory(directory, "runner"));
+    }
+    return runner.run(classes, mainClass);
+  }
+
+  @AfterAll
+  void close() throws IOException {
+    if (runner != null) {
+      runner.close();
+    }
+    files.close();
+  }
+}
