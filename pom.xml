@@ -628,6 +628,30 @@
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <!-- The API packages of docs/compatibility.md. All others are internal. -->
+            <sourceFileIncludes>
+              <include>io/levee/store/*.java</include>
+              <include>io/levee/store/topic/*.java</include>
+              <include>io/levee/engine/*.java</include>
+              <include>io/levee/leveldb/*.java</include>
+              <include>io/levee/leveldb/engine/*.java</include>
+              <include>io/levee/dtx/*.java</include>
+              <include>io/levee/dtx/narayana/*.java</include>
+              <include>io/levee/activemq/*.java</include>
+              <include>io/levee/micrometer/*.java</include>
+              <include>io/levee/shell/*.java</include>
+              <include>io/levee/testkit/*.java</include>
+            </sourceFileIncludes>
+            <doclint>all,-missing</doclint>
+            <legacyMode>true</legacyMode>
+            <detectOfflineLinks>false</detectOfflineLinks>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.4.0</version>
         </plugin>

@@ -208,7 +208,7 @@ public record EngineOptions(
   private static void within(String name, long value, long least, long most) {
     if (value < least || value > most) {
       throw new IllegalArgumentException(
-          name + " is " + value + ", not from " + least + " to " + most);
+          name + " is " + value + "; it must be between " + least + " and " + most);
     }
   }
 }

@@ -61,10 +61,9 @@ public record OpenReport(
     if (droppedTailBytes > 0 || missingOperations > 0) {
       warnings.add(
           String.format(
-              "The store in %s was not closed properly: %d bytes at the end of its log were"
-                  + " incomplete and left out, at least %d unsynced operations are missing. After a crash"
-                  + " that is what was being written, and no synced commit; if files were cut or"
-                  + " copied, more may be missing: compare with a backup.",
+              "The store in %s was not closed properly: recovery dropped %d incomplete bytes at the"
+                  + " end of the log, and at least %d unsynced operations are missing. A crash loses"
+                  + " no synced commit. If files were truncated or copied, compare with a backup.",
               directory, droppedTailBytes, missingOperations));
     }
     ignoredMarker.ifPresent(
@@ -72,13 +71,13 @@ public record OpenReport(
             warnings.add(
                 "The end of the log cannot be checked: "
                     + reason
-                    + ". Whether the store's log was cut off since is unknown; if files were"
-                    + " copied, compare with a backup."));
+                    + ". A truncated log would go unnoticed; if files were copied, compare with a"
+                    + " backup."));
     if (mirrorMissing) {
       warnings.add(
           String.format(
-              "The store in %s has neither the marker of a close nor the mirror of its log."
-                  + " That is harmless after an opening that did not end; if a .mirror file was"
+              "The store in %s has neither a close marker nor a log mirror."
+                  + " That is harmless after an interrupted open; if a .mirror file was"
                   + " deleted or not copied, the last confirmed commits may be missing.",
               directory));
     }

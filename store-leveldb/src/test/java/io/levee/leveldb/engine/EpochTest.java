@@ -150,7 +150,7 @@ final class EpochTest {
 
     assertRefused(
         Code.TAKEN_OVER,
-        "writes no more",
+        "has stopped writing",
         () -> former.compact(KeyRange.closedOpen(new byte[1], new byte[2])));
     former.close();
     assertThat(store.resolve("levee.closed")).doesNotExist();

@@ -100,7 +100,7 @@ public final class Epoch {
         Code.TAKEN_OVER,
         "another process has opened "
             + directory
-            + " and goes on with it; this one was paused, or has lost its lock, and writes no more",
+            + " and now owns it; this process was paused or lost its lock, and has stopped writing",
         cause);
   }
 }

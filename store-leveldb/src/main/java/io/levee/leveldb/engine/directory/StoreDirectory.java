@@ -64,7 +64,7 @@ public final class StoreDirectory {
     StoreDirectory directory = Files.exists(path) ? new StoreDirectory(path.toRealPath()) : null;
     if (directory == null || directory.isUnfinished() || directory.names(DATA).isEmpty()) {
       throw new EngineException(
-          Code.DIRECTORY, "there is no Levee store in " + path + "; name the directory of one");
+          Code.DIRECTORY, "there is no Levee store in " + path + "; check the path");
     }
     return directory.withoutForeignFiles();
   }
@@ -147,9 +147,9 @@ public final class StoreDirectory {
         throw new EngineException(
             Code.CORRUPT,
             path.resolve(CREATING)
-                + " says that this store was never finished, but "
+                + " marks this store as incomplete, but "
                 + name
-                + " holds data; delete that marker if the store is to be kept");
+                + " holds data; delete the marker to keep the store");
       }
     }
     return true;
@@ -187,7 +187,10 @@ public final class StoreDirectory {
       if (!DATA.matcher(name).matches() && !WITHOUT_DATA.matcher(name).matches()) {
         throw new EngineException(
             Code.DIRECTORY,
-            path + " holds " + name + ", which is not a store's; give the store its own directory");
+            path
+                + " holds "
+                + name
+                + ", which is not a store file; give the store its own directory");
       }
     }
     return this;

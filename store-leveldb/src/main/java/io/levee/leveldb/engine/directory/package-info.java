@@ -2,6 +2,9 @@
  * Guards for a store's directory: the lock, the epoch that fences a former owner, free disk space,
  * and file access that interrupts cannot break.
  *
- * <p>Internal. This package knows the names of the store's files, but not their contents.
+ * <p>This package knows the names of the store's files, but not their contents.
  */
+@Internal
 package io.levee.leveldb.engine.directory;
+
+import io.levee.store.Internal;

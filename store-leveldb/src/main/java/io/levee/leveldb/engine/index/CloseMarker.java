@@ -56,7 +56,7 @@ final class CloseMarker {
     if (!current.isEmpty() && !current.equals(note.get().manifest())) {
       return distrusted(
           directory,
-          file + " is of " + note.get().manifest() + ", but CURRENT names " + current + " by now");
+          file + " refers to " + note.get().manifest() + ", but CURRENT names " + current);
     }
     return new CloseMarker(directory, note, Optional.empty());
   }
@@ -89,8 +89,8 @@ final class CloseMarker {
       throw new EngineException(
           Code.CORRUPT,
           directory.resolve(FILE)
-              + " says that a store was closed here, but CURRENT and the files of its data are"
-              + " missing; restore a backup, or delete that marker to begin an empty store");
+              + " says that a store was closed here, but CURRENT and its data files are"
+              + " missing; restore a backup, or delete that marker to create an empty store");
     }
   }
 
@@ -156,7 +156,7 @@ final class CloseMarker {
             + what
             + "; restore a backup, or delete "
             + directory.resolve(FILE)
-            + " to open the store without what is lost, if it still can be");
+            + " to try opening the store without the lost data");
   }
 
   /** Takes the marker away, for good. Without one, nothing happens. */

@@ -77,7 +77,7 @@ final class LogScan {
   private void batch(Path log, long offset, byte[] head, long gap) {
     BatchHeader batch =
         BatchHeader.parse(offset, head)
-            .orElseThrow(() -> damaged(log, offset, "holds a record that is no batch"));
+            .orElseThrow(() -> damaged(log, offset, "holds a record that is not a write batch"));
     if (gap == LogRecords.NONE) {
       requireDense(log, offset, batch.sequence());
       lastSequence = batch.lastSequence();

@@ -242,7 +242,11 @@ public final class Manifest {
   private void requireComparator(String comparator) {
     if (!comparator.equals(COMPARATOR)) {
       throw new EngineException(
-          Code.DIRECTORY, file + " is of a database ordered by " + comparator + ", not a store's");
+          Code.DIRECTORY,
+          file
+              + " belongs to a database with the comparator "
+              + comparator
+              + ", not to a Levee store");
     }
   }
 

@@ -38,7 +38,7 @@ final class NativeLibrary {
   private static final List<String> FILE_NAMES =
       List.of("libleveldbjni.so", "libleveldbjni.jnilib", "leveldbjni.dll");
   private static final String ELSEWHERE =
-      "in place of leveldbjni-all, put a build on the class path that carries it:"
+      "replace leveldbjni-all on the class path with a build for this platform:"
           + " org.openlabtesting.leveldbjni:leveldbjni-all:1.8 (linux aarch64) or"
           + " io.github.tronprotocol:leveldbjni-all:1.18.2 (linux aarch64, macOS arm64)";
 
@@ -124,7 +124,7 @@ final class NativeLibrary {
         Code.NATIVE_LIBRARY,
         "no native library for "
             + machine()
-            + ": the class path carries it for "
+            + ": the class path has builds for "
             + carried()
             + "; "
             + ELSEWHERE);

@@ -79,7 +79,7 @@ final class NativeLibraryTest {
       assertThat(jvm.awaitLine("refused "))
           .startsWith("NATIVE_LIBRARY: no native library for")
           .contains("os.arch=aarch64")
-          .contains("carries it for linux32, linux64, osx, windows32, windows64")
+          .contains("has builds for linux32, linux64, osx, windows32, windows64")
           .contains("org.openlabtesting.leveldbjni:leveldbjni-all:1.8 (linux aarch64)")
           .contains("io.github.tronprotocol:leveldbjni-all:1.18.2 (linux aarch64, macOS arm64)");
     }
