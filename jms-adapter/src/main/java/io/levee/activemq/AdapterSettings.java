@@ -1,5 +1,10 @@
 package io.levee.activemq;
 
+import io.levee.activemq.config.ByteSize;
+import io.levee.activemq.config.Choice;
+import io.levee.activemq.lifecycle.OtherBroker;
+import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.xa.InDoubt;
 import io.levee.leveldb.StoreOptions;
 import java.util.Optional;
 import org.apache.activemq.broker.BrokerService;
@@ -11,7 +16,7 @@ import org.apache.activemq.util.DefaultIOExceptionHandler;
  * What an operator sets of the {@link LeveePersistenceAdapter}, whose properties these are. Each is
  * checked when it is set, and counts from the next start on.
  */
-abstract class AdapterSettings extends LockableServiceSupport {
+public abstract class AdapterSettings extends LockableServiceSupport {
 
   private static final long MIN_TRANSACTION_BYTES = 8 << 20;
   private static final long MAX_TRANSACTION_BYTES = 512 << 20;
@@ -31,11 +36,11 @@ abstract class AdapterSettings extends LockableServiceSupport {
   private long maxMessageBytes = Long.MAX_VALUE;
   private boolean storeAndDispatch = true;
 
-  final StoreOptions options() {
+  public final StoreOptions options() {
     return options;
   }
 
-  final TransactionLimits limits() {
+  public final TransactionLimits limits() {
     BrokerService broker = brokerService;
     return new TransactionLimits(
         options.maxBodyBytes(),

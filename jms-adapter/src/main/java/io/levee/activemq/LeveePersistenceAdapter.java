@@ -1,8 +1,22 @@
 package io.levee.activemq;
 
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.chain.AdapterFilters;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.codec.ScheduledPayload;
+import io.levee.activemq.jmx.AdapterMBean;
+import io.levee.activemq.lifecycle.OtherBroker;
+import io.levee.activemq.lifecycle.StartClean;
+import io.levee.activemq.lifecycle.StoreOpening;
+import io.levee.activemq.limit.ReportedSize;
+import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.registry.BrokerStores;
+import io.levee.activemq.registry.LazyTransactionStore;
 import io.levee.activemq.scheduler.StoreAccess;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.temporary.TemporaryLists;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
+import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -265,23 +279,23 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
   }
 
-  StoreGate gate() throws IOException {
+  public StoreGate gate() throws IOException {
     return opened().gate();
   }
 
-  JmsMessages messages() throws IOException {
+  public JmsMessages messages() throws IOException {
     return opened().messages();
   }
 
-  TransactionStoreAdapter transactions() throws IOException {
+  public TransactionStoreAdapter transactions() throws IOException {
     return opened().transactions();
   }
 
-  PreparedBranches prepared() throws IOException {
+  public PreparedBranches prepared() throws IOException {
     return transactions().prepared();
   }
 
-  String openTransactions() throws IOException {
+  public String openTransactions() throws IOException {
     return transactions().toString();
   }
 

@@ -1,14 +1,16 @@
 package io.levee.activemq;
 
+import io.levee.activemq.jmx.BranchControl;
+import io.levee.activemq.jmx.StoreFigures;
 import javax.management.openmbean.TabularData;
 
 /** The management view of the adapter. */
-final class LeveePersistenceAdapterView extends StoreFigures
+public final class LeveePersistenceAdapterView extends StoreFigures
     implements LeveePersistenceAdapterViewMBean {
 
   private final BranchControl branches;
 
-  LeveePersistenceAdapterView(LeveePersistenceAdapter adapter, BranchControl branches) {
+  public LeveePersistenceAdapterView(LeveePersistenceAdapter adapter, BranchControl branches) {
     super(adapter);
     this.branches = branches;
     setDataViewCallable(() -> adapter.getDirectory().getAbsolutePath());

@@ -2,6 +2,9 @@ package io.levee.activemq;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.activemq.codec.HeaderOutput;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.codec.OpenWire;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;

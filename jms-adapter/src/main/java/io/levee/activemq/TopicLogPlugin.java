@@ -1,6 +1,8 @@
 package io.levee.activemq;
 
 import io.levee.activemq.chain.BrokerChain;
+import io.levee.activemq.logtopic.AppendLimits;
+import io.levee.activemq.logtopic.StoredTopicLog;
 import io.levee.activemq.replay.ReplayBroker;
 import java.io.IOException;
 import java.util.List;

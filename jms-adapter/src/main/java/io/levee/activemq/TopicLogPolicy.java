@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.config.ByteSize;
 import io.levee.store.Bytes;
 import io.levee.store.topic.Compaction;
 import io.levee.store.topic.TopicOptions;
@@ -72,12 +73,12 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
     }
   }
 
-  TopicOptions options() {
+  public TopicOptions options() {
     return key.isPresent() ? options.compacting(compaction) : options;
   }
 
   /** What a message is about, where only the newest one of each key is kept. */
-  Optional<Bytes> key(Message message) throws IOException {
+  public Optional<Bytes> key(Message message) throws IOException {
     if (key.isEmpty()) {
       return Optional.empty();
     }

@@ -1,8 +1,8 @@
 /**
- * The ActiveMQ side of the store: a {@code PersistenceAdapter} and the queue, topic and transaction
- * stores that belong to it.
+ * The beans that configure Levee in an ActiveMQ broker, and their JMX interfaces. Start with {@link
+ * io.levee.activemq.LeveePersistenceAdapter}. All subpackages are internal.
  *
- * <p>It translates between the broker's store contract and Levee, and decides nothing itself. It
- * knows no key layout and never names LevelDB.
+ * <p>The adapter translates between the broker's store contract and Levee's store API. It does not
+ * know the key layout.
  */
 package io.levee.activemq;

@@ -14,7 +14,7 @@ import org.apache.activemq.broker.TransportConnector;
  * A broker with its messages in Levee that keeps the topic of the {@link ReplayCase}, in a process
  * of its own that can be killed.
  */
-final class BrokerProcess implements AutoCloseable {
+public final class BrokerProcess implements AutoCloseable {
 
   private static final String PORT = "port ";
 
@@ -27,12 +27,12 @@ final class BrokerProcess implements AutoCloseable {
   }
 
   /** Starts a broker on {@code directory} and waits until it takes connections. */
-  static BrokerProcess start(Path directory) throws IOException {
+  public static BrokerProcess start(Path directory) throws IOException {
     return start(directory, 0);
   }
 
   /** The same at a port where clients look for it again; 0 for any. */
-  static BrokerProcess start(Path directory, int port) throws IOException {
+  public static BrokerProcess start(Path directory, int port) throws IOException {
     return start(directory, port, List.of());
   }
 
@@ -49,7 +49,7 @@ final class BrokerProcess implements AutoCloseable {
   }
 
   /** Connections to it that fail as soon as it is gone, and whose sends and acks are answered. */
-  ActiveMQConnectionFactory connections() {
+  public ActiveMQConnectionFactory connections() {
     ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port);
     factory.setAlwaysSyncSend(true);
     factory.setSendAcksAsync(false);
@@ -58,7 +58,7 @@ final class BrokerProcess implements AutoCloseable {
   }
 
   /** Ends the process without a warning. */
-  void kill() {
+  public void kill() {
     process.kill();
   }
 

@@ -36,22 +36,22 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on KahaDB or Levee, and failover clients whose connections a test can cut. */
-abstract class FailoverCase {
+public abstract class FailoverCase {
 
-  enum Store {
+  public enum Store {
     KAHADB,
     LEVEE
   }
 
-  static final ActiveMQQueue A = new ActiveMQQueue("orders.a");
-  static final ActiveMQQueue B = new ActiveMQQueue("orders.b");
+  public static final ActiveMQQueue A = new ActiveMQQueue("orders.a");
+  public static final ActiveMQQueue B = new ActiveMQQueue("orders.b");
   static final ActiveMQQueue DEAD_LETTERS = new ActiveMQQueue("ActiveMQ.DLQ");
-  static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
+  public static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
 
   @TempDir Path directory;
   final PolicyEntry policy = new PolicyEntry();
-  final VirtualTopic virtualTopic = new VirtualTopic();
-  BrokerService broker;
+  public final VirtualTopic virtualTopic = new VirtualTopic();
+  public BrokerService broker;
   private final String address = "tcp://127.0.0.1:" + PairedBroker.freePort();
   private final List<Connection> clients = new ArrayList<>();
 
@@ -68,7 +68,7 @@ abstract class FailoverCase {
   }
 
   /** Starts a broker, after stopping the one that is running. */
-  final void start(Store store) throws Exception {
+  public final void start(Store store) throws Exception {
     start(adapter(store));
   }
 
@@ -108,18 +108,18 @@ abstract class FailoverCase {
     }
   }
 
-  final String url() {
+  public final String url() {
     return "failover:("
         + address
         + ")?maxReconnectDelay=10&jms.watchTopicAdvisories=false"
         + "&jms.redeliveryPolicy.initialRedeliveryDelay=0";
   }
 
-  final Connection connect() throws JMSException {
+  public final Connection connect() throws JMSException {
     return connect(new ActiveMQConnectionFactory(url()));
   }
 
-  final Connection connect(ActiveMQConnectionFactory factory) throws JMSException {
+  public final Connection connect(ActiveMQConnectionFactory factory) throws JMSException {
     Connection client = factory.createConnection();
     clients.add(client);
     client.setClientID("client-" + clients.size());
@@ -128,7 +128,7 @@ abstract class FailoverCase {
   }
 
   /** Cuts the connection and waits until the broker has processed what the client replays. */
-  static void reconnect(Connection client) throws Exception {
+  public static void reconnect(Connection client) throws Exception {
     ((ActiveMQConnection) client)
         .getTransport()
         .narrow(FailoverTransport.class)
@@ -136,25 +136,26 @@ abstract class FailoverCase {
     roundTrip(client);
   }
 
-  static void roundTrip(Connection client) throws JMSException {
+  public static void roundTrip(Connection client) throws JMSException {
     try (Session session = client.createSession(Session.AUTO_ACKNOWLEDGE)) {
       session.createProducer(null).close();
     }
   }
 
-  static void send(Session session, Destination destination, String text) throws JMSException {
+  public static void send(Session session, Destination destination, String text)
+      throws JMSException {
     try (MessageProducer producer = session.createProducer(destination)) {
       producer.send(session.createTextMessage(text));
     }
   }
 
-  final void put(Destination destination, String text) throws JMSException {
+  public final void put(Destination destination, String text) throws JMSException {
     try (Connection client = connect()) {
       send(client.createSession(Session.AUTO_ACKNOWLEDGE), destination, text);
     }
   }
 
-  static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
+  public static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
     List<String> texts = new ArrayList<>();
     while (texts.size() < count) {
       Message next = consumer.receive(30_000);
@@ -164,15 +165,15 @@ abstract class FailoverCase {
     return texts;
   }
 
-  final int stored(ActiveMQQueue queue) throws Exception {
+  public final int stored(ActiveMQQueue queue) throws Exception {
     return broker.getDestination(queue).getMessageStore().getMessageCount();
   }
 
-  static void awaitPrefetched(MessageConsumer consumer, int count) {
+  public static void awaitPrefetched(MessageConsumer consumer, int count) {
     eventually(() -> ((ActiveMQMessageConsumer) consumer).getMessageSize() == count);
   }
 
-  static void eventually(Callable<Boolean> condition) {
+  public static void eventually(Callable<Boolean> condition) {
     await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(30)).until(condition);
   }
 }

@@ -21,21 +21,21 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on a store that something is wrong with, and what its log says of it. */
-abstract class FaultCase {
+public abstract class FaultCase {
 
-  static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
+  public static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
 
   /** Work on a session. */
-  interface Work {
+  public interface Work {
     void on(Session session) throws Exception;
   }
 
-  @TempDir Path directory;
+  @TempDir public Path directory;
   private final int port = PairedBroker.freePort();
   private Path place;
-  final Logged log = Logged.fromNowOn();
-  LeveePersistenceAdapter adapter = newAdapter();
-  BrokerService broker = newBroker("fault");
+  public final Logged log = Logged.fromNowOn();
+  public LeveePersistenceAdapter adapter = newAdapter();
+  public BrokerService broker = newBroker("fault");
 
   LeveePersistenceAdapter newAdapter() {
     LeveePersistenceAdapter fresh = new LeveePersistenceAdapter();
@@ -43,7 +43,7 @@ abstract class FaultCase {
     return fresh;
   }
 
-  BrokerService newBroker(String name) {
+  public BrokerService newBroker(String name) {
     BrokerService fresh = new BrokerService();
     fresh.setBrokerName(name);
     fresh.setUseJmx(false);
@@ -53,19 +53,19 @@ abstract class FaultCase {
   }
 
   /** The directory of the adapter. */
-  final Path place() {
+  public final Path place() {
     return place == null ? directory.resolve("levee") : place;
   }
 
-  final void moveTo(Path other) {
+  public final void moveTo(Path other) {
     place = other;
   }
 
-  final Path store() {
+  public final Path store() {
     return place().resolve("store");
   }
 
-  final void start() throws Exception {
+  public final void start() throws Exception {
     broker.setDataDirectoryFile(directory.resolve("data").toFile());
     adapter.setDirectory(place().toFile());
     broker.setPersistenceAdapter(adapter);
@@ -75,7 +75,7 @@ abstract class FaultCase {
   }
 
   /** Stops the broker and makes the next, with an adapter to be set up. */
-  final void stop() throws Exception {
+  public final void stop() throws Exception {
     broker.stop();
     broker.waitUntilStopped();
     adapter = newAdapter();
@@ -83,7 +83,7 @@ abstract class FaultCase {
   }
 
   /** Why the broker does not start. */
-  final Throwable refusal() throws Exception {
+  public final Throwable refusal() throws Exception {
     Throwable refusal = catchThrowable(this::start);
     assertThat(refusal).as("the broker started").isNotNull();
     assertThat(log.has("Failed to start Apache ActiveMQ")).isTrue();
@@ -97,11 +97,11 @@ abstract class FaultCase {
   }
 
   /** The same after a restart of the connectors. */
-  final String address() {
+  public final String address() {
     return "tcp://127.0.0.1:" + port;
   }
 
-  final void inSession(Work work) throws Exception {
+  public final void inSession(Work work) throws Exception {
     ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
     factory.setWatchTopicAdvisories(false);
     try (Connection connection = factory.createConnection()) {
@@ -110,7 +110,7 @@ abstract class FaultCase {
     }
   }
 
-  static void send(Session session, String... texts) throws JMSException {
+  public static void send(Session session, String... texts) throws JMSException {
     try (MessageProducer producer = session.createProducer(QUEUE)) {
       for (String text : texts) {
         producer.send(session.createTextMessage(text));
@@ -118,11 +118,11 @@ abstract class FaultCase {
     }
   }
 
-  final void send(String... texts) throws Exception {
+  public final void send(String... texts) throws Exception {
     inSession(session -> send(session, texts));
   }
 
-  final List<String> drain() throws Exception {
+  public final List<String> drain() throws Exception {
     List<String> texts = new ArrayList<>();
     inSession(
         session -> {

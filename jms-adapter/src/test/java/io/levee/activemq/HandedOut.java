@@ -8,17 +8,17 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.MessageRecoveryListener;
 
 /** Remembers which messages a store hands out, by the number that their producer gave them. */
-final class HandedOut implements MessageRecoveryListener {
+public final class HandedOut implements MessageRecoveryListener {
 
   private final List<Message> messages = new ArrayList<>();
   private final Predicate<Message> taken;
   private final int space;
 
-  HandedOut() {
+  public HandedOut() {
     this(any -> true, Integer.MAX_VALUE);
   }
 
-  HandedOut(Predicate<Message> taken, int space) {
+  public HandedOut(Predicate<Message> taken, int space) {
     this.taken = taken;
     this.space = space;
   }
@@ -52,11 +52,11 @@ final class HandedOut implements MessageRecoveryListener {
     return false;
   }
 
-  List<Message> messages() {
+  public List<Message> messages() {
     return messages;
   }
 
-  List<Long> numbers() {
+  public List<Long> numbers() {
     return messages.stream().map(m -> m.getMessageId().getProducerSequenceId()).toList();
   }
 }

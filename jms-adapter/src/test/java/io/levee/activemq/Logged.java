@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** What an operator reads in the log of the tests' process from some moment on. */
-final class Logged {
+public final class Logged {
 
   /** As {@code log4j2-test.properties} names it. */
   private static final Path FILE = Path.of("target", "tests.log");
@@ -20,11 +20,11 @@ final class Logged {
     this.from = from;
   }
 
-  static Logged fromNowOn() {
+  public static Logged fromNowOn() {
     return new Logged(FILE.toFile().length());
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     try (RandomAccessFile file = new RandomAccessFile(FILE.toFile(), "r")) {
       file.seek(from);
       byte[] since = new byte[(int) (file.length() - from)];
@@ -35,7 +35,7 @@ final class Logged {
     }
   }
 
-  boolean has(String words) {
+  public boolean has(String words) {
     return lines().stream().anyMatch(line -> line.contains(words));
   }
 }

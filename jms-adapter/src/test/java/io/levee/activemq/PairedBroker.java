@@ -14,7 +14,7 @@ import org.apache.activemq.broker.BrokerService;
  * One of two brokers on a directory, in a process of its own that ends when its broker stops. What
  * it logs can be read as an operator would read it.
  */
-final class PairedBroker implements AutoCloseable {
+public final class PairedBroker implements AutoCloseable {
 
   private static final String STARTED = "is the master";
 
@@ -36,7 +36,7 @@ final class PairedBroker implements AutoCloseable {
   }
 
   /** A port that was free a moment ago. */
-  static int freePort() {
+  public static int freePort() {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     } catch (IOException e) {

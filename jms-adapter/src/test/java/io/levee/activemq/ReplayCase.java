@@ -27,21 +27,21 @@ import org.junit.jupiter.api.io.TempDir;
  * What the tests of replays start from: a broker that keeps {@code news} and all below it, one
  * connection over TCP, and the words that the tests are written in.
  */
-abstract class ReplayCase {
+public abstract class ReplayCase {
 
-  static final String TOPIC = "news";
-  static final String FROM_BEGINNING = "levee_from = 'beginning'";
+  public static final String TOPIC = "news";
+  public static final String FROM_BEGINNING = "levee_from = 'beginning'";
 
   private static final long PATIENCE_MILLIS = 60_000;
 
   private int port;
 
   @TempDir Path directory;
-  LeveePersistenceAdapter adapter;
-  TopicLogPlugin plugin;
-  BrokerService broker;
-  Connection connection;
-  Session session;
+  public LeveePersistenceAdapter adapter;
+  public TopicLogPlugin plugin;
+  public BrokerService broker;
+  public Connection connection;
+  public Session session;
 
   @BeforeEach
   void start() throws Exception {
@@ -64,9 +64,9 @@ abstract class ReplayCase {
   }
 
   /** For tests that need more of their broker. */
-  void configure(BrokerService toBeStarted) throws Exception {}
+  public void configure(BrokerService toBeStarted) throws Exception {}
 
-  static TopicLogPolicy policy(String topic) {
+  public static TopicLogPolicy policy(String topic) {
     TopicLogPolicy policy = new TopicLogPolicy();
     policy.setTopic(topic);
     return policy;
@@ -79,27 +79,27 @@ abstract class ReplayCase {
     broker.waitUntilStopped();
   }
 
-  void restart() throws Exception {
+  public void restart() throws Exception {
     stop();
     start();
   }
 
-  String uri() {
+  public String uri() {
     return "tcp://127.0.0.1:" + port;
   }
 
   /** A started connection. */
-  Connection connect(String options) throws JMSException {
+  public Connection connect(String options) throws JMSException {
     return started(uri() + options);
   }
 
-  static Connection started(String uri) throws JMSException {
+  public static Connection started(String uri) throws JMSException {
     Connection made = new ActiveMQConnectionFactory(uri).createConnection();
     made.start();
     return made;
   }
 
-  static void send(Session sender, String topic, String... texts) throws JMSException {
+  public static void send(Session sender, String topic, String... texts) throws JMSException {
     try (MessageProducer producer = sender.createProducer(sender.createTopic(topic))) {
       for (String text : texts) {
         producer.send(sender.createTextMessage(text));
@@ -107,15 +107,15 @@ abstract class ReplayCase {
     }
   }
 
-  void send(String... texts) throws JMSException {
+  public void send(String... texts) throws JMSException {
     send(session, TOPIC, texts);
   }
 
-  MessageConsumer replay(String selector) throws JMSException {
+  public MessageConsumer replay(String selector) throws JMSException {
     return session.createConsumer(session.createTopic(TOPIC), selector);
   }
 
-  static Xid xid(int number) {
+  public static Xid xid(int number) {
     XATransactionId xid = new XATransactionId();
     xid.setFormatId(7);
     xid.setGlobalTransactionId(new byte[] {(byte) number});
@@ -123,12 +123,12 @@ abstract class ReplayCase {
     return xid;
   }
 
-  static String[] numbered(int from, int to) {
+  public static String[] numbered(int from, int to) {
     return IntStream.rangeClosed(from, to).mapToObj(Integer::toString).toArray(String[]::new);
   }
 
   /** The texts of the next messages, which all have to come. */
-  static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
+  public static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
     List<String> texts = new ArrayList<>();
     while (texts.size() < count) {
       Message message = consumer.receive(PATIENCE_MILLIS);
@@ -139,7 +139,7 @@ abstract class ReplayCase {
   }
 
   /** What comes up to a last message, which is sent now. */
-  List<String> receiveAll(MessageConsumer consumer) throws JMSException {
+  public List<String> receiveAll(MessageConsumer consumer) throws JMSException {
     send("the end");
     List<String> texts = new ArrayList<>();
     while (!texts.contains("the end")) {

@@ -15,34 +15,34 @@ import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.TopicMessageStore;
 
 /** An adapter over a directory, worked on as a broker does, without a broker. */
-final class StartedAdapter implements AutoCloseable {
+public final class StartedAdapter implements AutoCloseable {
 
-  static final ConnectionContext CONTEXT = new ConnectionContext();
+  public static final ConnectionContext CONTEXT = new ConnectionContext();
 
   private final LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
 
-  StartedAdapter(Path directory) throws Exception {
+  public StartedAdapter(Path directory) throws Exception {
     adapter.setDirectory(directory.toFile());
     adapter.start();
   }
 
-  LeveePersistenceAdapter adapter() {
+  public LeveePersistenceAdapter adapter() {
     return adapter;
   }
 
-  MessageStore queue(String name) throws Exception {
+  public MessageStore queue(String name) throws Exception {
     MessageStore store = adapter.createQueueMessageStore(new ActiveMQQueue(name));
     store.start();
     return store;
   }
 
-  TopicMessageStore topic(String name) throws Exception {
+  public TopicMessageStore topic(String name) throws Exception {
     TopicMessageStore store = adapter.createTopicMessageStore(new ActiveMQTopic(name));
     store.start();
     return store;
   }
 
-  void restart() throws Exception {
+  public void restart() throws Exception {
     adapter.stop();
     adapter.start();
   }
@@ -56,7 +56,7 @@ final class StartedAdapter implements AutoCloseable {
     }
   }
 
-  static ActiveMQTextMessage message(ActiveMQDestination destination, long number)
+  public static ActiveMQTextMessage message(ActiveMQDestination destination, long number)
       throws Exception {
     ActiveMQTextMessage message = new ActiveMQTextMessage();
     message.setMessageId(id(number));
@@ -69,11 +69,12 @@ final class StartedAdapter implements AutoCloseable {
   }
 
   /** A new object each time, as a broker has one that knows nothing of the store. */
-  static MessageId id(long number) {
+  public static MessageId id(long number) {
     return new MessageId("ID:sender-1:1:1:" + number);
   }
 
-  static MessageAck ack(ActiveMQDestination destination, MessageId id, TransactionId transaction) {
+  public static MessageAck ack(
+      ActiveMQDestination destination, MessageId id, TransactionId transaction) {
     MessageAck ack = new MessageAck();
     ack.setDestination(destination);
     ack.setAckType(MessageAck.STANDARD_ACK_TYPE);
@@ -85,11 +86,11 @@ final class StartedAdapter implements AutoCloseable {
     return ack;
   }
 
-  static LocalTransactionId transaction(long number) {
+  public static LocalTransactionId transaction(long number) {
     return new LocalTransactionId(new ConnectionId("connection"), number);
   }
 
-  static MessageStore sendAll(MessageStore store, int from, int to) throws Exception {
+  public static MessageStore sendAll(MessageStore store, int from, int to) throws Exception {
     for (int number = from; number <= to; number++) {
       store.addMessage(CONTEXT, message(store.getDestination(), number));
     }

@@ -18,20 +18,20 @@ import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.ActiveMQDestination;
 
 /** A client with one local or XA transaction at a time. */
-final class TransactedClient implements AutoCloseable {
+public final class TransactedClient implements AutoCloseable {
 
-  enum Kind {
+  public enum Kind {
     LOCAL,
     XA_ONE_PHASE,
     XA_TWO_PHASE
   }
 
-  final ActiveMQConnection connection;
-  final Session session;
+  public final ActiveMQConnection connection;
+  public final Session session;
   private final Kind kind;
   private int number;
 
-  TransactedClient(String url, Kind kind) throws JMSException {
+  public TransactedClient(String url, Kind kind) throws JMSException {
     this.kind = kind;
     ActiveMQConnectionFactory factory =
         kind == Kind.LOCAL
@@ -51,7 +51,7 @@ final class TransactedClient implements AutoCloseable {
     return XaBrokerCase.xid(number);
   }
 
-  void begin() throws XAException {
+  public void begin() throws XAException {
     number++;
     if (kind != Kind.LOCAL) {
       resource().start(xid(), XAResource.TMNOFLAGS);
@@ -63,7 +63,7 @@ final class TransactedClient implements AutoCloseable {
     resource().prepare(xid());
   }
 
-  void commit() throws JMSException, XAException {
+  public void commit() throws JMSException, XAException {
     switch (kind) {
       case LOCAL -> session.commit();
       case XA_ONE_PHASE -> {
@@ -77,7 +77,7 @@ final class TransactedClient implements AutoCloseable {
     }
   }
 
-  void rollback() throws JMSException, XAException {
+  public void rollback() throws JMSException, XAException {
     if (kind == Kind.LOCAL) {
       session.rollback();
     } else {
@@ -87,7 +87,7 @@ final class TransactedClient implements AutoCloseable {
   }
 
   /** Sends numbered messages, and returns when the broker has processed them. */
-  void send(ActiveMQDestination to, int count, int bodyBytes, int propertyBytes)
+  public void send(ActiveMQDestination to, int count, int bodyBytes, int propertyBytes)
       throws JMSException {
     MessageProducer producer = session.createProducer(to);
     for (int n = 0; n < count; n++) {
@@ -100,7 +100,7 @@ final class TransactedClient implements AutoCloseable {
   }
 
   /** Asserts that {@code consumer} receives what {@link #send} sent, in order. */
-  static void expect(MessageConsumer consumer, int count, int bodyBytes, int propertyBytes)
+  public static void expect(MessageConsumer consumer, int count, int bodyBytes, int propertyBytes)
       throws JMSException {
     for (int n = 0; n < count; n++) {
       BytesMessage message = (BytesMessage) consumer.receive(60_000);

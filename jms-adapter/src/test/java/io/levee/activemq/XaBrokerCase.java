@@ -34,18 +34,18 @@ import org.junit.jupiter.api.io.TempDir;
  * What the tests of distributed transactions over TCP start from: a broker, one connection of a
  * transaction manager, and the words that the tests are written in.
  */
-abstract class XaBrokerCase {
+public abstract class XaBrokerCase {
 
-  static final String QUEUE = "orders";
+  public static final String QUEUE = "orders";
 
-  @TempDir Path directory;
-  String address = "tcp://127.0.0.1:0";
-  BrokerService broker;
-  LeveePersistenceAdapter adapter;
-  boolean storeAndDispatch = true;
-  XAConnection connection;
-  XASession session;
-  XAResource resource;
+  @TempDir public Path directory;
+  public String address = "tcp://127.0.0.1:0";
+  public BrokerService broker;
+  public LeveePersistenceAdapter adapter;
+  public boolean storeAndDispatch = true;
+  public XAConnection connection;
+  public XASession session;
+  public XAResource resource;
 
   @BeforeEach
   void start() throws Exception {
@@ -67,14 +67,14 @@ abstract class XaBrokerCase {
     connect();
   }
 
-  void connect() throws Exception {
+  public void connect() throws Exception {
     connection = new ActiveMQXAConnectionFactory(uri()).createXAConnection();
     connection.start();
     session = connection.createXASession();
     resource = session.getXAResource();
   }
 
-  String uri() throws Exception {
+  public String uri() throws Exception {
     return broker.getTransportConnectors().get(0).getPublishableConnectString();
   }
 
@@ -85,12 +85,12 @@ abstract class XaBrokerCase {
     broker.waitUntilStopped();
   }
 
-  void restart(String diskReserve) throws Exception {
+  public void restart(String diskReserve) throws Exception {
     stop();
     start(diskReserve);
   }
 
-  static XATransactionId xid(int number) {
+  public static XATransactionId xid(int number) {
     XATransactionId xid = new XATransactionId();
     xid.setFormatId(7);
     xid.setGlobalTransactionId(new byte[] {(byte) number});
@@ -98,30 +98,30 @@ abstract class XaBrokerCase {
     return xid;
   }
 
-  static String branch(int number) {
+  public static String branch(int number) {
     return "7:%02x:01".formatted(number);
   }
 
-  void send(Session sender, String text) throws JMSException {
+  public void send(Session sender, String text) throws JMSException {
     Queue queue = sender.createQueue(QUEUE);
     try (MessageProducer producer = sender.createProducer(queue)) {
       producer.send(sender.createTextMessage(text));
     }
   }
 
-  void sendIn(Xid xid, String text) throws Exception {
+  public void sendIn(Xid xid, String text) throws Exception {
     resource.start(xid, XAResource.TMNOFLAGS);
     send(session, text);
     resource.end(xid, XAResource.TMSUCCESS);
   }
 
-  void prepareSend(int number, String text) throws Exception {
+  public void prepareSend(int number, String text) throws Exception {
     sendIn(xid(number), text);
     assertThat(resource.prepare(xid(number))).isEqualTo(XAResource.XA_OK);
   }
 
   /** Takes everything from the queue that can be taken. */
-  List<String> drain() throws Exception {
+  public List<String> drain() throws Exception {
     List<String> texts = new ArrayList<>();
     try (Connection direct = new ActiveMQConnectionFactory(uri()).createConnection();
         Session plain = started(direct).createSession(false, Session.AUTO_ACKNOWLEDGE);
@@ -135,24 +135,24 @@ abstract class XaBrokerCase {
     return texts;
   }
 
-  static Connection started(Connection connection) throws JMSException {
+  public static Connection started(Connection connection) throws JMSException {
     connection.start();
     return connection;
   }
 
-  Object manage(String operation, Object[] arguments, String... types) throws Exception {
+  public Object manage(String operation, Object[] arguments, String... types) throws Exception {
     ObjectName name =
         new ObjectName(broker.getBrokerObjectName() + ",service=PersistenceAdapter,instanceName=*");
     ObjectName view = broker.getManagementContext().queryNames(name, null).iterator().next();
     return broker.getManagementContext().getMBeanServer().invoke(view, operation, arguments, types);
   }
 
-  Object manage(String operation, int number) throws Exception {
+  public Object manage(String operation, int number) throws Exception {
     return manage(operation, new Object[] {branch(number)}, String.class.getName());
   }
 
   /** Branch and state of each that is listed. */
-  List<String> listed() throws Exception {
+  public List<String> listed() throws Exception {
     TabularData table =
         (TabularData)
             manage(
@@ -163,15 +163,15 @@ abstract class XaBrokerCase {
         .toList();
   }
 
-  static int codeOf(ThrowingCallable call) {
+  public static int codeOf(ThrowingCallable call) {
     return catchThrowableOfType(XAException.class, call).errorCode;
   }
 
-  List<Xid> recovered() throws Exception {
+  public List<Xid> recovered() throws Exception {
     return List.of(resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN));
   }
 
-  void put(String... texts) throws Exception {
+  public void put(String... texts) throws Exception {
     try (Connection direct = new ActiveMQConnectionFactory(uri()).createConnection();
         Session plain = direct.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
       for (String text : texts) {
@@ -181,7 +181,7 @@ abstract class XaBrokerCase {
   }
 
   /** Prepares a branch that takes the next message of the queue. */
-  void prepareTake(int number, String text) throws Exception {
+  public void prepareTake(int number, String text) throws Exception {
     resource.start(xid(number), XAResource.TMNOFLAGS);
     try (MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE))) {
       assertThat(((TextMessage) consumer.receive(10_000)).getText()).isEqualTo(text);

@@ -6,4 +6,7 @@
  * that come. So there is no seam between both. It knows the log by {@link
  * io.levee.activemq.replay.MessageLog} and nothing else of the store.
  */
+@Internal
 package io.levee.activemq.replay;
+
+import io.levee.store.Internal;

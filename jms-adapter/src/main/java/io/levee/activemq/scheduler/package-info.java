@@ -5,4 +5,7 @@
  * <p>Owns when a job is due, and that it is delivered once. Must not know what a message is: who
  * stores one asks {@link io.levee.activemq.scheduler.FiredJob} whether it is that of a job.
  */
+@Internal
 package io.levee.activemq.scheduler;
+
+import io.levee.store.Internal;

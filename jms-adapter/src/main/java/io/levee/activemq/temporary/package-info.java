@@ -5,4 +5,7 @@
  * So it takes no time from the log that confirmed messages wait for. Must not know what a message
  * is.
  */
+@Internal
 package io.levee.activemq.temporary;
+
+import io.levee.store.Internal;

@@ -1,0 +1,169 @@
+package io.levee.activemq.access;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.scheduler.StoreAccess;
+import io.levee.store.MessageStore;
+import io.levee.store.Position;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Category;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreMetrics;
+import io.levee.store.StoreStatus;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.activemq.broker.SuppressReplyException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The open store as the broker's stores reach it. Every call of the store goes through here, so
+ * that its one exception becomes the {@link IOException} that a broker understands, and so that a
+ * store that failed is reported to the broker once at the place where it is noticed.
+ */
+public final class StoreGate implements StoreAccess, AutoCloseable {
+
+  /** Opens the store anew. */
+  public interface Reopening {
+    MessageStore open() throws IOException;
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+
+  private final Consumer<IOException> whenFailed;
+  private final boolean skipDamaged;
+  private volatile MessageStore store;
+  private volatile Optional<StoreMetrics> beforeResuming = Optional.empty();
+  private boolean closed;
+
+  public StoreGate(MessageStore store, Consumer<IOException> whenFailed) {
+    this(store, whenFailed, false);
+  }
+
+  /**
+   * A gate before {@code store}.
+   *
+   * @param whenFailed hears of what does not go away by itself
+   * @param skipDamaged whether a message that cannot be read is no such thing
+   */
+  public StoreGate(MessageStore store, Consumer<IOException> whenFailed, boolean skipDamaged) {
+    this.store = store;
+    this.whenFailed = whenFailed;
+    this.skipDamaged = skipDamaged;
+  }
+
+  @Override
+  public <T> T ask(Function<MessageStore, T> question) throws IOException {
+    try {
+      return question.apply(store);
+    } catch (StoreException e) {
+      throw translated(e);
+    }
+  }
+
+  /** Asks the store to do something. */
+  public void tell(Consumer<MessageStore> order) throws IOException {
+    try {
+      order.accept(store);
+    } catch (StoreException e) {
+      throw translated(e);
+    }
+  }
+
+  /** The figures of the store; empty for one that is closed, or whose disk has dropped out. */
+  public Optional<StoreStatus> status() {
+    try {
+      return Optional.of(store.status());
+    } catch (StoreException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * What the store has measured; empty for one that is closed. Of one that has failed and does not
+   * open again yet it is the last that there was, with the failure.
+   */
+  public Optional<StoreMetrics> metrics() {
+    try {
+      return Optional.of(store.metrics());
+    } catch (StoreException e) {
+      return beforeResuming;
+    }
+  }
+
+  /**
+   * Takes note that the broker cannot read the message at {@code position}, which stays where it
+   * is. Returns when it is to be passed over.
+   *
+   * @throws IOException that tells of the damage, which the broker has heard of then; or {@code
+   *     cause} if that says nothing of the message
+   */
+  public void unreadable(Position position, Exception cause) throws Exception {
+    if (cause instanceof SuppressReplyException
+        || (cause.getCause() instanceof StoreException e && e.code() != Code.CORRUPT)) {
+      throw cause;
+    }
+    if (skipDamaged) {
+      LOG.error("The message at {} cannot be read and is passed over. It stays.", position, cause);
+      return;
+    }
+    IOException damage =
+        new IOException(
+            "the message at %s cannot be read (CORRUPT): see the log; restore a backup, or set skipDamagedMessages"
+                .formatted(position),
+            cause);
+    whenFailed.accept(damage);
+    throw damage;
+  }
+
+  /**
+   * Opens a store that has failed again, so that what is on disk counts. One that works stays open,
+   * and one that another process has taken over stays closed.
+   */
+  public synchronized void resume(Reopening reopening) throws IOException {
+    if (!closed && hasFailed()) {
+      beforeResuming = metrics();
+      store.close();
+      store = reopening.open();
+      beforeResuming = Optional.empty();
+    }
+  }
+
+  private boolean hasFailed() throws IOException {
+    try {
+      store.flush();
+      return false;
+    } catch (StoreException e) {
+      if (e.code() == Code.TAKEN_OVER) {
+        throw new IOException(e.getMessage(), e);
+      }
+      return e.category() == Category.FATAL;
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    beforeResuming = Optional.empty();
+    store.close();
+  }
+
+  /** What the broker is told of {@code e}; a failure that lasts is reported to it, too. */
+  public IOException translated(StoreException e) {
+    // After a stop everything is refused; the broker that stopped us need not hear of it again.
+    // Damage does not go away by itself, and a queue that stands still without a word is worse than
+    // a stop.
+    boolean lasts = e.category() == Category.FATAL || (e.code() == Code.CORRUPT && !skipDamaged);
+    if (!lasts || e.code() == Code.STORE_CLOSED) {
+      return new IOException(e.getMessage(), e);
+    }
+    // The text of the cause stays out: the broker's handler ignores a failure that speaks of a lack
+    // of space, and this one does not go away by itself.
+    IOException failure =
+        new IOException(
+            "the store has failed (" + e.code() + "): see the log, then restart the broker", e);
+    whenFailed.accept(failure);
+    return failure;
+  }
+}

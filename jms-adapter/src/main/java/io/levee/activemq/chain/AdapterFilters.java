@@ -1,0 +1,73 @@
+package io.levee.activemq.chain;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.failover.AcknowledgedRanges;
+import io.levee.activemq.failover.ReplayedTransactions;
+import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.ScheduledSendLimits;
+import io.levee.activemq.limit.WholeTransactions;
+import io.levee.activemq.scheduler.JobsAfterStart;
+import io.levee.activemq.xa.NeededDestinations;
+import io.levee.activemq.xa.OverlappingAcks;
+import io.levee.activemq.xa.XaOutcomes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerService;
+
+/** Adds the adapter's filters to the broker, below and above the user's plug-ins. */
+public final class AdapterFilters {
+
+  /** Marks the plug-ins that {@link #uninstall} removes. */
+  private interface Own extends BrokerPlugin {}
+
+  private AdapterFilters() {}
+
+  /** Replaces an earlier installation. Takes effect when the broker builds its filter chain. */
+  public static void install(BrokerService broker, LeveePersistenceAdapter adapter) {
+    List<BrokerPlugin> all = new ArrayList<>();
+    all.add((Own) next -> belowPlugins(next, adapter));
+    all.addAll(userPlugins(broker));
+    all.add(
+        (Own)
+            next -> {
+              uninstall(broker); // the chain is complete, and programs index getPlugins()
+              return abovePlugins(next);
+            });
+    broker.setPlugins(all.toArray(BrokerPlugin[]::new));
+  }
+
+  /** Leaves only the user's plug-ins in the list. Filters that are in the chain stay there. */
+  public static void uninstall(BrokerService broker) {
+    broker.setPlugins(userPlugins(broker).toArray(BrokerPlugin[]::new));
+  }
+
+  private static List<BrokerPlugin> userPlugins(BrokerService broker) {
+    return broker.getPlugins() == null
+        ? List.of()
+        : Arrays.stream(broker.getPlugins()).filter(plugin -> !(plugin instanceof Own)).toList();
+  }
+
+  /** These filters act on requests, so security plug-ins must see each request first. */
+  private static Broker belowPlugins(Broker next, LeveePersistenceAdapter adapter) {
+    Broker chain = new BrokerChain(next);
+    chain = new JobsAfterStart(chain);
+    if (next.getBrokerService().isSchedulerSupport()) {
+      chain = new ScheduledSendLimits(chain, adapter);
+    }
+    chain = new OverlappingAcks(chain); // needs ranges in the broker's order
+    chain = new AcknowledgedRanges(chain);
+    chain = new NeededDestinations(chain, adapter);
+    chain = new WholeTransactions(chain);
+    chain = new ReplayedTransactions(chain);
+    return new XaOutcomes(chain, adapter);
+  }
+
+  /** These filters only react to failures, and must see those of plug-ins too. */
+  private static Broker abovePlugins(Broker next) {
+    return new RefusalFilter(new DeadLetterSends(next));
+  }
+}

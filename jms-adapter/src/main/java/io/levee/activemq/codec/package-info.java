@@ -1,0 +1,8 @@
+/**
+ * Converts ActiveMQ's messages, subscriptions, scheduled payloads and XIDs to their stored form and
+ * back. The OpenWire encoding on disk is defined here.
+ */
+@Internal
+package io.levee.activemq.codec;
+
+import io.levee.store.Internal;

@@ -1,0 +1,98 @@
+package io.levee.activemq.cursor;
+
+import io.levee.store.Position;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/**
+ * How far a queue was paged in, and which messages have to be paged in once more: those that a
+ * prepared branch of before the broker's start gave back when the queue had passed them already.
+ *
+ * <p>A page may show such a message before the end of its rollback is noted here. It is therefore
+ * expected before, and comes back only when no page had it. Guarded by itself; the monitor is held
+ * while a page is handed out.
+ */
+public final class QueueCursor {
+
+  private final LaneCursor passed = new LaneCursor(PriorityBand.SERVED.length);
+  private final Set<Position> expected = new HashSet<>();
+  private final NavigableSet<Position> returned = new TreeSet<>();
+  private final NavigableMap<Long, Position> unannounced = new ConcurrentSkipListMap<>();
+
+  public long after(int lane) {
+    return passed.after(lane);
+  }
+
+  /** The message at {@code position} was handed out by a page. */
+  public void advance(Position position) {
+    expected.remove(position);
+    if (!unannounced.isEmpty()) { // those that are gone meanwhile go, too
+      unannounced
+          .headMap(position.sequence(), true)
+          .values()
+          .removeIf(each -> each.lane() == position.lane());
+    }
+    passed.advance(position.lane(), position.sequence());
+  }
+
+  /**
+   * Everything up to {@code sequence} counts as handed out, in every lane, and nothing else; but
+   * nothing from the first message on that only reading finds.
+   */
+  public synchronized void set(long sequence) {
+    Long first = unannounced.ceilingKey(Long.MIN_VALUE);
+    passed.set(first == null ? sequence : Math.min(sequence, first - 1));
+  }
+
+  /** The queue finds a message by reading alone. Called on the committing thread; takes no lock. */
+  void appeared(Position position) {
+    unannounced.put(position.sequence(), position);
+  }
+
+  /** The messages that the queue finds by reading alone, and that no page has had. */
+  public List<Position> appeared() {
+    return List.copyOf(unannounced.values());
+  }
+
+  /** The queue has one of them. */
+  public void found(Position position) {
+    unannounced.remove(position.sequence());
+  }
+
+  public synchronized void reset() {
+    passed.reset();
+  }
+
+  /** A branch is about to give back the message at {@code position}. */
+  synchronized void expect(Position position) {
+    expected.add(position);
+  }
+
+  /** The branch did so, or, when {@code back} is false, did not. */
+  synchronized void settle(Position position, boolean back) {
+    if (expected.remove(position) && back) {
+      returned.add(position);
+    }
+  }
+
+  /**
+   * Takes out the first message that came back; empty when there is none.
+   *
+   * @param unpaged whether no page will find those that lie ahead of the cursor
+   */
+  public Optional<Position> nextReturned(boolean unpaged) {
+    while (!returned.isEmpty()) {
+      Position next = returned.pollFirst();
+      if (unpaged || next.sequence() <= after(next.lane())) {
+        return Optional.of(next);
+      }
+    }
+    return Optional.empty();
+  }
+}

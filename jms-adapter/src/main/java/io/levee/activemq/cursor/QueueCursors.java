@@ -1,0 +1,35 @@
+package io.levee.activemq.cursor;
+
+import io.levee.store.Position;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The cursors of all queues; there is one of a queue before the broker asks for its store. */
+public final class QueueCursors {
+
+  private final Map<Integer, QueueCursor> byDestination = new ConcurrentHashMap<>();
+
+  public QueueCursor of(int destinationId) {
+    return byDestination.computeIfAbsent(destinationId, fresh -> new QueueCursor());
+  }
+
+  public void remove(int destinationId) {
+    byDestination.remove(destinationId);
+  }
+
+  /** A message is stored that the broker was not told of; it finds it by reading. */
+  public void appeared(Position position) {
+    QueueCursor cursor = byDestination.get(position.destinationId());
+    if (cursor != null) {
+      cursor.appeared(position);
+    }
+  }
+
+  public void expect(Position position) {
+    of(position.destinationId()).expect(position);
+  }
+
+  public void settle(Position position, boolean back) {
+    of(position.destinationId()).settle(position, back);
+  }
+}

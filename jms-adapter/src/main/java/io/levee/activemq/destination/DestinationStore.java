@@ -1,0 +1,438 @@
+package io.levee.activemq.destination;
+
+import io.levee.activemq.access.CommitsInFlight;
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.ack.Acknowledgements;
+import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.expiry.DroppedMessages;
+import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.migration.CopyBatch;
+import io.levee.activemq.queue.EarlyAddition;
+import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.transaction.BrokerTransaction;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.Page;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
+import io.levee.store.Receipt;
+import io.levee.store.Receipt.Status;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction;
+import io.levee.store.StoreTransaction.OnDuplicate;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.store.AbstractMessageStore;
+import org.apache.activemq.store.MessageRecoveryContext;
+import org.apache.activemq.store.MessageRecoveryListener;
+import org.apache.activemq.store.MessageStoreStatistics;
+
+/**
+ * What the broker's queues and topics share: adding, finding, updating and removing the messages of
+ * one destination, and its exact figures.
+ */
+public abstract class DestinationStore extends AbstractMessageStore {
+
+  /** The sequence of a message that is stored already; the broker does not dispatch it again. */
+  public static final long SEQUENCE_OF_DUPLICATE = -1L;
+
+  private static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
+
+  private final DestinationInfo declared;
+  private final StoreSession session;
+  private final CommitsInFlight inFlight;
+  private final Acknowledgements acknowledgements;
+  private final DroppedMessages dropped;
+  private final MessageStoreStatistics statistics = new LiveStatistics(this::figuresIfAny);
+
+  public DestinationStore(
+      ActiveMQDestination destination, DestinationInfo declared, StoreSession session) {
+    super(destination);
+    this.declared = declared;
+    this.session = session;
+    this.inFlight = new CommitsInFlight(session.gate());
+    this.acknowledgements = new Acknowledgements(session.gate(), inFlight);
+    this.dropped =
+        new DroppedMessages(
+            acknowledgements, held -> session.transactions().prepared().dismiss(held));
+  }
+
+  /** Whether anybody may ever take a new message. */
+  public boolean isNeeded() throws IOException {
+    return true;
+  }
+
+  /** The lane for a new message. */
+  public abstract int laneOf(Message message);
+
+  /** Called before {@code message} is marshalled for the store. */
+  public void mark(Message message) {}
+
+  /** Called before a message that was stored is given to the broker. */
+  public void markHandedOut(Message message) {}
+
+  /** Called before messages are stored that the broker does not have yet. */
+  public void beforeStoring() {
+    dropped.write(); // one of them may come back
+    acknowledgements.retryPostponedIfPossible();
+  }
+
+  /** Called on the store's committing thread when {@code message} has got its sequence. */
+  public abstract void added(ConnectionContext context, Message message, boolean duplicate);
+
+  public final Destination place() {
+    return declared.destination();
+  }
+
+  public final int id() {
+    return declared.id();
+  }
+
+  public final StoreSession session() {
+    return session;
+  }
+
+  public final Acknowledgements acknowledgements() {
+    return acknowledgements;
+  }
+
+  public final CommitsInFlight inFlight() {
+    return inFlight;
+  }
+
+  /** What the store answers when all that the broker did here before is written. */
+  public <T> T read(Function<io.levee.store.MessageStore, T> question) throws IOException {
+    dropped.write();
+    return inFlight.ask(question);
+  }
+
+  public final StoreGate gate() {
+    return session.gate();
+  }
+
+  @Override
+  public final void addMessage(ConnectionContext context, Message message) throws IOException {
+    addMessage(context, message, tx -> {});
+  }
+
+  /** Adds a message, and runs {@code also} in the same store transaction if there is one. */
+  public final void addMessage(
+      ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
+      throws IOException {
+    try {
+      addByOrigin(context, message, also);
+    } catch (IOException e) {
+      RefusalFilter.reportIfDeferred(context, message, e);
+      throw e;
+    }
+  }
+
+  private void addByOrigin(
+      ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
+      throws IOException {
+    Optional<FiredJob> job = FiredJob.of(context, message);
+    if (job.isPresent() && message.getTransactionId() == null) {
+      synchronized (job.get()) {
+        addOf(job.get(), context, message, also);
+      }
+    } else if (DeadLetterSends.isUnderWay()) {
+      add(null, context, message, also.andThen(tx -> tx.join(StoreTransaction::useReserve)));
+    } else {
+      add(message.getTransactionId(), context, message, also);
+    }
+  }
+
+  /** Adds the message of a scheduled job, once however often the job is fired. */
+  private void addOf(
+      FiredJob job, ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
+      throws IOException {
+    if (job.wasStoredIn(id())) {
+      message.getMessageId().setFutureOrSequenceLong(SEQUENCE_OF_DUPLICATE);
+      added(context, message, true);
+      return;
+    }
+    try {
+      if (!job.hasRoom()) {
+        throw new IOException("the store is as large as storeUsage lets it be");
+      }
+      add(
+          null,
+          context,
+          message,
+          also.andThen(tx -> tx.join(more -> job.noteStoredIn(id(), more))));
+      job.storedIn(id());
+    } catch (IOException | RuntimeException e) {
+      job.refused(e);
+      throw e;
+    }
+  }
+
+  private void add(
+      TransactionId transaction,
+      ConnectionContext context,
+      Message message,
+      Consumer<BrokerTransaction> more)
+      throws IOException {
+    if (!isNeeded()) {
+      return;
+    }
+    add(transaction, context, message, toStored(message), more);
+  }
+
+  private io.levee.store.Message toStored(Message message) throws IOException {
+    session.limits().requireSize(message);
+    mark(message);
+    return session.messages().toStored(message, laneOf(message));
+  }
+
+  /** Takes over a message that the broker had in another store. */
+  public final void copy(Message message, CopyBatch batch) throws IOException {
+    io.levee.store.Message stored = toStored(message);
+    batch.add(message.getSize(), tx -> tx.enqueue(place(), stored, OnDuplicate.KEEP_STORED));
+  }
+
+  /** Stores a message, and returns when its producer may be answered. */
+  public final void add(
+      TransactionId transaction,
+      ConnectionContext context,
+      Message message,
+      io.levee.store.Message stored,
+      Consumer<BrokerTransaction> more)
+      throws IOException {
+    session
+        .transactions()
+        .perform(
+            transaction,
+            durability(message.isResponseRequired()),
+            tx -> {
+              tx.add(
+                  this,
+                  message.getMessageId(),
+                  stored,
+                  outcome -> announce(context, message, outcome));
+              more.accept(tx);
+            });
+  }
+
+  private void announce(ConnectionContext context, Message message, Receipt.Outcome outcome) {
+    // A prepared branch leaves a duplicate out, and knows nothing of it at its commit.
+    boolean duplicate = outcome.status() != Status.APPLIED;
+    MessageId id = message.getMessageId();
+    outcome.position().ifPresent(id::setEntryLocator);
+    id.setFutureOrSequenceLong(
+        duplicate ? SEQUENCE_OF_DUPLICATE : outcome.position().orElseThrow().sequence());
+    added(context, message, duplicate);
+  }
+
+  @Override
+  public final Message getMessage(MessageId id) throws IOException {
+    Optional<StoredMessage> stored = find(id);
+    return stored.isEmpty() ? null : session.messages().toJms(stored.get()).orElse(null);
+  }
+
+  @Override
+  public void removeMessage(ConnectionContext context, MessageAck ack) throws IOException {
+    Optional<Position> position = locate(ack.getLastMessageId());
+    if (position.isEmpty()) {
+      return;
+    }
+    if (isOneWay(ack)) {
+      if (ack.getConsumerId() == null) {
+        dropped.add(position.get());
+      } else {
+        acknowledgements.take(tx -> tx.acknowledge(position.get()));
+      }
+      return;
+    }
+    try {
+      session
+          .transactions()
+          .perform(
+              ack.getTransactionId(),
+              durability(ack.isResponseRequired()),
+              tx -> tx.remove(position.get()));
+    } catch (IOException e) {
+      if (ack.getConsumerId() != null || !isHeld(e)) {
+        throw e;
+      }
+      // The broker itself drops it, and a purge would try again for ever.
+      session.transactions().prepared().dismiss(position.get());
+    }
+  }
+
+  /**
+   * Whether an acknowledgement counts at once, and nobody waits until it is written. What the
+   * broker drops by itself may be held by a prepared branch, and has to be tried then.
+   */
+  public final boolean isOneWay(MessageAck ack) {
+    return !ack.isInTransaction()
+        && !ack.isResponseRequired()
+        && (ack.getConsumerId() != null || session.transactions().prepared().isEmpty());
+  }
+
+  private static boolean isHeld(IOException e) {
+    return e.getCause() instanceof StoreException refusal && refusal.code() == Code.MESSAGE_HELD;
+  }
+
+  @Override
+  public final void updateMessage(Message message) throws IOException {
+    Optional<StoredMessage> stored = find(message.getMessageId());
+    if (stored.isEmpty()) {
+      if (!wasStored(message.getMessageId())) {
+        // Without the transaction that it was sent in, which the message still names.
+        add(null, null, message, tx -> {});
+      }
+      return;
+    }
+    Bytes header = session.messages().headerFor(stored.get(), message);
+    Position position = stored.get().position();
+    session
+        .transactions()
+        .perform(null, CommitDurability.SYNC, tx -> tx.updateHeader(position, header));
+  }
+
+  /** One that was here and is not was removed since, and must not come back. */
+  private boolean wasStored(MessageId id) {
+    return id.getEntryLocator() instanceof EarlyAddition soon
+        ? soon.isOf(place())
+        : id.getEntryLocator() instanceof Position position
+            && position.destinationId() == declared.id();
+  }
+
+  /** The broker calls this only when it removes the destination. */
+  @Override
+  public final void removeAllMessages(ConnectionContext context) throws IOException {
+    gate().ask(store -> store.remove(place()));
+  }
+
+  @Override
+  public final void recover(MessageRecoveryListener listener) throws Exception {
+    for (int lane = 0; lane < declared.options().lanes(); lane++) {
+      LaneScan scan = new LaneScan(this::page, lane, 0);
+      while (listener.hasSpace() && scan.advance(Integer.MAX_VALUE)) {
+        handOut(scan.current(), listener);
+      }
+    }
+  }
+
+  /**
+   * A range of messages apart from every cursor; or, without one of its own, the next page.
+   * ActiveMQ 6.1 neither has this method nor asks for it, so that nothing is overridden there.
+   */
+  @SuppressWarnings("MissingOverride")
+  public final void recoverMessages(MessageRecoveryContext wanted) throws Exception {
+    if (wanted.isUseIsolatedCursor()) {
+      new RangeRecovery(this, wanted).handOut(declared.options().lanes());
+    } else {
+      recoverNextMessages(wanted.getMaxMessageCountReturned(), wanted);
+    }
+  }
+
+  /**
+   * Gives a message to {@code listener}, unless it was removed meanwhile or is to be passed over.
+   *
+   * @return whether the listener took it
+   */
+  public final boolean handOut(StoredMessage stored, MessageRecoveryListener listener)
+      throws Exception {
+    Optional<Message> message = Optional.empty();
+    try {
+      message = session.messages().toJms(stored);
+    } catch (IOException | RuntimeException e) {
+      gate().unreadable(stored.position(), e);
+    }
+    if (message.isEmpty()) {
+      return false;
+    }
+    markHandedOut(message.get());
+    return listener.recoverMessage(message.get());
+  }
+
+  public final Page<StoredMessage> page(PageRequest request) throws IOException {
+    return read(store -> store.find(place()).isEmpty() ? NOTHING : store.browse(place(), request));
+  }
+
+  /** Where a message lies: as it says itself, or else as the store finds it by its name. */
+  public Optional<Position> locate(MessageId id) throws IOException {
+    if (id.getEntryLocator() instanceof Position position
+        && position.destinationId() == declared.id()) {
+      return Optional.of(position);
+    }
+    return read(store -> store.locate(place(), JmsMessages.identity(id)));
+  }
+
+  private Optional<StoredMessage> find(MessageId id) throws IOException {
+    Optional<Position> position = locate(id);
+    return position.isEmpty() ? Optional.empty() : read(store -> store.read(position.get()));
+  }
+
+  /** What a prepared branch will take is not there for anybody. */
+  @Override
+  public final int getMessageCount() throws IOException {
+    DestinationInfo figures = figures();
+    return asInt(figures.messageCount() - figures.heldCount());
+  }
+
+  /**
+   * The broker counts in integers; it shall start with more messages than that, too. Of messages
+   * that a branch is just taking away fewer are there than are held.
+   */
+  public static int asInt(long count) {
+    return (int) Math.max(0, Math.min(count, Integer.MAX_VALUE));
+  }
+
+  @Override
+  public final long getMessageSize() throws IOException {
+    DestinationInfo figures = figures();
+    return figures.messageBytes() - figures.heldBytes();
+  }
+
+  @Override
+  public final MessageStoreStatistics getMessageStoreStatistics() {
+    return statistics;
+  }
+
+  private DestinationInfo figures() throws IOException {
+    return read(store -> store.find(place())).orElseGet(this::removed);
+  }
+
+  /** For those who only look: a store that does not answer is reported by whoever works on it. */
+  private Optional<DestinationInfo> figuresIfAny() {
+    try {
+      return Optional.of(figures());
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  private DestinationInfo removed() {
+    return new DestinationInfo(place(), declared.id(), declared.options(), 0, 0, 0, 0, 0);
+  }
+
+  /**
+   * A synchronous request is answered when it survives a power cut, any other when it is written.
+   */
+  public static CommitDurability durability(boolean responseRequired) {
+    return responseRequired ? CommitDurability.SYNC : CommitDurability.BUFFERED;
+  }
+
+  @Override
+  public String toString() {
+    return getClass().getSimpleName() + "[" + place() + "]";
+  }
+}

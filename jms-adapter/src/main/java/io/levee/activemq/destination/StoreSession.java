@@ -1,0 +1,52 @@
+package io.levee.activemq.destination;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.cursor.QueueCursors;
+import io.levee.activemq.limit.DiskRoom;
+import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.queue.SendsInFlight;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
+import io.levee.activemq.xa.InDoubt;
+import io.levee.activemq.xa.PreparedBranches;
+
+/**
+ * One opening of the store, and what works on it until the adapter is stopped.
+ *
+ * @param gate the store
+ * @param messages turns the broker's messages into stored ones and back
+ * @param transactions the open and the prepared transactions
+ * @param cursors how far the queues have read
+ * @param sends the sends that are not written yet
+ * @param room whether the store takes new messages
+ * @param limits the size limits of messages and transactions
+ * @param earlyBodyBytes the largest body of a message that consumers may have while it is being
+ *     stored; negative when all are stored first
+ */
+public record StoreSession(
+    StoreGate gate,
+    JmsMessages messages,
+    TransactionStoreAdapter transactions,
+    QueueCursors cursors,
+    SendsInFlight sends,
+    DiskRoom room,
+    TransactionLimits limits,
+    long earlyBodyBytes) {
+
+  public static StoreSession over(
+      StoreGate gate, InDoubt inDoubt, TransactionLimits limits, long earlyBodyBytes) {
+    QueueCursors cursors = new QueueCursors();
+    PreparedBranches prepared = new PreparedBranches(gate, cursors);
+    TransactionStoreAdapter transactions =
+        new TransactionStoreAdapter(gate, prepared, inDoubt, limits);
+    return new StoreSession(
+        gate,
+        new JmsMessages(gate),
+        transactions,
+        cursors,
+        new SendsInFlight(),
+        new DiskRoom(gate),
+        limits,
+        earlyBodyBytes);
+  }
+}

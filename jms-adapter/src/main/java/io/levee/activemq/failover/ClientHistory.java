@@ -1,0 +1,107 @@
+package io.levee.activemq.failover;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.command.ConsumerId;
+import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.TransactionId;
+
+/**
+ * What the broker knows about one connection of a failover client, and about what the client may
+ * have lost with the connection before. Thread-safe.
+ */
+final class ClientHistory {
+
+  /**
+   * The state of a connection when it was lost.
+   *
+   * @param unacknowledged whether its consumers may have had unacknowledged messages
+   * @param open its transactions that were neither prepared nor complete
+   */
+  record Loss(boolean unacknowledged, Map<TransactionId, TransactionWork> open) {}
+
+  private final Map<ConsumerId, Subscription> consumers = new HashMap<>();
+  private final Map<TransactionId, TransactionWork> awaitingReplay = new HashMap<>();
+  private final boolean lossKnown;
+  private final boolean hadMessages;
+  private boolean replaying;
+  private boolean unseenMessages;
+  private boolean hasMessages;
+
+  /** {@code loss} is empty if this broker did not see the previous connection end. */
+  ClientHistory(boolean reconnect, Optional<Loss> loss) {
+    replaying = reconnect;
+    lossKnown = loss.isPresent();
+    hadMessages = loss.filter(Loss::unacknowledged).isPresent();
+    loss.ifPresent(known -> awaitingReplay.putAll(known.open()));
+  }
+
+  /** Whether messages that the consumer has not acknowledged outlive its connection. */
+  static boolean getsRedeliveries(ConsumerInfo info) {
+    return !info.isBrowser()
+        && !info.getDestination().isTemporary()
+        && (info.getDestination().isQueue() || info.isDurable());
+  }
+
+  /** Whether only its destinations can tell if a consumer that is added now had messages. */
+  synchronized boolean needsEvidence() {
+    return replaying && !lossKnown;
+  }
+
+  synchronized void consumerAdded(
+      ConsumerId id, Subscription subscription, boolean mayHaveReceived) {
+    consumers.put(id, subscription);
+    unseenMessages |= mayHaveReceived;
+  }
+
+  synchronized boolean tracks(ConsumerId id) {
+    return consumers.containsKey(id);
+  }
+
+  synchronized void consumerRemoved(ConsumerId id, boolean connectionLost) {
+    Subscription subscription = consumers.remove(id);
+    hasMessages |=
+        connectionLost && subscription != null && subscription.getDispatchedQueueSize() > 0;
+  }
+
+  /** Starts tracking a transaction. A client restores its consumers before its transactions. */
+  synchronized TransactionWork begin(TransactionId id) {
+    TransactionWork earlier = awaitingReplay.remove(id);
+    boolean mayHaveAcknowledged =
+        (replaying || earlier != null)
+            && !consumers.isEmpty()
+            && (unseenMessages || mayHaveLostInTransit(id));
+    return new TransactionWork(this, mayHaveAcknowledged, Optional.ofNullable(earlier));
+  }
+
+  /**
+   * A client begins a local transaction only to do something in it, so an unknown past is reason
+   * for doubt. An XA branch ends with a round trip: either its acknowledgements arrived, or the
+   * client rolls it back itself. Only connection consumers (resource adapters) fail to do that.
+   */
+  private boolean mayHaveLostInTransit(TransactionId id) {
+    return id.isLocalTransaction()
+        ? hadMessages || !lossKnown
+        : hadMessages
+            && consumers.keySet().stream().anyMatch(consumer -> consumer.getSessionId() < 0);
+  }
+
+  /** The client sent something that it does not replay, so what it begins from now on is new. */
+  synchronized void replayEnded() {
+    replaying = false;
+  }
+
+  /** What the next connection inherits; empty if this one ended before its own past was clear. */
+  synchronized Optional<Loss> lost(Map<TransactionId, TransactionWork> open) {
+    if (needsEvidence()) {
+      return Optional.empty();
+    }
+    Map<TransactionId, TransactionWork> all = new HashMap<>(open);
+    if (replaying) {
+      all.putAll(awaitingReplay);
+    }
+    return Optional.of(new Loss(hasMessages || (replaying && hadMessages), all));
+  }
+}

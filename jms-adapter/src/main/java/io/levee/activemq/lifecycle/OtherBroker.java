@@ -1,0 +1,64 @@
+package io.levee.activemq.lifecycle;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What becomes of a store that a broker of another name has written. The name of the last one lies
+ * beside the store, in the file {@value #FILE}, for an operator to read.
+ */
+public enum OtherBroker {
+  /** It is taken over, with a warning, and belongs to this broker from then on. */
+  ADOPT,
+  /** The broker does not start. */
+  REFUSE;
+
+  static final String FILE = "broker";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+
+  /** Refuses the broker {@code name}, which has the lock, if the store is another's. */
+  public void admit(String name, Path directory) throws IOException {
+    String before = lastIn(directory);
+    if (this == REFUSE && !before.isEmpty() && !before.equals(name)) {
+      throw new IOException(
+          "the store in %s belongs to the broker '%s', and this one is '%s'; correct the directory or the name, or set otherBroker to adopt"
+              .formatted(directory, before, name));
+    }
+  }
+
+  /** Notes that the broker {@code name} has opened the store, and warns if it was another's. */
+  public static void noteOpened(String name, Path directory) throws IOException {
+    String before = lastIn(directory);
+    if (before.equals(name)) {
+      return;
+    }
+    if (!before.isEmpty()) {
+      LOG.warn(
+          "The store in {} was the broker '{}'s and is '{}'s from now on. If that is not meant,"
+              + " stop this broker and correct its directory.",
+          directory,
+          before,
+          name);
+    }
+    note(name, directory.resolve(FILE));
+  }
+
+  private static String lastIn(Path directory) throws IOException {
+    Path file = directory.resolve(FILE);
+    return Files.exists(file) ? Files.readString(file).strip() : "";
+  }
+
+  /** On a full disk the broker starts all the same, and is told of next time. */
+  private static void note(String name, Path file) {
+    try {
+      Files.writeString(file, name + "\n");
+    } catch (IOException e) {
+      LOG.warn("The name of the broker cannot be noted in {}: {}", file, e.toString());
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.levee.activemq.lifecycle;
+
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.store.BranchInfo;
+import io.levee.store.CollectionInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.apache.activemq.util.IOHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes all messages before a broker starts. Scheduled ones stay, as they do with ActiveMQ's own
+ * stores; where there are none the whole directory goes, and so does a store that is damaged. One
+ * that does not open for another reason stays, and the broker does not start.
+ */
+public final class StartClean {
+
+  private static final Logger LOG = LoggerFactory.getLogger(StartClean.class);
+  private static final int PAGE = 100;
+
+  private StartClean() {}
+
+  /** Deletes what is in {@code place}; {@code opening} opens the store that is there. */
+  public static void run(Path place, Callable<MessageStore> opening) throws Exception {
+    boolean emptied = Files.exists(place.resolve("CURRENT")) && emptiedAroundJobs(place, opening);
+    if (!emptied && !IOHelper.deleteFile(place.toFile())) {
+      throw new IOException("cannot delete all of " + place.toAbsolutePath());
+    }
+  }
+
+  private static boolean emptiedAroundJobs(Path place, Callable<MessageStore> opening)
+      throws Exception {
+    try (MessageStore store = opening.call()) {
+      List<CollectionInfo> collections = store.collections().list();
+      if (collections.stream().noneMatch(StoredJobSchedulers::holdsJobs)) {
+        return false;
+      }
+      endBranches(store);
+      store.destinations().forEach(info -> store.remove(info.destination()));
+      store.topics().list().forEach(info -> store.topics().drop(info.name()));
+      return true;
+    } catch (IOException | StoreException e) {
+      Throwable refusal = e instanceof StoreException ? e : e.getCause();
+      if (!(refusal instanceof StoreException damage) || damage.code() != Code.CORRUPT) {
+        throw new IOException(
+            "the messages in " + place.toAbsolutePath() + " are not deleted: " + e.getMessage(), e);
+      }
+      LOG.warn("Also scheduled messages are deleted, for {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private static void endBranches(MessageStore store) {
+    List<BranchInfo> branches = store.dtx().list(0, PAGE).items();
+    while (!branches.isEmpty()) {
+      for (BranchInfo branch : branches) {
+        if (branch.state() == BranchInfo.State.PREPARED) {
+          store.dtx().rollback(branch.id());
+        } else {
+          store.dtx().forget(branch.id());
+        }
+      }
+      branches = store.dtx().list(0, PAGE).items();
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.levee.activemq.lifecycle;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How a broker that has its lock comes to its store. A program that is no broker may have the store
+ * open, as {@code levee check} does; a broker waits for that as it waits for another broker.
+ */
+public final class StoreOpening {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final long ASK_AGAIN_MILLIS = 500;
+
+  private final Path place;
+  private final StoreOptions options;
+
+  public StoreOpening(Path place, StoreOptions options) {
+    this.place = place;
+    this.options = options;
+  }
+
+  /**
+   * Refuses a directory that cannot be written. ActiveMQ's locker takes that for a lock that
+   * another broker has, and waits for ever.
+   */
+  public static void requireWritable(Path directory) throws IOException {
+    Path lock = directory.resolve("lock");
+    try {
+      Files.createDirectories(directory);
+      if (!Files.exists(lock)) {
+        createIfMissing(lock);
+      }
+    } catch (IOException e) {
+      throw notWritable(directory, e);
+    }
+    if (!Files.isWritable(directory) || !Files.isWritable(lock)) {
+      throw notWritable(directory, null);
+    }
+  }
+
+  private static void createIfMissing(Path lock) throws IOException {
+    try {
+      Files.createFile(lock);
+    } catch (FileAlreadyExistsException e) {
+      return; // another broker was faster
+    }
+  }
+
+  private static IOException notWritable(Path directory, IOException cause) {
+    return new IOException(
+        "the broker cannot write to %s%s; mount its disk for writing, or give the directory and the file lock in it to the broker's user"
+            .formatted(directory, cause == null ? "" : " (" + cause + ")"),
+        cause);
+  }
+
+  /** Opens the store, and makes one if there is none; or says why not. */
+  public MessageStore open() throws IOException {
+    return open(LevelDbMessageStore::open);
+  }
+
+  /** Opens a store that was there: where its disk is gone, none may be made in its place. */
+  public MessageStore openAgain() throws IOException {
+    return open(LevelDbMessageStore::openExisting);
+  }
+
+  private MessageStore open(BiFunction<Path, StoreOptions, LevelDbMessageStore> how)
+      throws IOException {
+    try {
+      LevelDbMessageStore store = how.apply(place, options);
+      store.makeWritesUninterruptible(); // the broker treats any exception as "not stored"
+      return store;
+    } catch (StoreException e) {
+      throw new IOException("the store in " + place + " does not open: " + e.getMessage(), e);
+    }
+  }
+
+  /** The same, but waits while another program has the store, until {@code givenUp}. */
+  public MessageStore openWhenFree(BooleanSupplier givenUp)
+      throws IOException, InterruptedException {
+    boolean told = false;
+    while (!givenUp.getAsBoolean()) {
+      try {
+        return open();
+      } catch (IOException e) {
+        if (!(e.getCause() instanceof StoreException refusal)
+            || refusal.code() != Code.DIRECTORY_LOCKED) {
+          throw e;
+        }
+        if (!told) {
+          LOG.warn("{}. This broker waits until it is free.", e.getMessage());
+          told = true;
+        }
+      }
+      TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
+    }
+    throw new IOException("the broker was stopped while it waited for the store in " + place);
+  }
+}

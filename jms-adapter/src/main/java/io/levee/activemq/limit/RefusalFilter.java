@@ -1,0 +1,139 @@
+package io.levee.activemq.limit;
+
+import io.levee.store.StoreException;
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.TransportConnection;
+import org.apache.activemq.command.Command;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.ProducerAck;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.state.ProducerState;
+import org.apache.activemq.wireformat.WireFormat;
+
+/**
+ * Reports refused sends and acknowledgements to the client as JMS exceptions.
+ *
+ * <p>The broker treats an {@link IOException} from an asynchronous command as a broken transport
+ * and drops the connection. A {@code failover:} client would then resend the command for ever.
+ */
+public final class RefusalFilter extends BrokerFilter {
+
+  private static final ThreadLocal<Boolean> SENDING = ThreadLocal.withInitial(() -> false);
+
+  public RefusalFilter(Broker next) {
+    super(next);
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    boolean nested = SENDING.get();
+    SENDING.set(true);
+    try {
+      super.send(producer, message);
+    } catch (Exception e) {
+      if (Refusals.find(e).isPresent()) {
+        releaseWindow(producer, message);
+        disconnectIfMqtt(producer.getConnectionContext(), e);
+      }
+      throw failed(producer.getConnectionContext(), message, message.getTransactionId(), e);
+    } finally {
+      SENDING.set(nested);
+    }
+  }
+
+  /**
+   * Called by the store with each failed send. When flow control defers an asynchronous send, the
+   * broker runs it later, outside the filter chain, and only logs a failure.
+   */
+  public static void reportIfDeferred(
+      ConnectionContext context, Message message, Exception failure) {
+    if (SENDING.get()) {
+      return;
+    }
+    if (message.isResponseRequired()) {
+      disconnectIfMqtt(context, failure);
+    } else if (report(context, failure)) {
+      context
+          .getConnection()
+          .dispatchAsync(new ProducerAck(message.getProducerId(), message.getSize()));
+    }
+  }
+
+  /**
+   * MQTT 3.1 has no negative acknowledgement, and the broker confirms a publish that failed. Only a
+   * closed connection tells the publisher that it still owns the message.
+   */
+  private static void disconnectIfMqtt(ConnectionContext context, Exception failure) {
+    if (context != null
+        && context.getConnection() instanceof TransportConnection client
+        && isMqtt(client.getTransport().getWireFormat())) {
+      Refusals.find(failure)
+          .ifPresent(
+              refusal -> client.serviceException(new IOException(refusal.getMessage(), refusal)));
+    }
+  }
+
+  /** By name, because the broker's MQTT module is optional. */
+  private static boolean isMqtt(WireFormat format) {
+    return format != null && format.getClass().getSimpleName().equals("MQTTWireFormat");
+  }
+
+  /**
+   * Sends a refusal to the client's exception listener.
+   *
+   * @return false if {@code failure} is no refusal, or if there is no client
+   */
+  public static boolean report(ConnectionContext context, Throwable failure) {
+    Optional<StoreException> refusal = Refusals.find(failure);
+    if (refusal.isPresent()
+        && context != null
+        && context.getConnection() instanceof TransportConnection client) {
+      client.serviceException(Refusals.toJms(refusal.get()));
+      return true;
+    }
+    return false;
+  }
+
+  @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    try {
+      super.acknowledge(consumer, ack);
+    } catch (Exception e) {
+      throw failed(consumer.getConnectionContext(), ack, ack.getTransactionId(), e);
+    }
+  }
+
+  /** A producer with {@code producerWindowSize} would block once refused messages fill it. */
+  private static void releaseWindow(ProducerBrokerExchange producer, Message message) {
+    ProducerState state = producer.getProducerState();
+    if (!message.isResponseRequired() && state != null && state.getInfo().getWindowSize() > 0) {
+      producer
+          .getConnectionContext()
+          .getConnection()
+          .dispatchAsync(new ProducerAck(state.getInfo().getProducerId(), message.getSize()));
+    }
+  }
+
+  /**
+   * A client that waits for the reply decides itself whether to commit. Any other may commit before
+   * it hears of the failure. In a local transaction, failures outside the store are left to the
+   * broker's {@code rollbackOnlyOnAsyncException}.
+   */
+  private Exception failed(
+      ConnectionContext context, Command command, TransactionId id, Exception failure) {
+    Optional<Exception> refusal = Refusals.find(failure).map(Refusals::toJms);
+    if (id != null
+        && !command.isResponseRequired()
+        && (id.isXATransaction() || refusal.isPresent() || failure instanceof IOException)) {
+      WholeTransactions.find(this, context, id).ifPresent(open -> open.setRollbackOnly(failure));
+    }
+    return refusal.orElse(failure);
+  }
+}

@@ -1,0 +1,70 @@
+package io.levee.activemq.limit;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreStatus;
+import java.io.IOException;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.command.Message;
+
+/**
+ * Applies the store's limits to a scheduled message when it is sent. The broker stores it only
+ * after its transaction has committed, and enqueues it when it is due: too late to refuse it.
+ */
+public final class ScheduledSendLimits extends BrokerFilter {
+
+  private final LeveePersistenceAdapter adapter;
+  private final boolean storesJobs;
+
+  public ScheduledSendLimits(Broker next, LeveePersistenceAdapter adapter) {
+    super(next);
+    this.adapter = adapter;
+    this.storesJobs = next.getBrokerService().getJobSchedulerStore() instanceof StoredJobSchedulers;
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    if (isScheduled(message)) {
+      if (message.isPersistent()) {
+        adapter.limits().requireSize(message);
+      }
+      if (storesJobs) {
+        requireRoomForJob(message);
+      }
+    }
+    super.send(producer, message);
+  }
+
+  private static boolean isScheduled(Message message) throws IOException {
+    return message.getProperty(ScheduledMessage.AMQ_SCHEDULED_ID) == null
+        && (message.getProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY) != null
+            || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD) != null
+            || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_CRON) != null);
+  }
+
+  private void requireRoomForJob(Message message) throws IOException {
+    long bytes = message.getSize();
+    long limit =
+        Math.min(adapter.options().maxValueBytes(), adapter.options().maxTransactionBytes());
+    if (bytes > limit) {
+      throw Refusals.of(
+          Code.VALUE_TOO_LARGE,
+          "Cannot schedule a message of %d bytes: the limit is %d (64 MiB, or maxTransactionSize if lower). Send less, or send it without a delay."
+              .formatted(bytes, limit));
+    }
+    if (!message.isInTransaction()) {
+      return; // the store itself refuses in time
+    }
+    StoreStatus disk = adapter.gate().ask(store -> store.status());
+    if (disk.usableDiskBytes() - 2 * bytes < DiskRoom.wanted(disk)) {
+      throw Refusals.of(
+          Code.DISK_RESERVE,
+          "Cannot schedule a message of %d bytes: the disk has %d bytes free and must keep %d. Free some space."
+              .formatted(bytes, disk.usableDiskBytes(), DiskRoom.wanted(disk)));
+    }
+  }
+}

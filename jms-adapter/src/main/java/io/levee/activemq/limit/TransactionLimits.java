@@ -1,0 +1,94 @@
+package io.levee.activemq.limit;
+
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.util.function.LongSupplier;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.util.ByteSequence;
+
+/**
+ * The size limits of messages and transactions.
+ *
+ * @param maxBodyBytes the {@code maxMessageSize} property
+ * @param maxBatchBytes the {@code maxTransactionSize} property
+ * @param brokerMemoryBytes the memory that the broker accounts to messages at the moment
+ */
+public record TransactionLimits(
+    long maxBodyBytes, long maxBatchBytes, LongSupplier brokerMemoryBytes) {
+
+  /** What the store counts for an enqueue besides header and body. Others count half. */
+  private static final long ENQUEUE_BYTES = 256;
+
+  /** Measured peak heap of a commit, per byte counted above. */
+  private static final double HEAP_PER_BATCH_BYTE = 3.5;
+
+  /** More than above, because the second phase also reads the prepared records back. */
+  private static final double HEAP_PER_BRANCH_BYTE = 4.4;
+
+  /** The broker's own heap, apart from messages. */
+  private static final long BASE_HEAP_BYTES = 32 << 20;
+
+  /** A batch up to the size of an ordinary group commit is never refused for lack of heap. */
+  private static final long ORDINARY_BATCH_BYTES = 4 << 20;
+
+  /** Checked at the send, so that the sender hears of it and not only the commit. */
+  public void requireSize(Message message) throws IOException {
+    message.beforeMarshall(null);
+    ByteSequence content = message.getContent();
+    if (content != null && content.getLength() > maxBodyBytes) {
+      throw Refusals.of(
+          Code.MESSAGE_TOO_LARGE,
+          "Cannot store a body of %d bytes in %s: the limit is %d. Send less, or raise maxMessageSize."
+              .formatted(content.getLength(), message.getDestination(), maxBodyBytes));
+    }
+  }
+
+  /**
+   * Refuses a final batch that is over the limit.
+   *
+   * @param payloadBytes the headers and bodies that were not written ahead
+   * @return the size of the batch
+   */
+  public long requireBatchSize(int sends, int otherOperations, long payloadBytes) {
+    long bytes = sends * ENQUEUE_BYTES + otherOperations * ENQUEUE_BYTES / 2 + payloadBytes;
+    if (bytes > maxBatchBytes) {
+      throw new StoreException(
+          Code.TRANSACTION_TOO_LARGE,
+          "Committing %d operations needs a batch of %d bytes; the limit is %d. Commit more often, or raise maxTransactionSize (up to 512mb)."
+              .formatted(sends + otherOperations, bytes, maxBatchBytes));
+    }
+    return bytes;
+  }
+
+  /** An {@link OutOfMemoryError} in the committer would stop the broker. */
+  public void requireHeapForBatch(int operations, long bytes, boolean twoPhase) {
+    if (bytes > ORDINARY_BATCH_BYTES) {
+      double factor = twoPhase ? HEAP_PER_BRANCH_BYTE : HEAP_PER_BATCH_BYTE;
+      requireHeap(operations, (long) (bytes * factor));
+    }
+  }
+
+  public void requireHeap(int operations, long needed) {
+    // Both estimates are cautious: the JVM counts garbage, and the broker counts shared bodies
+    // once per queue. A full collection is the last resort before a refusal.
+    long unaccounted =
+        Runtime.getRuntime().maxMemory() - BASE_HEAP_BYTES - brokerMemoryBytes.getAsLong();
+    if (needed <= freeHeap() || 2 * needed <= unaccounted) {
+      return;
+    }
+    System.gc();
+    long free = freeHeap();
+    if (needed > free) {
+      throw new StoreException(
+          Code.TRANSACTION_TOO_LARGE,
+          "Committing %d operations needs about %d MiB of heap; the broker has %d MiB free. Commit more often, or raise the broker's -Xmx."
+              .formatted(operations, needed >> 20, free >> 20));
+    }
+  }
+
+  private static long freeHeap() {
+    Runtime jvm = Runtime.getRuntime();
+    return jvm.maxMemory() - jvm.totalMemory() + jvm.freeMemory();
+  }
+}

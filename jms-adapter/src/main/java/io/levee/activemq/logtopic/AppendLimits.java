@@ -1,0 +1,68 @@
+package io.levee.activemq.logtopic;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.limit.TransactionLimits;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.topic.TopicMessage;
+import java.io.IOException;
+import java.util.function.LongSupplier;
+import org.apache.activemq.command.Message;
+
+/** The limits of one message in a log topic, which stores it whole instead of streaming it. */
+public final class AppendLimits {
+
+  /** Measured peak heap per message byte, with a margin. */
+  static final long HEAP_PER_APPENDED_BYTE = 5;
+
+  /** A staged message is also read back. */
+  static final long HEAP_PER_STAGED_BYTE = 7;
+
+  /** An ordinary group commit needs this much, so it is never refused. */
+  private static final long ORDINARY_HEAP_BYTES = 14 << 20;
+
+  /** More than the names, keys and reader position that a move commits with a message. */
+  private static final long MOVE_OVERHEAD_BYTES = 64 << 10;
+
+  private final LeveePersistenceAdapter adapter;
+  private final LongSupplier brokerMemoryBytes;
+
+  public AppendLimits(LeveePersistenceAdapter adapter, LongSupplier brokerMemoryBytes) {
+    this.adapter = adapter;
+    this.brokerMemoryBytes = brokerMemoryBytes;
+  }
+
+  /** Refuses a message before it is copied for the first time. */
+  void require(Message message) throws IOException {
+    message.beforeMarshall(null);
+    if (message.getContent() != null) {
+      adapter
+          .gate()
+          .tell(store -> requireHeap(message.getContent().getLength() * HEAP_PER_APPENDED_BYTE));
+    }
+  }
+
+  /** A staged message is moved after its transaction has committed: too late to refuse it. */
+  void requireMovable(String topic, TopicMessage message) {
+    long limit = adapter.options().maxTransactionBytes() - MOVE_OVERHEAD_BYTES;
+    if (message.size() > limit) {
+      throw new StoreException(
+          Code.TRANSACTION_TOO_LARGE,
+          "Cannot append a message of %d bytes to %s in a transaction: the limit is %d. Send less, or raise maxTransactionSize."
+              .formatted(message.size(), topic, limit));
+    }
+  }
+
+  /** Running out of memory in the committer would stop the broker. */
+  void requireHeap(long needed) {
+    if (needed > ORDINARY_HEAP_BYTES) {
+      limits().requireHeap(1, needed);
+    }
+  }
+
+  /** Without a batch limit: the store checks that against the actual size. */
+  private TransactionLimits limits() {
+    return new TransactionLimits(
+        adapter.options().maxBodyBytes(), Long.MAX_VALUE, brokerMemoryBytes);
+  }
+}

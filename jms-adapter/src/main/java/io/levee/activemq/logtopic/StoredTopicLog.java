@@ -1,0 +1,311 @@
+package io.levee.activemq.logtopic;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.TopicLogPolicy;
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.Refusals;
+import io.levee.activemq.replay.MessageLog;
+import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Seek;
+import io.levee.store.topic.StoredTopicMessage;
+import io.levee.store.topic.TopicInfo;
+import io.levee.store.topic.TopicInfo.ReaderInfo;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
+import io.levee.store.topic.TopicPage;
+import jakarta.jms.JMSException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.apache.activemq.advisory.AdvisorySupport;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.filter.DestinationMap;
+import org.apache.activemq.store.InlineListenableFuture;
+import org.apache.activemq.store.ListenableFuture;
+import org.apache.activemq.store.ProxyTopicMessageStore;
+import org.apache.activemq.store.TopicMessageStore;
+import org.apache.activemq.transaction.Transaction;
+import org.apache.activemq.util.ByteSequence;
+
+/**
+ * The log of the broker's topics in the adapter's store. The topic {@code news} of the broker is
+ * {@code topic://news} there. The value of a message is its content, and the rest of it a header.
+ */
+public final class StoredTopicLog implements MessageLog {
+
+  private static final String JMS_HEADER = "jms";
+
+  private final AppendLimits limits;
+  private final LeveePersistenceAdapter adapter;
+  private final StagedAppends staged;
+  private final DestinationMap policies = new DestinationMap();
+
+  public StoredTopicLog(
+      LeveePersistenceAdapter adapter, List<TopicLogPolicy> policies, AppendLimits limits) {
+    this.limits = limits;
+    this.adapter = adapter;
+    this.staged = new StagedAppends(adapter, limits);
+    policies.forEach(policy -> this.policies.put(policy.getDestination(), policy));
+  }
+
+  @Override
+  public boolean keeps(ActiveMQDestination topic) {
+    return topic.isTopic()
+        && !topic.isTemporary()
+        && !AdvisorySupport.isAdvisoryTopic(topic)
+        && policies.chooseValue(topic) != null;
+  }
+
+  @Override
+  public List<ActiveMQDestination> topics() throws IOException {
+    return adapter.gate().ask(store -> store.topics().list()).stream()
+        .map(TopicInfo::name)
+        .filter(name -> name.startsWith(ActiveMQDestination.TOPIC_QUALIFIED_PREFIX))
+        .map(name -> ActiveMQDestination.createDestination(name, ActiveMQDestination.TOPIC_TYPE))
+        .filter(this::keeps)
+        .toList();
+  }
+
+  private TopicLogPolicy policy(ActiveMQDestination topic) {
+    return (TopicLogPolicy) policies.chooseValue(topic);
+  }
+
+  @Override
+  public void open(ActiveMQDestination topic) throws IOException {
+    TopicOptions options = policy(topic).options();
+    adapter
+        .gate()
+        .tell(
+            store -> {
+              Optional<TopicInfo> there = store.topics().find(name(topic));
+              if (there.isEmpty()) {
+                store.topics().create(name(topic), options);
+              } else if (!there.get().options().equals(options)) {
+                store.topics().alter(name(topic), options);
+              }
+            });
+  }
+
+  static String name(ActiveMQDestination topic) {
+    return topic.getQualifiedName();
+  }
+
+  @Override
+  public CompletableFuture<Void> append(Message message) throws IOException {
+    TransactionId transaction = message.getTransactionId();
+    if (transaction == null) {
+      return appendNow(message);
+    }
+    TopicMessage logged = logged(message);
+    adapter
+        .transactions()
+        .perform(
+            transaction,
+            null,
+            tx -> tx.join(more -> more.append(name(message.getDestination()), logged)));
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void appendAtCommit(Message message, Transaction transaction, Runnable published)
+      throws IOException {
+    staged.append(transaction, name(message.getDestination()), logged(message), published);
+  }
+
+  @Override
+  public TopicMessageStore appendingOnAdd(TopicMessageStore store, Consumer<Message> appended) {
+    TopicStoreAdapter topic = (TopicStoreAdapter) store;
+    return new ProxyTopicMessageStore(store) {
+      @Override
+      public ListenableFuture<Object> asyncAddTopicMessage(
+          ConnectionContext context, Message message, boolean canOptimize) throws IOException {
+        if (message.isInTransaction()) {
+          return super.asyncAddTopicMessage(context, message, canOptimize);
+        }
+        TopicMessage entry;
+        try {
+          entry = logged(message);
+        } catch (IOException e) {
+          reportIfDeferred(context, message, e);
+          throw e;
+        }
+        AtomicBoolean joined = new AtomicBoolean();
+        topic.addMessage(
+            context,
+            message,
+            tx -> {
+              tx.join(more -> more.append(name(message.getDestination()), entry));
+              joined.set(true);
+            });
+        if (joined.get()) {
+          appended.accept(message);
+        }
+        return new InlineListenableFuture();
+      }
+    };
+  }
+
+  @Override
+  public void recover() throws IOException {
+    staged.recover();
+  }
+
+  @Override
+  public boolean publishPending() {
+    return staged.retry();
+  }
+
+  @Override
+  public Optional<JMSException> asRefusal(Throwable failure) {
+    return Refusals.find(failure).map(Refusals::toJms);
+  }
+
+  @Override
+  public void reportIfDeferred(ConnectionContext context, Message message, IOException failure) {
+    RefusalFilter.reportIfDeferred(context, message, failure);
+  }
+
+  private CompletableFuture<Void> appendNow(Message message) throws IOException {
+    List<TopicMessage> logged = List.of(logged(message));
+    boolean confirmed = message.isPersistent() && message.isResponseRequired();
+    CommitDurability durability = DestinationStore.durability(confirmed);
+    StoreGate gate = adapter.gate();
+    CompletableFuture<Void> appended =
+        gate.ask(
+                store ->
+                    store
+                        .topics()
+                        .get(name(message.getDestination()))
+                        .appendAsync(logged, durability))
+            .<Void>thenApply(done -> null)
+            .exceptionallyAsync(refusal -> refused(gate, refusal));
+    FiredJob.current().ifPresent(job -> await(job, appended));
+    return appended;
+  }
+
+  /** Nobody else would tell a scheduled job that it has to be fired again. */
+  private static void await(FiredJob job, CompletableFuture<Void> appended) {
+    try {
+      appended.join();
+    } catch (CompletionException e) {
+      job.refused(e);
+    }
+  }
+
+  /** Through the gate, so that the broker hears of a store that has failed. */
+  private static Void refused(StoreGate gate, Throwable refusal) {
+    try {
+      gate.tell(
+          store -> {
+            throw refusal.getCause() instanceof StoreException e
+                ? e
+                : new CompletionException(refusal);
+          });
+      return null;
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  /** What the log keeps of a message. */
+  private TopicMessage logged(Message message) throws IOException {
+    limits.require(message);
+    Bytes header = adapter.messages().header(message); // before the content, which it marshals
+    ByteSequence content = message.getContent();
+    Bytes value =
+        content == null
+            ? Bytes.EMPTY
+            : Bytes.copyOf(content.getData(), content.getOffset(), content.getLength());
+    TopicMessage logged =
+        TopicMessage.of(value).withHeader(JMS_HEADER, header).withEventAt(message.getTimestamp());
+    // A dead letter is never a resend, but each subscription that gives a message up sends one.
+    if (!DeadLetterSends.isUnderWay()) {
+      logged = logged.withDeduplicationKey(deduplicationKey(message));
+    }
+    return policy(message.getDestination()).key(message).map(logged::withKey).orElse(logged);
+  }
+
+  /**
+   * Equal only for a message and its resend. AMQP applications choose the text of an id, so the key
+   * is the producer and its sequence. Copies that are forwarded through different destinations
+   * share both. Their origin is hashed because a key's length is limited.
+   */
+  private static Bytes deduplicationKey(Message message) {
+    String id = message.getMessageId().toProducerKey();
+    ActiveMQDestination origin = message.getOriginalDestination();
+    return Bytes.utf8(
+        origin == null
+            ? id
+            : id + "@" + UUID.nameUUIDFromBytes(Bytes.utf8(name(origin)).toArray()));
+  }
+
+  @Override
+  public TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException {
+    return adapter.gate().ask(store -> store.topics().get(name(topic)).read(after, limit));
+  }
+
+  @Override
+  public OptionalLong place(ActiveMQDestination topic, String consumer) throws IOException {
+    return readers(topic).stream()
+        .filter(reader -> reader.name().equals(consumer))
+        .mapToLong(ReaderInfo::position)
+        .findFirst();
+  }
+
+  @Override
+  public void keepPlace(ActiveMQDestination topic, String consumer, long position)
+      throws IOException {
+    adapter
+        .gate()
+        .tell(
+            store -> {
+              StoreTransaction move = store.begin();
+              move.seek(name(topic), consumer, Seek.after(position));
+              move.commit(CommitDurability.BUFFERED);
+            });
+  }
+
+  @Override
+  public void forgetPlace(ActiveMQDestination topic, String consumer) throws IOException {
+    adapter.gate().tell(store -> store.topics().get(name(topic)).reader(consumer).remove());
+  }
+
+  @Override
+  public List<String> places(ActiveMQDestination topic) throws IOException {
+    return readers(topic).stream().map(ReaderInfo::name).toList();
+  }
+
+  private List<ReaderInfo> readers(ActiveMQDestination topic) throws IOException {
+    return adapter.gate().ask(store -> store.topics().get(name(topic)).info().readers());
+  }
+
+  @Override
+  public Message restore(StoredTopicMessage stored) throws IOException {
+    Bytes header = stored.message().headers().get(JMS_HEADER);
+    if (header == null) {
+      throw new IOException(
+          "the message at position " + stored.position() + " was not appended by a broker");
+    }
+    return adapter
+        .messages()
+        .unmarshal(header, new ByteArrayInputStream(stored.message().value().toArray()));
+  }
+}

@@ -1,0 +1,45 @@
+package io.levee.activemq.migration;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.store.CommitDurability;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
+import java.io.IOException;
+import java.util.function.Consumer;
+
+/**
+ * What is copied into a store, in transactions of a good size. They survive a power cut when the
+ * store was flushed, and not before.
+ */
+public final class CopyBatch {
+
+  private static final int MAX_OPERATIONS = 1_000;
+  private static final long MAX_BYTES = 4 << 20;
+
+  private final StoreGate gate;
+  private StoreTransaction transaction;
+  private long bytes;
+
+  CopyBatch(StoreGate gate) throws IOException {
+    this.gate = gate;
+    this.transaction = gate.ask(MessageStore::begin);
+  }
+
+  /** Does {@code work} of about so many bytes, now or with the next {@link #commit}. */
+  public void add(long workBytes, Consumer<StoreTransaction> work) throws IOException {
+    gate.tell(store -> work.accept(transaction));
+    bytes += workBytes;
+    if (transaction.size() >= MAX_OPERATIONS || bytes >= MAX_BYTES) {
+      commit();
+    }
+  }
+
+  /** Returns when the store has all that was added. */
+  void commit() throws IOException {
+    if (transaction.size() > 0) {
+      gate.tell(store -> transaction.commit(CommitDurability.BUFFERED));
+      transaction = gate.ask(MessageStore::begin);
+      bytes = 0;
+    }
+  }
+}

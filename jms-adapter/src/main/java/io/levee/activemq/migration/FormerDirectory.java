@@ -1,0 +1,144 @@
+package io.levee.activemq.migration;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.io.Writer;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * The directory of a KahaDB, or of several in one. Once that was copied the file {@value #COPIED}
+ * lies in it, a properties file:
+ *
+ * <pre>
+ * target    the store that it was copied to
+ * checksum  of what was copied
+ * changed   when that was last changed, in milliseconds since 1970, to save looking through it
+ * </pre>
+ *
+ * @param path where it is; it may be missing
+ */
+record FormerDirectory(Path path) {
+
+  static final String COPIED = "copied-to-levee";
+
+  private static final Pattern JOURNAL = Pattern.compile("db-(\\d+)\\.log");
+  private static final int CHUNK = 1 << 20;
+
+  /** Whether there is anything: KahaDB would make an empty store where there is none. */
+  boolean isUsed() throws IOException {
+    return !newestJournals().isEmpty();
+  }
+
+  /** The last journal of each KahaDB. Whoever opens one writes to that. */
+  private List<Path> newestJournals() throws IOException {
+    List<Path> newest = new ArrayList<>();
+    List<Path> directories = new ArrayList<>(listed(path)); // mKahaDB has one for each
+    directories.add(path);
+    for (Path directory : directories) {
+      listed(directory).stream()
+          .filter(file -> number(file) >= 0)
+          .max(Comparator.comparingLong(FormerDirectory::number))
+          .ifPresent(newest::add);
+    }
+    return newest;
+  }
+
+  /** In the order of their names; nothing where there is no directory. */
+  private static List<Path> listed(Path directory) throws IOException {
+    if (!Files.isDirectory(directory) || directory.endsWith("lost+found")) { // a file system's own
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted().toList();
+    }
+  }
+
+  private static long number(Path file) {
+    Matcher journal = JOURNAL.matcher(file.getFileName().toString());
+    return journal.matches() ? Long.parseLong(journal.group(1)) : -1;
+  }
+
+  /** What tells its contents from others, wherever the directory lies. */
+  String checksum() throws IOException {
+    CRC32C sum = new CRC32C();
+    for (Path journal : newestJournals()) {
+      sum.update(path.relativize(journal).toString().getBytes(StandardCharsets.UTF_8));
+      add(journal, sum);
+    }
+    return Long.toHexString(sum.getValue());
+  }
+
+  private static void add(Path file, CRC32C sum) throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(CHUNK);
+    try (FileChannel channel = FileChannel.open(file)) {
+      while (channel.read(chunk) >= 0) {
+        sum.update(chunk.flip());
+        chunk.clear();
+      }
+    }
+  }
+
+  private String changedAtMillis() throws IOException {
+    long newest = 0;
+    for (Path journal : newestJournals()) {
+      newest = Math.max(newest, Files.getLastModifiedTime(journal).toMillis());
+    }
+    return String.valueOf(newest);
+  }
+
+  private Properties mark() throws IOException {
+    Properties mark = new Properties();
+    Path file = path.resolve(COPIED);
+    if (Files.exists(file)) {
+      try (Reader in = Files.newBufferedReader(file)) {
+        mark.load(in);
+      }
+    }
+    return mark;
+  }
+
+  /** Where it was copied to; empty when it was not, or was used since. */
+  Optional<String> target() throws IOException {
+    Properties mark = mark();
+    String checksum = mark.getProperty("checksum");
+    return checksum != null && isStill(checksum)
+        ? Optional.of(mark.getProperty("target", "another store"))
+        : Optional.empty();
+  }
+
+  /** Whether it has what it had when this was its checksum. */
+  boolean isStill(String checksum) throws IOException {
+    return isMarked(checksum) || checksum.equals(checksum());
+  }
+
+  /** Whether it says itself that this was copied, and nobody has touched it since. */
+  boolean isMarked(String checksum) throws IOException {
+    Properties mark = mark();
+    return checksum.equals(mark.getProperty("checksum"))
+        && changedAtMillis().equals(mark.getProperty("changed"));
+  }
+
+  /** Notes that what has this checksum was copied to {@code target}. */
+  void mark(String checksum, Path target) throws IOException {
+    Properties mark = new Properties();
+    mark.setProperty("target", target.toString());
+    mark.setProperty("checksum", checksum);
+    mark.setProperty("changed", changedAtMillis());
+    try (Writer out = Files.newBufferedWriter(path.resolve(COPIED))) {
+      mark.store(out, "What is here was copied. Delete this file to have it copied again.");
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.levee.activemq.migration;
+
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.store.Bytes;
+import io.levee.store.MessageIdentity;
+import io.levee.store.Position;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.SubscriptionInfo;
+import org.apache.activemq.store.TopicMessageStore;
+
+/**
+ * Copies a topic with its durable subscriptions, each of which waits for the same messages then.
+ *
+ * <p>A subscription of ours starts behind what its topic has. So each is made right before the
+ * first message that it waits for is copied, and is given all that come after; mostly that is it.
+ * One that has taken later messages before earlier ones, or has a selector, is gone through once
+ * more: KahaDB counts no messages that a selector left out, and hands them out again all the same.
+ */
+final class TopicCopy {
+
+  private static final int SETTLE_BYTES = 64;
+
+  private final TopicMessageStore from;
+  private final TopicStoreAdapter to;
+  private final CopyBatch batch;
+  private final CopyProgress progress;
+  private boolean anyBegun;
+
+  TopicCopy(TopicMessageStore from, TopicStoreAdapter to, CopyBatch batch, CopyProgress progress) {
+    this.from = from;
+    this.to = to;
+    this.batch = batch;
+    this.progress = progress;
+  }
+
+  void run() throws Exception {
+    List<SubscriptionInfo> pending = new ArrayList<>();
+    List<SubscriptionInfo> settled = new ArrayList<>();
+    Map<MessageId, List<SubscriptionInfo>> waiting = new HashMap<>();
+    for (SubscriptionInfo subscription : from.getAllSubscriptions()) {
+      MessageId first = firstPending(subscription);
+      if (first == null) {
+        settled.add(subscription);
+      } else {
+        pending.add(subscription);
+        waiting.computeIfAbsent(first, id -> new ArrayList<>()).add(subscription);
+      }
+    }
+    from.recover(new CopyListener(message -> copy(message, waiting)));
+    batch.commit();
+    if (!waiting.isEmpty()) {
+      throw disagreement("has subscriptions that wait for messages which it does not have");
+    }
+    begin(settled);
+    for (SubscriptionInfo subscription : pending) {
+      settleWhatItHasTaken(subscription);
+    }
+  }
+
+  /**
+   * Null when it waits for nothing. KahaDB would hand out to one with {@code noLocal} what its own
+   * connection has sent, which only the count leaves out. When it waits for others' as well, it is
+   * given its own with them, as by KahaDB.
+   */
+  private MessageId firstPending(SubscriptionInfo subscription) throws Exception {
+    if (subscription.isNoLocal()
+        && from.getMessageCount(subscription.getClientId(), subscription.getSubscriptionName())
+            == 0) {
+      return null;
+    }
+    List<MessageId> first = new ArrayList<>();
+    from.recoverNextMessages(
+        subscription.getClientId(),
+        subscription.getSubscriptionName(),
+        1,
+        new CopyListener(message -> first.add(message.getMessageId())));
+    from.resetBatching(subscription.getClientId(), subscription.getSubscriptionName());
+    return first.isEmpty() ? null : first.get(0);
+  }
+
+  private void copy(Message message, Map<MessageId, List<SubscriptionInfo>> waiting)
+      throws Exception {
+    List<SubscriptionInfo> beginning = waiting.remove(message.getMessageId());
+    if (beginning != null) {
+      batch.commit();
+      begin(beginning);
+    }
+    if (anyBegun) {
+      to.copy(message, batch);
+      progress.message();
+    }
+  }
+
+  private void begin(List<SubscriptionInfo> subscriptions) throws IOException {
+    for (SubscriptionInfo subscription : subscriptions) {
+      to.addSubscription(subscription, false);
+      progress.subscription();
+      anyBegun = true;
+    }
+  }
+
+  private void settleWhatItHasTaken(SubscriptionInfo subscription) throws Exception {
+    String client = subscription.getClientId();
+    String name = subscription.getSubscriptionName();
+    CopySelector selector = CopySelector.of(subscription);
+    if (selector.takesAll()
+        && to.getMessageCount(client, name) == from.getMessageCount(client, name)) {
+      return;
+    }
+    Bytes stored = JmsSubscriptions.name(subscription);
+    LaneScan copied = to.pending(stored, 0);
+    int[] kept = new int[1];
+    from.recoverSubscription(
+        client,
+        name,
+        new CopyListener(
+            message -> {
+              progress.requireGoingOn();
+              if (selector.takes(message)) {
+                settleUpTo(message, copied, stored);
+                kept[0]++;
+              }
+            }));
+    while (copied.advance(Integer.MAX_VALUE)) {
+      settle(copied.current().position(), stored);
+    }
+    batch.commit();
+    if (to.getMessageCount(client, name) != kept[0]) {
+      throw disagreement(
+          "has %d messages for %s:%s, and %d of them were copied"
+              .formatted(kept[0], client, name, to.getMessageCount(client, name)));
+    }
+  }
+
+  /** Settles what lies before {@code message}, which the subscription waits for. */
+  private void settleUpTo(Message message, LaneScan copied, Bytes subscription) throws IOException {
+    MessageIdentity wanted = JmsMessages.identity(message.getMessageId());
+    while (copied.advance(Integer.MAX_VALUE)) {
+      if (copied.current().identity().orElseThrow().equals(wanted)) {
+        return;
+      }
+      settle(copied.current().position(), subscription);
+    }
+  }
+
+  private void settle(Position position, Bytes subscription) throws IOException {
+    batch.add(SETTLE_BYTES, tx -> tx.settle(to.place(), subscription, position.sequence()));
+  }
+
+  private IOException disagreement(String what) {
+    return new IOException("topic " + to.place().name() + " " + what);
+  }
+}

@@ -1,0 +1,41 @@
+package io.levee.activemq.queue;
+
+import io.levee.activemq.cursor.PriorityBand;
+import io.levee.store.Position;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/**
+ * For each lane of a queue, the highest sequence that the broker's cursor may have had, from a page
+ * or from its cache. Unlike {@link io.levee.activemq.cursor.QueueCursor} it never moves back.
+ * Lock-free, because the commit thread updates it.
+ */
+final class DeliveredWatermark {
+
+  private final AtomicLongArray lanes = new AtomicLongArray(PriorityBand.SERVED.length);
+  private final AtomicLong lastAnnounced = new AtomicLong();
+
+  /** The queue was told of a new entry, which it may or may not cache. */
+  void announced(long sequence) {
+    lastAnnounced.accumulateAndGet(sequence, Math::max);
+  }
+
+  void raise(Position position) {
+    lanes.accumulateAndGet(position.lane(), position.sequence(), Math::max);
+  }
+
+  void raiseAll(long sequence) {
+    for (int lane = 0; lane < lanes.length(); lane++) {
+      lanes.accumulateAndGet(lane, sequence, Math::max);
+    }
+  }
+
+  /** For a cursor that drops its cache without saying how far the cache reached. */
+  void raiseToLastAnnounced() {
+    raiseAll(lastAnnounced.get());
+  }
+
+  boolean covers(Position position) {
+    return position.sequence() <= lanes.get(position.lane());
+  }
+}

@@ -1,0 +1,34 @@
+package io.levee.activemq.queue;
+
+/**
+ * How long a queue's messages are kept from the store, because their consumers are about to
+ * acknowledge them: about twice as long as these took lately, and not at all when most messages
+ * have to be stored anyway. Any thread may call it; what it answers is a guess.
+ */
+final class Hesitation {
+
+  private static final long MAX_NANOS = 2_000_000;
+  private static final double WEIGHT = 1.0 / 32;
+
+  private double share; // of the messages that were consumed in time
+  private double tookNanos;
+
+  /** A message was acknowledged before it was stored, or while it was. */
+  synchronized void consumed(long afterNanos) {
+    if (afterNanos > MAX_NANOS) {
+      stored();
+      return;
+    }
+    share += (1 - share) * WEIGHT;
+    tookNanos += (afterNanos - tookNanos) * WEIGHT;
+  }
+
+  /** A message was stored, and nobody had acknowledged it. */
+  synchronized void stored() {
+    share -= share * WEIGHT;
+  }
+
+  synchronized long nanos() {
+    return share < 0.5 ? 0 : Math.min(MAX_NANOS, (long) (2 * tookNanos));
+  }
+}

@@ -1,0 +1,312 @@
+package io.levee.activemq.queue;
+
+import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.cursor.PriorityBand;
+import io.levee.activemq.cursor.QueueCursor;
+import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.StoreSession;
+import io.levee.activemq.limit.RefusalFilter;
+import io.levee.store.DestinationInfo;
+import io.levee.store.DestinationOptions;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.store.IndexListener.MessageContext;
+import org.apache.activemq.store.ListenableFuture;
+import org.apache.activemq.store.MessageRecoveryListener;
+
+/**
+ * The messages of one of the broker's queues, and how far the queue has read them.
+ *
+ * <p>The queue learns of a message when the store announces its sequence, in the order of the
+ * sequences and before any page can hold it. It is paged in only after the queue has dealt with the
+ * announcement.
+ */
+public final class QueueStoreAdapter extends DestinationStore {
+
+  /** The broker looks after expiry itself. */
+  public static final DestinationOptions OPTIONS =
+      DestinationOptions.DEFAULT.withLanes(PriorityBand.SERVED.length).keepingExpired();
+
+  private final QueueCursor cursor;
+  private final PendingAdditions pending = new PendingAdditions();
+  private final DeliveredWatermark delivered = new DeliveredWatermark();
+  private final EarlyAdditions early;
+  private final Set<MessageId> beingAdded = ConcurrentHashMap.newKeySet();
+  private boolean otherBandsUsed = true;
+
+  public QueueStoreAdapter(ActiveMQQueue queue, DestinationInfo declared, StoreSession session) {
+    super(queue, declared, session);
+    cursor = session.cursors().of(declared.id());
+    early = new EarlyAdditions(this, pending, delivered);
+  }
+
+  @Override
+  public void start() throws Exception {
+    super.start();
+    otherBandsUsed =
+        isPrioritizedMessages()
+            || holdsAny(PriorityBand.HIGH)
+            || holdsAny(PriorityBand.LOW)
+            || !session().transactions().prepared().isEmpty(); // what they will store is not seen
+  }
+
+  private boolean holdsAny(PriorityBand band) throws IOException {
+    return !page(PageRequest.first(1).inLane(band.lane())).items().isEmpty();
+  }
+
+  /** A queue without priorities uses one band, so that the setting may change between starts. */
+  @Override
+  public int laneOf(Message message) {
+    return isPrioritizedMessages()
+        ? PriorityBand.of(message.getPriority()).lane()
+        : PriorityBand.DEFAULT.lane();
+  }
+
+  @Override
+  public ListenableFuture<Object> asyncAddQueueMessage(
+      ConnectionContext context, Message message, boolean canOptimizeHint) throws IOException {
+    return asyncAddQueueMessage(context, message);
+  }
+
+  /**
+   * Consumers may have the message before it is stored, when nothing speaks against that. While a
+   * full queue keeps a message from being added, its client may lose the connection and send it
+   * once more: then the store decides which of the two is the duplicate.
+   */
+  @Override
+  public ListenableFuture<Object> asyncAddQueueMessage(ConnectionContext context, Message message)
+      throws IOException {
+    MessageId id = message.getMessageId();
+    if (!beingAdded.add(id)) {
+      return super.asyncAddQueueMessage(context, message);
+    }
+    try {
+      ListenableFuture<Object> answer = addOnce(context, message);
+      answer.addListener(() -> beingAdded.remove(id));
+      return answer;
+    } catch (IOException | RuntimeException e) {
+      beingAdded.remove(id);
+      throw e;
+    }
+  }
+
+  private ListenableFuture<Object> addOnce(ConnectionContext context, Message message)
+      throws IOException {
+    if (indexListener == null || !early.allow(context, message)) {
+      return super.asyncAddQueueMessage(context, message);
+    }
+    try {
+      return addEarlyIfSmall(context, message);
+    } catch (IOException e) {
+      RefusalFilter.reportIfDeferred(context, message, e);
+      throw e;
+    }
+  }
+
+  private ListenableFuture<Object> addEarlyIfSmall(ConnectionContext context, Message message)
+      throws IOException {
+    session().limits().requireSize(message);
+    mark(message);
+    super.beforeStoring();
+    io.levee.store.Message stored =
+        session().messages().toStored(message, laneOf(message), EarlyAdditions.STREAMED_BYTES);
+    if (early.isSmall(stored)) {
+      return early.add(context, message, stored, indexListener);
+    }
+    add(null, context, message, stored, tx -> {});
+    return FUTURE;
+  }
+
+  /**
+   * The broker marks so what it may have before the store. All messages of the queue are marked:
+   * its cursor counts the two kinds apart, and would go back to the last of one of them.
+   */
+  @Override
+  public void mark(Message message) {
+    message.setRecievedByDFBridge(session().earlyBodyBytes() >= 0); // whatever it was elsewhere
+  }
+
+  /**
+   * When a page holds an id that the broker's cursor has seen, the cursor skips a marked message
+   * and removes an unmarked one as a duplicate. An entry that is read a second time still awaits
+   * its acknowledgement and must be marked. A new entry with a known id was resent after the
+   * original was consumed, and must not be, or it would be delivered after the next restart.
+   */
+  @Override
+  public void markHandedOut(Message message) {
+    message.setRecievedByDFBridge(
+        delivered.covers((Position) message.getMessageId().getEntryLocator()));
+  }
+
+  /** What the queue had before is stored before. */
+  @Override
+  public void beforeStoring() {
+    super.beforeStoring();
+    early.beginAll();
+  }
+
+  @Override
+  public void removeMessage(ConnectionContext context, MessageAck ack) throws IOException {
+    if (DeadLetterSends.stays(getDestination(), ack.getLastMessageId(), ack)) {
+      return;
+    }
+    boolean done =
+        !ack.isInTransaction()
+            && ack.getConsumerId() != null
+            && ack.getLastMessageId().getEntryLocator() instanceof EarlyAddition soon
+            && soon.isOf(place())
+            && early.consumed(soon, ack.isResponseRequired());
+    if (!done) {
+      super.removeMessage(context, ack);
+    }
+  }
+
+  @Override
+  public Optional<Position> locate(MessageId id) throws IOException {
+    return id.getEntryLocator() instanceof EarlyAddition soon && soon.isOf(place())
+        ? early.awaitPlace(soon)
+        : super.locate(id);
+  }
+
+  @Override
+  public <T> T read(Function<MessageStore, T> question) throws IOException {
+    early.beginAll();
+    return super.read(question);
+  }
+
+  @Override
+  public void added(ConnectionContext context, Message message, boolean duplicate) {
+    if (indexListener == null) {
+      return;
+    }
+    if (duplicate) {
+      indexListener.onAdd(new MessageContext(context, message, null));
+      return;
+    }
+    long sequence = (Long) message.getMessageId().getFutureOrSequenceLong();
+    delivered.announced(sequence);
+    pending.add(sequence);
+    indexListener.onAdd(new MessageContext(context, message, () -> pending.complete(sequence)));
+  }
+
+  @Override
+  public void recoverNextMessages(int maxReturned, MessageRecoveryListener listener)
+      throws Exception {
+    synchronized (cursor) {
+      boolean cached = listener instanceof AbstractStoreCursor queue && queue.isCacheEnabled();
+      int wanted = handOutReturned(maxReturned, cached, listener);
+      if (cached) {
+        handOutAppeared(wanted, listener);
+        return;
+      }
+      for (PriorityBand band : PriorityBand.SERVED) {
+        if (wanted > 0 && (otherBandsUsed || band == PriorityBand.DEFAULT)) {
+          wanted = pageIn(band.lane(), wanted, listener);
+        }
+      }
+    }
+  }
+
+  /** Hands out first what came back and no page will have; answers how many are still wanted. */
+  private int handOutReturned(int wanted, boolean cached, MessageRecoveryListener listener)
+      throws Exception {
+    int left = wanted;
+    while (left > 0) {
+      Optional<Position> next = cursor.nextReturned(cached);
+      if (next.isEmpty()) {
+        return left;
+      }
+      Optional<StoredMessage> stored = read(next.get());
+      if (stored.isPresent()) {
+        delivered.raise(next.get());
+        handOut(stored.get(), listener);
+        left = listener.canRecoveryNextMessage() ? left - 1 : 0;
+      }
+    }
+    return left;
+  }
+
+  /**
+   * While the queue keeps all that it is sent in memory, it lacks only what it was not told of. The
+   * others would come twice, and it does not recognize them for ever.
+   */
+  private void handOutAppeared(int wanted, MessageRecoveryListener listener) throws Exception {
+    int left = wanted;
+    for (Position position : cursor.appeared()) {
+      if (left == 0) {
+        return;
+      }
+      Optional<StoredMessage> stored = read(position); // or it is just being committed
+      if (stored.isPresent()) {
+        delivered.raise(position);
+        handOut(stored.get(), listener);
+        cursor.found(position);
+        left = listener.canRecoveryNextMessage() ? left - 1 : 0;
+      }
+    }
+  }
+
+  private Optional<StoredMessage> read(Position position) throws IOException {
+    return read(store -> store.read(position));
+  }
+
+  /** Hands out up to {@code wanted} messages of a lane and answers how many are still wanted. */
+  private int pageIn(int lane, int wanted, MessageRecoveryListener listener) throws Exception {
+    LaneScan scan = new LaneScan(this::page, lane, cursor.after(lane));
+    int left = wanted;
+    while (left > 0 && scan.advance(left)) {
+      StoredMessage stored = scan.current();
+      long sequence = stored.position().sequence();
+      // Asked after the page was read: what the page holds was announced before.
+      if (!pending.allow(sequence)) {
+        return left;
+      }
+      boolean taken = handOut(stored, listener); // not when the queue has it already
+      delivered.raise(stored.position());
+      cursor.advance(stored.position());
+      if (!listener.canRecoveryNextMessage()) {
+        return 0;
+      }
+      left = taken ? left - 1 : left;
+    }
+    return left;
+  }
+
+  @Override
+  public void resetBatching() {
+    delivered.raiseToLastAnnounced();
+    cursor.reset();
+  }
+
+  /** A duplicate moves nothing: it has no sequence of its own, and the head is not meant. */
+  @Override
+  public void setBatch(MessageId last) {
+    if (last.getFutureOrSequenceLong() instanceof Long sequence && sequence >= 0) {
+      long lastCached = pending.readOnBehind(sequence);
+      delivered.raiseAll(Math.max(sequence, lastCached));
+      cursor.set(lastCached);
+    } else {
+      delivered.raiseToLastAnnounced();
+    }
+  }
+
+  /** Queues do not look at it; the broker's list of kinds is closed. */
+  @Override
+  public StoreType getType() {
+    return StoreType.KAHADB;
+  }
+}

@@ -1,0 +1,230 @@
+package io.levee.activemq.registry;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.StoreSession;
+import io.levee.activemq.limit.Refusals;
+import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
+import io.levee.activemq.xa.InDoubt;
+import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.DestinationOptions;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.ProducerId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The broker's view of one opening of the store: a store for each destination, the same however
+ * often it is asked for, and the figures of the whole.
+ */
+public final class BrokerStores implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final String FOREIGN =
+      " in the store was not made by a broker: another program has the name. Give that program a"
+          + " store of its own, or use another name.";
+
+  private final StoreSession session;
+  private final Map<Destination, DestinationStore> stores = new HashMap<>();
+  private final Set<Destination> foreign = new HashSet<>();
+
+  public BrokerStores(
+      StoreGate gate, InDoubt inDoubt, TransactionLimits limits, long earlyBodyBytes) {
+    session = StoreSession.over(gate, inDoubt, limits, earlyBodyBytes);
+  }
+
+  public synchronized QueueStoreAdapter queue(ActiveMQQueue queue) throws IOException {
+    Destination place = Destination.queue(queue.getPhysicalName());
+    QueueStoreAdapter known = (QueueStoreAdapter) stores.get(place);
+    if (known != null) {
+      return known;
+    }
+    DestinationInfo declared = declare(place, QueueStoreAdapter.OPTIONS);
+    QueueStoreAdapter created = new QueueStoreAdapter(queue, declared, session);
+    stores.put(place, created);
+    return created;
+  }
+
+  public synchronized TopicStoreAdapter topic(ActiveMQTopic topic) throws IOException {
+    Destination place = Destination.topic(topic.getPhysicalName());
+    TopicStoreAdapter known = (TopicStoreAdapter) stores.get(place);
+    if (known != null) {
+      return known;
+    }
+    DestinationInfo declared = declare(place, TopicStoreAdapter.OPTIONS);
+    TopicStoreAdapter created = new TopicStoreAdapter(topic, declared, session);
+    stores.put(place, created);
+    return created;
+  }
+
+  /**
+   * Writes nothing for a destination that is there, so that a broker starts on a full disk too; and
+   * syncs nothing for a new one. Most topics never store anything, and a destination that a power
+   * cut takes was empty: the broker makes it again when somebody uses it.
+   *
+   * <p>When that is refused, so is the message that this thread has for the destination. The broker
+   * only logs that of a dead letter or a scheduled message, and goes on as if it had been sent.
+   */
+  private DestinationInfo declare(Destination place, DestinationOptions options)
+      throws IOException {
+    try {
+      return declareWhenNew(place, options);
+    } catch (IOException | RuntimeException e) {
+      DeadLetterSends.noteRefusal();
+      FiredJob.current().ifPresent(job -> job.refused(e));
+      throw e;
+    }
+  }
+
+  private DestinationInfo declareWhenNew(Destination place, DestinationOptions options)
+      throws IOException {
+    Optional<DestinationInfo> there = session.gate().ask(store -> store.find(place));
+    if (there.isEmpty()) {
+      return session.gate().ask(store -> store.declare(place, options, CommitDurability.BUFFERED));
+    }
+    if (!there.get().options().equals(options)) {
+      throw Refusals.of(Code.OPTIONS_DIFFER, place + FOREIGN);
+    }
+    return there.get();
+  }
+
+  /** Removes a destination with all that is stored for it, if it is there. */
+  public synchronized void remove(Destination place) throws IOException {
+    session.gate().ask(store -> store.remove(place));
+    DestinationStore removed = stores.remove(place);
+    if (removed != null) {
+      session.cursors().remove(removed.id());
+    }
+  }
+
+  /**
+   * Removes all messages and keeps the destinations and subscriptions. Those that a branch in doubt
+   * needs stay as they are, and are named when all others are purged.
+   */
+  public synchronized void purgeAll() throws IOException {
+    List<IOException> refusals = new ArrayList<>();
+    for (DestinationInfo info : session.gate().ask(MessageStore::destinations)) {
+      try {
+        session.gate().ask(store -> store.purge(info.destination()));
+      } catch (IOException e) {
+        refusals.add(e);
+      }
+    }
+    if (!refusals.isEmpty()) {
+      IOException first = refusals.get(0);
+      refusals.stream().skip(1).forEach(first::addSuppressed);
+      throw first;
+    }
+  }
+
+  /** Everything stored that the broker has to know when it starts. */
+  public synchronized Set<ActiveMQDestination> destinations() throws IOException {
+    Set<ActiveMQDestination> known = new HashSet<>();
+    for (DestinationInfo info : session.gate().ask(MessageStore::destinations)) {
+      String name = info.destination().name();
+      switch (info.destination().kind()) {
+        case QUEUE -> addIfOwn(info, QueueStoreAdapter.OPTIONS, new ActiveMQQueue(name), known);
+        case TOPIC -> addIfOwn(info, TopicStoreAdapter.OPTIONS, new ActiveMQTopic(name), known);
+        case DEAD_LETTER_CHANNEL -> {
+          // Made by applications on the store itself; the broker's own are queues.
+        }
+      }
+    }
+    return known;
+  }
+
+  /** One that is not would keep the whole broker from starting. */
+  private void addIfOwn(
+      DestinationInfo info,
+      DestinationOptions own,
+      ActiveMQDestination name,
+      Set<ActiveMQDestination> known) {
+    if (info.options().equals(own)) {
+      known.add(name);
+    } else if (foreign.add(info.destination())) {
+      LOG.warn("{}{} The broker leaves it alone.", info.destination(), FOREIGN);
+    }
+  }
+
+  public StoreGate gate() {
+    return session.gate();
+  }
+
+  public JmsMessages messages() {
+    return session.messages();
+  }
+
+  public TransactionStoreAdapter transactions() {
+    return session.transactions();
+  }
+
+  /**
+   * The last sequence of a producer that was stored; or -1. What is being stored counts: whoever
+   * asks has lost a connection, and what came over it may be on its way.
+   */
+  public long lastProducerSequence(ProducerId id) throws IOException {
+    session.sends().await(id);
+    return session
+        .gate()
+        .ask(store -> store.lastProducerSequence(JmsMessages.producer(id)))
+        .orElse(-1);
+  }
+
+  /** Waits until all is written that queues and topics have handed over. */
+  private void awaitAll() throws IOException {
+    for (DestinationStore each : opened()) {
+      each.read(store -> each);
+    }
+  }
+
+  private void retryPostponed() throws IOException {
+    for (DestinationStore each : opened()) {
+      each.acknowledgements().retryPostponed();
+    }
+  }
+
+  private synchronized List<DestinationStore> opened() {
+    return List.copyOf(stores.values());
+  }
+
+  public void flush() throws IOException {
+    retryPostponed();
+    session.gate().tell(MessageStore::flush);
+  }
+
+  @Override
+  public void close() {
+    try {
+      retryPostponed();
+    } catch (IOException e) {
+      LOG.debug("What a full disk did not take comes again", e);
+    }
+    try {
+      awaitAll(); // an acknowledgement may wait for its message to be stored
+    } catch (IOException e) {
+      LOG.debug("The store closes without what was on its way", e);
+    }
+    session.gate().close();
+  }
+}

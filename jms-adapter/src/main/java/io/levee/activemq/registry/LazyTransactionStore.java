@@ -1,0 +1,56 @@
+package io.levee.activemq.registry;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import java.io.IOException;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.store.TransactionRecoveryListener;
+import org.apache.activemq.store.TransactionStore;
+
+/**
+ * The transaction store that the broker holds. The broker asks for it when it builds its filter
+ * chain, which may happen before the adapter has opened the store.
+ */
+public final class LazyTransactionStore implements TransactionStore {
+
+  private final LeveePersistenceAdapter adapter;
+  private volatile TransactionStore target;
+
+  public LazyTransactionStore(LeveePersistenceAdapter adapter) {
+    this.adapter = adapter;
+  }
+
+  /** Bound once: a restarted adapter would confirm commits of transactions that it never saw. */
+  private TransactionStore target() throws IOException {
+    if (target == null) {
+      target = adapter.transactions();
+    }
+    return target;
+  }
+
+  @Override
+  public void prepare(TransactionId id) throws IOException {
+    target().prepare(id);
+  }
+
+  @Override
+  public void commit(TransactionId id, boolean wasPrepared, Runnable preCommit, Runnable postCommit)
+      throws IOException {
+    target().commit(id, wasPrepared, preCommit, postCommit);
+  }
+
+  @Override
+  public void rollback(TransactionId id) throws IOException {
+    target().rollback(id);
+  }
+
+  @Override
+  public void recover(TransactionRecoveryListener listener) throws IOException {
+    target().recover(listener);
+  }
+
+  @Override
+  public void start() {}
+
+  @Override
+  public void stop() {}
+}

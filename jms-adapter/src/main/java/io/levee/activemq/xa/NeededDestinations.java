@@ -1,0 +1,114 @@
+package io.levee.activemq.xa;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.store.BranchInfo;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import jakarta.jms.JMSException;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.broker.region.TopicRegion;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.RemoveSubscriptionInfo;
+
+/**
+ * Refuses to remove what a branch in doubt needs, before anything of it is touched. The broker
+ * would purge the queue, forget it, and only then learn that the store keeps it; nobody could use
+ * it until a restart. This happens to queues that stood idle, too, when the broker removes those by
+ * itself.
+ */
+public final class NeededDestinations extends BrokerFilter {
+
+  private final LeveePersistenceAdapter adapter;
+
+  public NeededDestinations(Broker next, LeveePersistenceAdapter adapter) {
+    super(next);
+    this.adapter = adapter;
+  }
+
+  @Override
+  public void removeDestination(
+      ConnectionContext context, ActiveMQDestination destination, long timeout) throws Exception {
+    requireNotNeeded(destination);
+    super.removeDestination(context, destination, timeout);
+  }
+
+  @Override
+  public void removeDestinationInfo(
+      ConnectionContext context, org.apache.activemq.command.DestinationInfo info)
+      throws Exception {
+    requireNotNeeded(info.getDestination());
+    super.removeDestinationInfo(context, info);
+  }
+
+  private void requireNotNeeded(ActiveMQDestination destination) throws Exception {
+    if (destination.isTemporary()) {
+      return;
+    }
+    String name = destination.getPhysicalName();
+    Destination place = destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
+    Optional<BranchInfo> needing = adapter.gate().ask(store -> store.dtx().needing(place));
+    if (needing.isPresent()) {
+      throw new JMSException(
+          "%s is needed and cannot be removed. %s; end it first"
+              .formatted(place, BranchRecovery.described(needing.get())));
+    }
+  }
+
+  @Override
+  public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
+      throws Exception {
+    requireSubscriptionNotNeeded(info.getClientId(), info.getSubscriptionName(), "removed");
+    super.removeSubscription(context, info);
+  }
+
+  /** To change a durable subscription, the broker first removes it. */
+  @Override
+  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    if (info.isDurable() && !adapter.prepared().isEmpty() && changesSubscription(context, info)) {
+      requireSubscriptionNotNeeded(context.getClientId(), info.getSubscriptionName(), "changed");
+    }
+    return super.addConsumer(context, info);
+  }
+
+  private boolean changesSubscription(ConnectionContext context, ConsumerInfo wanted) {
+    TopicRegion topics =
+        (TopicRegion) ((RegionBroker) getAdaptor(RegionBroker.class)).getTopicRegion();
+    Subscription existing =
+        topics.lookupSubscription(wanted.getSubscriptionName(), context.getClientId());
+    if (existing == null) {
+      return false;
+    }
+    ConsumerInfo current = existing.getConsumerInfo();
+    return !Objects.equals(current.getSelector(), wanted.getSelector())
+        || current.isNoLocal() != wanted.isNoLocal()
+        || !current.getDestination().equals(wanted.getDestination());
+  }
+
+  private void requireSubscriptionNotNeeded(String clientId, String subscription, String action)
+      throws Exception {
+    Bytes name = JmsSubscriptions.name(clientId, subscription);
+    for (DestinationInfo place : adapter.gate().ask(MessageStore::destinations)) {
+      Optional<BranchInfo> needing =
+          adapter.gate().ask(store -> store.dtx().needing(place.destination(), name));
+      if (needing.isPresent()) {
+        throw new JMSException(
+            "the subscription %s of %s is needed and cannot be %s. %s; end it first"
+                .formatted(
+                    subscription,
+                    place.destination(),
+                    action,
+                    BranchRecovery.described(needing.get())));
+      }
+    }
+  }
+}

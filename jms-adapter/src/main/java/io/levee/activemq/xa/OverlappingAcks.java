@@ -1,0 +1,112 @@
+package io.levee.activemq.xa;
+
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.TransactionBroker;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.PrefetchSubscription;
+import org.apache.activemq.command.ConsumerId;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.transaction.Synchronization;
+import org.apache.activemq.transaction.Transaction;
+
+/**
+ * Lets an XA session start a branch while its previous one is undecided. The client acknowledges
+ * everything it has received since its last completed branch, so the second range includes the
+ * first. A message can belong to only one prepared branch, so this filter trims the overlap.
+ */
+public final class OverlappingAcks extends BrokerFilter {
+
+  /** Each consumer's latest range in an undecided branch, as the client sent it. */
+  private final Map<ConsumerId, MessageAck> claims = new ConcurrentHashMap<>();
+
+  public OverlappingAcks(Broker next) {
+    super(next);
+  }
+
+  @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    if (!isXaRange(ack)) {
+      super.acknowledge(consumer, ack);
+      return;
+    }
+    ConsumerId id = ack.getConsumerId();
+    MessageAck earlier = claims.get(id);
+    if (earlier != null
+        && earlier.getFirstMessageId().equals(ack.getFirstMessageId())
+        && consumer.getSubscription() instanceof PrefetchSubscription subscription) {
+      super.acknowledge(consumer, trimmed(ack, earlier, dispatched(subscription)));
+    } else {
+      super.acknowledge(consumer, ack);
+    }
+    Transaction branch =
+        ((TransactionBroker) getAdaptor(TransactionBroker.class))
+            .getTransaction(consumer.getConnectionContext(), ack.getTransactionId(), false);
+    if (branch.getState() == Transaction.IN_USE_STATE) { // else the broker ignored the range
+      claims.put(id, ack);
+      branch.addSynchronization(new Release(ack));
+    }
+  }
+
+  private static boolean isXaRange(MessageAck ack) {
+    return ack.isStandardAck()
+        && ack.isInTransaction()
+        && ack.getTransactionId().isXATransaction()
+        && ack.getFirstMessageId() != null;
+  }
+
+  private static MessageAck trimmed(
+      MessageAck ack, MessageAck earlier, List<MessageId> dispatched) {
+    int first = dispatched.indexOf(earlier.getLastMessageId()) + 1;
+    int last = dispatched.indexOf(ack.getLastMessageId());
+    if (first == 0 || last < first) {
+      return ack;
+    }
+    MessageAck rest = new MessageAck();
+    ack.copy(rest);
+    rest.setFirstMessageId(dispatched.get(first));
+    rest.setMessageCount(last - first + 1);
+    return rest;
+  }
+
+  /** ActiveMQ exposes the list only to subclasses, and mirroring it would slow every dispatch. */
+  private static List<MessageId> dispatched(PrefetchSubscription subscription)
+      throws ReflectiveOperationException {
+    synchronized (field(subscription, "dispatchLock")) {
+      return ((List<?>) field(subscription, "dispatched"))
+          .stream().map(message -> ((MessageReference) message).getMessageId()).toList();
+    }
+  }
+
+  private static Object field(PrefetchSubscription subscription, String name)
+      throws ReflectiveOperationException {
+    Field field = PrefetchSubscription.class.getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(subscription);
+  }
+
+  /** Forgets a range when its branch is decided. */
+  private final class Release extends Synchronization {
+    private final MessageAck ack;
+
+    Release(MessageAck ack) {
+      this.ack = ack;
+    }
+
+    @Override
+    public void afterCommit() {
+      claims.remove(ack.getConsumerId(), ack);
+    }
+
+    @Override
+    public void afterRollback() {
+      claims.remove(ack.getConsumerId(), ack);
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package io.levee.activemq.xa;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.cursor.QueueCursors;
+import io.levee.activemq.transaction.BrokerTransaction;
+import io.levee.dtx.BranchTurns;
+import io.levee.store.BranchId;
+import io.levee.store.BranchInfo;
+import io.levee.store.DtxStore;
+import io.levee.store.MessageStore;
+import io.levee.store.Position;
+import io.levee.store.Receipt;
+import io.levee.store.Receipt.Status;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The branches in doubt that the broker may end: prepared since it started, or found when it did.
+ *
+ * <p>A branch is ended here, in the store, before the broker's own transaction is. What the store
+ * refuses then leaves that as it was, and can be asked for again.
+ */
+public final class PreparedBranches {
+
+  /**
+   * A branch in doubt.
+   *
+   * @param beforeCommit may refuse the commit, which leaves the branch in doubt
+   * @param announcement tells the queues of what it stores; those of before the start are told by
+   *     the broker, which lets them read anew
+   * @param heldInQueues the messages that a rollback gives back and no consumer has; empty unless
+   *     the branch is of before the start
+   * @param durableAcks what was acknowledged for durable subscriptions since the start
+   */
+  private record Branch(
+      Runnable beforeCommit,
+      Consumer<Receipt> announcement,
+      List<Position> heldInQueues,
+      Set<DurableAck> durableAcks) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(PreparedBranches.class);
+  private static final String FORCED =
+      "{} was {} by an operator; its transaction manager may have decided otherwise";
+
+  private final StoreGate gate;
+  private final QueueCursors cursors;
+  private final Map<BranchId, Branch> known = new ConcurrentHashMap<>();
+  private final BranchTurns turns = new BranchTurns();
+  private final Set<Position> dismissed = ConcurrentHashMap.newKeySet();
+
+  public PreparedBranches(StoreGate gate, QueueCursors cursors) {
+    this.gate = gate;
+    this.cursors = cursors;
+  }
+
+  /** Promises {@code work}; when nothing of it is left to commit the branch is not remembered. */
+  public void prepare(BranchId id, BrokerTransaction work) throws IOException {
+    if (gate.ask(store -> work.prepare(id))) {
+      known.put(
+          id, new Branch(work::beforeBranchCommit, work::announce, List.of(), work.durableAcks()));
+    }
+  }
+
+  /** Takes up a branch of before the start. */
+  void recovered(BranchId id, List<Position> heldInQueues) {
+    Set<Position> held = Set.copyOf(heldInQueues);
+    known.put(id, new Branch(() -> {}, receipt -> appear(receipt, held), heldInQueues, Set.of()));
+  }
+
+  /** What a branch has stored is found by reading. */
+  private void appear(Receipt receipt, Set<Position> held) {
+    receipt.outcomes().stream()
+        .filter(outcome -> outcome.status() == Status.APPLIED)
+        .flatMap(outcome -> outcome.position().stream())
+        .filter(position -> !held.contains(position))
+        .forEach(cursors::appeared);
+  }
+
+  /** What a branch acknowledged for durable subscriptions since the broker started. */
+  Set<DurableAck> durableAcks(BranchId id) {
+    Branch branch = known.get(id);
+    return branch == null ? Set.of() : branch.durableAcks();
+  }
+
+  public boolean isEmpty() {
+    return known.isEmpty();
+  }
+
+  public boolean contains(BranchId id) {
+    return known.containsKey(id);
+  }
+
+  /** Lets those who end a branch do it one after the other. */
+  public BranchTurns turns() {
+    return turns;
+  }
+
+  /** Commits a branch; does nothing for one that had nothing to store. */
+  void commit(BranchId id) throws IOException {
+    commit(id, (dtx, announcement) -> dtx.commit(id, announcement));
+  }
+
+  /** The same on an operator's word, which is remembered and logged. */
+  public void forceCommit(BranchId id) throws IOException {
+    Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
+    commit(id, (dtx, announcement) -> dtx.forceCommit(id, announcement));
+    branch.ifPresent(ended -> LOG.warn(FORCED, BranchRecovery.described(ended), "committed"));
+  }
+
+  private void commit(BranchId id, BiConsumer<DtxStore, Consumer<Receipt>> end) throws IOException {
+    Branch branch = known.get(id);
+    if (branch == null) {
+      endUnanswered(id, dtx -> end.accept(dtx, receipt -> appear(receipt, Set.of())));
+      return;
+    }
+    List<Position> gone = dismissedBy(id);
+    gate.tell(store -> branch.beforeCommit().run());
+    unlessEnded(() -> gate.tell(store -> end.accept(store.dtx(), branch.announcement())));
+    known.remove(id);
+    gone.forEach(dismissed::remove);
+  }
+
+  /** Rolls a branch back; does nothing for one that had nothing to store. */
+  void rollback(BranchId id) throws IOException {
+    rollback(id, dtx -> dtx.rollback(id));
+  }
+
+  /** The same on an operator's word, which is remembered and logged. */
+  public void forceRollback(BranchId id) throws IOException {
+    Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
+    rollback(id, dtx -> dtx.forceRollback(id));
+    branch.ifPresent(ended -> LOG.warn(FORCED, BranchRecovery.described(ended), "rolled back"));
+  }
+
+  private void rollback(BranchId id, Consumer<DtxStore> end) throws IOException {
+    Branch branch = known.get(id);
+    if (branch == null) {
+      endUnanswered(id, end);
+      return;
+    }
+    List<Position> unwanted = dismissedBy(id);
+    branch.heldInQueues().forEach(cursors::expect);
+    boolean back = false;
+    try {
+      unlessEnded(() -> gate.tell(store -> end.accept(store.dtx())));
+      back = true;
+    } finally {
+      for (Position position : branch.heldInQueues()) {
+        cursors.settle(position, back);
+      }
+    }
+    known.remove(id);
+    remove(unwanted);
+  }
+
+  private interface Ending {
+    void run() throws IOException;
+  }
+
+  /**
+   * Ends a branch. One that the store does not know any more was ended before: the store had
+   * written the outcome, failed before it answered, and was opened again.
+   */
+  private static void unlessEnded(Ending ending) throws IOException {
+    try {
+      ending.run();
+    } catch (IOException e) {
+      if (!(e.getCause() instanceof StoreException refusal)
+          || refusal.code() != Code.UNKNOWN_BRANCH) {
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Ends a branch that may be there without our knowledge: the store failed when it was prepared,
+   * had written it, and was opened again.
+   */
+  private void endUnanswered(BranchId id, Consumer<DtxStore> end) throws IOException {
+    Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
+    if (branch.isPresent() && branch.get().state() == BranchInfo.State.PREPARED) {
+      gate.tell(store -> end.accept(store.dtx()));
+    }
+  }
+
+  /**
+   * Notes that the broker dropped a message which a branch holds, as when a queue is purged. It is
+   * removed if the branch gives it back. Forgotten when the broker stops: then it stays.
+   */
+  public void dismiss(Position position) {
+    dismissed.add(position);
+  }
+
+  private List<Position> dismissedBy(BranchId id) throws IOException {
+    return dismissed.isEmpty()
+        ? List.of()
+        : BranchRecovery.operations(gate, id).stream()
+            .flatMap(operation -> operation.position().stream())
+            .filter(dismissed::contains)
+            .toList();
+  }
+
+  private void remove(List<Position> unwanted) throws IOException {
+    if (!unwanted.isEmpty()) {
+      StoreTransaction removal = gate.ask(MessageStore::begin);
+      unwanted.forEach(removal::acknowledge);
+      gate.tell(store -> removal.commit());
+      unwanted.forEach(dismissed::remove);
+    }
+  }
+
+  public Set<BranchId> ids() {
+    return Set.copyOf(known.keySet());
+  }
+}

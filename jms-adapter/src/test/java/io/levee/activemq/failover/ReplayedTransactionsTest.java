@@ -1,0 +1,314 @@
+package io.levee.activemq.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.FailoverCase;
+import io.levee.activemq.XaBrokerCase;
+import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.ServerSession;
+import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** After a reconnect, a transaction commits unless it lost something. */
+final class ReplayedTransactionsTest extends FailoverCase {
+
+  private enum Content {
+    NOTHING,
+    PERSISTENT,
+    NON_PERSISTENT,
+    UNSUBSCRIBED_TOPIC,
+    TEMPORARY,
+    SCHEDULED,
+    EXPIRED
+  }
+
+  private Connection client;
+  private XASession session;
+  private XAResource resource;
+  private Xid xid;
+  private int branches;
+
+  private void startWithXaClient(Store store) throws Exception {
+    start(store);
+    client = connect(new ActiveMQXAConnectionFactory(url()));
+    session = ((XAConnection) client).createXASession();
+    resource = session.getXAResource();
+  }
+
+  private void begin() throws XAException {
+    xid = XaBrokerCase.xid(++branches);
+    resource.start(xid, XAResource.TMNOFLAGS);
+  }
+
+  private void end() throws XAException {
+    resource.end(xid, XAResource.TMSUCCESS);
+  }
+
+  private void commit() throws XAException {
+    if (resource.prepare(xid) == XAResource.XA_OK) {
+      resource.commit(xid, false);
+    }
+  }
+
+  private void assertRolledBack() {
+    assertThat(XaBrokerCase.codeOf(this::commit)).isEqualTo(XAException.XA_RBCOMMFAIL);
+  }
+
+  private static void fill(Session target, Content content) throws JMSException {
+    MessageProducer producer = target.createProducer(null);
+    Message message = target.createTextMessage(content.name());
+    switch (content) {
+      case NOTHING -> {}
+      case PERSISTENT -> producer.send(A, message);
+      case NON_PERSISTENT -> producer.send(A, message, DeliveryMode.NON_PERSISTENT, 4, 0);
+      case UNSUBSCRIBED_TOPIC -> producer.send(TOPIC, message);
+      case TEMPORARY -> producer.send(target.createTemporaryQueue(), message);
+      case SCHEDULED -> {
+        message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+        producer.send(A, message);
+      }
+      case EXPIRED -> {
+        producer.send(A, message, DeliveryMode.NON_PERSISTENT, 4, 1);
+        eventually(((ActiveMQMessage) message)::isExpired); // so its replay is dropped
+      }
+    }
+  }
+
+  private void assertSendsArrived() throws JMSException {
+    assertThat(receive(connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A), 3))
+        .containsExactlyInAnyOrder("PERSISTENT", "NON_PERSISTENT", "SCHEDULED");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void localSendsOfEveryKindCommitBesideABusyConsumer(Store store) throws Exception {
+    start(store);
+    put(B, "never acknowledged");
+    client = connect();
+    awaitPrefetched(client.createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(B), 1);
+    Session local = client.createSession(Session.SESSION_TRANSACTED);
+    for (Content content : Content.values()) {
+      fill(local, content);
+      reconnect(client);
+      local.commit();
+    }
+    assertSendsArrived();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void xaTransactionsOfEveryKindCommitBesideAnIdleConsumer(Store store) throws Exception {
+    startWithXaClient(store);
+    session.createConsumer(B);
+    for (Content content : Content.values()) {
+      begin();
+      fill(session, content);
+      end();
+      reconnect(client);
+      commit();
+    }
+    assertSendsArrived();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void anEmptyXaTransactionCommitsAfterARestartAndAfterAReconnect(Store store) throws Exception {
+    startWithXaClient(store);
+    session.createConsumer(A);
+    session.createDurableSubscriber(TOPIC, "idle");
+    begin();
+    end();
+    start(store);
+    roundTrip(client);
+    assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
+
+    reconnect(client);
+    begin();
+    end();
+    assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void aNonDurableSubscriberHasNoAcknowledgementsToLose(Store store) throws Exception {
+    startWithXaClient(store);
+    receiveInBranch(session.createConsumer(TOPIC), TOPIC);
+    end();
+    reconnect(client);
+    assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void theRetryOfAnInterruptedReceiveCommitsInSmallerBatches(Store store) throws Exception {
+    start(store);
+    client = connect();
+    Session local = client.createSession(Session.SESSION_TRANSACTED);
+    MessageConsumer consumer = local.createConsumer(A);
+    interruptAfterThree(local, consumer, A);
+    assertThat(receive(consumer, 2)).containsExactly("1", "2");
+    local.commit();
+    assertThat(stored(A)).isEqualTo(2);
+    assertThat(receive(consumer, 2)).containsExactly("3", "4");
+    local.commit();
+    assertThat(stored(A)).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void theRetryOfANonDurableSubscriberCommits(Store store) throws Exception {
+    start(store);
+    client = connect();
+    Session local = client.createSession(Session.SESSION_TRANSACTED);
+    MessageConsumer consumer = local.createConsumer(TOPIC);
+    interruptAfterThree(local, consumer, TOPIC);
+    put(TOPIC, "5");
+    assertThat(receive(consumer, 2)).containsExactly("4", "5");
+    send(local, B, "reply");
+    local.commit();
+    assertThat(stored(B)).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void theEmptyTransactionOfAVirtualTopicDoesNotFailASend(Store store) throws Exception {
+    virtualTopic.setTransactedSend(true);
+    virtualTopic.setSelectorAware(true);
+    start(store);
+    client = connect();
+    Session plain = client.createSession(Session.AUTO_ACKNOWLEDGE);
+    plain.createConsumer(plain.createQueue("Consumer.a.VirtualTopic.t"), "wanted = true");
+    plain.createConsumer(plain.createQueue("Consumer.b.VirtualTopic.t"), "wanted = true");
+    Destination topic = plain.createTopic("VirtualTopic.t");
+    MessageConsumer subscriber = plain.createConsumer(topic);
+    start(store);
+    roundTrip(client);
+    send(plain, topic, "for no queue");
+    assertThat(receive(subscriber, 1)).containsExactly("for no queue");
+  }
+
+  private void interruptAfterThree(Session local, MessageConsumer consumer, Destination source)
+      throws Exception {
+    for (String text : List.of("1", "2", "3")) {
+      put(source, text);
+    }
+    receive(consumer, 3);
+    reconnect(client);
+    put(source, "4");
+    awaitPrefetched(consumer, 1);
+    local.rollback();
+  }
+
+  private void receiveInBranch(MessageConsumer consumer, Destination source) throws Exception {
+    put(source, "first");
+    begin();
+    assertThat(receive(consumer, 1)).containsExactly("first");
+  }
+
+  @Test
+  void lostAcknowledgementsRollBackTheSendsTooAfterAnyNumberOfReconnects() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    receiveInBranch(session.createConsumer(A), A);
+    send(session, B, "reply");
+    end();
+    reconnect(client);
+    reconnect(client);
+    assertRolledBack();
+    assertThat(stored(A)).isEqualTo(1);
+    assertThat(stored(B)).isZero();
+  }
+
+  @Test
+  void aQueueAcknowledgementLostInARestartRollsBack() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    receiveInBranch(session.createConsumer(A), A);
+    end();
+    start(Store.LEVEE);
+    roundTrip(client);
+    reconnect(client);
+    assertRolledBack();
+    assertThat(stored(A)).isEqualTo(1);
+  }
+
+  @Test
+  void aDurableAcknowledgementLostInARestartRollsBack() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    receiveInBranch(session.createDurableSubscriber(TOPIC, "durable"), TOPIC);
+    end();
+    start(Store.LEVEE);
+    roundTrip(client);
+    assertRolledBack();
+  }
+
+  @Test
+  void aConnectionConsumersAcknowledgementLostInTransitRollsBack() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    put(A, "first");
+    CountDownLatch dispatched = new CountDownLatch(1);
+    ServerSession worker =
+        new ServerSession() {
+          @Override
+          public Session getSession() {
+            return session;
+          }
+
+          @Override
+          public void start() {
+            dispatched.countDown(); // the broker sees no acknowledgement
+          }
+        };
+    client.createConnectionConsumer(A, null, () -> worker, 1);
+    eventually(() -> dispatched.getCount() == 0);
+    begin();
+    end();
+    reconnect(client);
+    assertRolledBack();
+  }
+
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void anEmptyXaTransactionCommitsBesidePrefetchedMessages(Store store) throws Exception {
+    startWithXaClient(store);
+    put(A, "first");
+    awaitPrefetched(session.createConsumer(A), 1);
+    reconnect(client);
+    begin();
+    end();
+    assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  @Test
+  void aReplayedPreparedBranchPublishesEachMessageOnce() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    MessageConsumer subscriber =
+        connect().createSession(Session.AUTO_ACKNOWLEDGE).createDurableSubscriber(TOPIC, "durable");
+    begin();
+    send(session, TOPIC, "1");
+    send(session, TOPIC, "2");
+    end();
+    resource.prepare(xid);
+    reconnect(client);
+    commit(); // prepares again, like a client whose answer was lost
+    assertThat(receive(subscriber, 2)).containsExactly("1", "2");
+    assertThat(broker.getDestination(TOPIC).getDestinationStatistics().getEnqueues().getCount())
+        .isEqualTo(2);
+  }
+}

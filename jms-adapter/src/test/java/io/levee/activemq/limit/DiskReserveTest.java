@@ -1,0 +1,230 @@
+package io.levee.activemq.limit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.FaultCase;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.ResourceAllocationException;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.scheduler.JobScheduler;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.usage.SystemUsage;
+import org.apache.activemq.util.IOHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A disk with less free than the reserve: producers wait or are refused, as the broker is set up;
+ * everything else goes on.
+ */
+final class DiskReserveTest extends FaultCase {
+
+  /** A disk in memory, where there is one: nobody else writes to it meanwhile. */
+  private static final Path MEMORY = Path.of("/dev/shm");
+
+  private static final ActiveMQQueue DEAD_LETTERS = new ActiveMQQueue("ActiveMQ.DLQ");
+  private static final long MIB = 1 << 20;
+
+  private Path disk;
+
+  @AfterEach
+  void emptyTheDisk() {
+    if (disk != null) {
+      IOHelper.deleteFile(disk.toFile());
+    }
+  }
+
+  /** Half of the reserve is kept for acknowledgements, so those still go through. */
+  private void startOnAFullDisk() throws Exception {
+    long free = directory.toFile().getUsableSpace();
+    adapter.setDiskReserve(String.valueOf(free + free / 8));
+    start();
+  }
+
+  /** The broker makes it for the adapter that it has at that time. */
+  private SystemUsage usage() throws Exception {
+    broker.setPersistenceAdapter(adapter);
+    return broker.getSystemUsage();
+  }
+
+  private void sendBefore() throws Exception {
+    start();
+    send("stored");
+    stop();
+  }
+
+  @Test
+  void sendsAreRefusedAndMessagesCanStillBeTaken() throws Exception {
+    sendBefore();
+    usage().setSendFailIfNoSpace(true);
+    startOnAFullDisk();
+    assertThatThrownBy(() -> send("refused"))
+        .isInstanceOf(ResourceAllocationException.class)
+        .hasMessageContaining("Persistent store is Full");
+    assertThat(log.has("The disk of the store in " + store() + " is full")).isTrue();
+    assertThat(drain()).containsExactly("stored");
+    stop();
+    start();
+    send("later");
+    assertThat(drain()).containsExactly("later");
+  }
+
+  @Test
+  void withoutALimitOfTheStoreItRefusesByItself() throws Exception {
+    sendBefore();
+    usage().getStoreUsage().setLimit(0);
+    startOnAFullDisk();
+    assertThatThrownBy(() -> send("refused"))
+        .isInstanceOf(JMSException.class)
+        .hasMessageContaining("DISK_RESERVE");
+    assertThat(drain()).containsExactly("stored");
+    // To an empty queue too: it could hand the message out before the store has refused it.
+    assertThatThrownBy(() -> send("refused")).isInstanceOf(JMSException.class);
+    assertThat(drain()).isEmpty();
+  }
+
+  /** Has the client give a message up at once. */
+  private void giveUp() throws Exception {
+    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
+    factory.getRedeliveryPolicy().setMaximumRedeliveries(0);
+    try (Connection connection = factory.createConnection();
+        Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
+      connection.start();
+      assertThat(session.createConsumer(QUEUE).receive(10_000)).isNotNull();
+      session.rollback();
+    }
+  }
+
+  private String deadLetter() throws Exception {
+    List<String> texts = new ArrayList<>();
+    inSession(
+        session -> {
+          Message letter = session.createConsumer(DEAD_LETTERS).receive(1_500);
+          texts.add(letter == null ? "none" : ((TextMessage) letter).getText());
+        });
+    return texts.get(0);
+  }
+
+  @Test
+  void whatAConsumerGivesUpGoesToTheDeadLettersAlsoOnAFullDisk() throws Exception {
+    start();
+    assertThat(deadLetter()).isEqualTo("none");
+    send("stored");
+    stop();
+    startOnAFullDisk();
+    giveUp();
+    assertThat(deadLetter()).isEqualTo("stored");
+    assertThat(drain()).isEmpty();
+  }
+
+  @Test
+  void whatTheDeadLettersDoNotTakeStaysWhereItIs() throws Exception {
+    sendBefore();
+    startOnAFullDisk(); // where no queue for them can be made
+    Throwable unused =
+        catchThrowable(this::giveUp); // the broker may have ended the connection by then
+    await().until(() -> log.has("Caught an exception sending to DLQ"));
+    stop();
+    start();
+    assertThat(deadLetter()).isEqualTo("none");
+    assertThat(drain()).containsExactly("stored");
+  }
+
+  @Test
+  void sendersWaitWhileTheDiskIsFullAndGoOnByThemselves() throws Exception {
+    disk = Files.createTempDirectory(Files.isDirectory(MEMORY) ? MEMORY : directory, "levee");
+    long free = disk.toFile().getUsableSpace();
+    long part = Math.min(64 * MIB, free / 16);
+    moveTo(disk.resolve("levee"));
+    adapter.setDiskReserve(String.valueOf(free - 4 * part));
+    start();
+    send("before");
+
+    Path other = disk.resolve("other");
+    fill(other, 4 * part);
+    CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> sendUnchecked("waiting"));
+    await().atMost(Duration.ofSeconds(30)).until(() -> log.has("Persistent store is Full"));
+    assertThat(sending).isNotDone();
+    assertThat(drain()).containsExactly("before");
+    assertThat(sending).isNotDone();
+
+    Files.delete(other);
+    await().atMost(Duration.ofSeconds(30)).until(sending::isDone);
+    sending.join();
+    assertThat(log.has("has room again: producers go on")).isTrue();
+    assertThat(drain()).containsExactly("waiting");
+  }
+
+  /** A producer without a queue of its own leaves it to the sending to make the queue. */
+  private void schedule() throws Exception {
+    broker.setSchedulerSupport(true);
+    start();
+    inSession(
+        session -> {
+          TextMessage reminder = session.createTextMessage("reminder");
+          reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_000);
+          session.createProducer(null).send(QUEUE, reminder);
+        });
+    stop();
+  }
+
+  @Test
+  void aScheduledMessageThatIsRefusedIsSentWhenThereIsRoomAgain() throws Exception {
+    schedule();
+    broker.setSchedulerSupport(true);
+    startOnAFullDisk(); // where no queue can be made for it
+    JobScheduler scheduler = broker.getJobSchedulerStore().getJobScheduler("JMS");
+    long due = scheduler.getNextScheduleTime();
+    await().until(() -> System.currentTimeMillis() > due + 2_000); // it was tried twice by then
+    assertThat(scheduler.getAllJobs()).hasSize(1);
+    stop();
+
+    broker.setSchedulerSupport(true);
+    start();
+    await().untilAsserted(() -> assertThat(drain()).containsExactly("reminder"));
+  }
+
+  @Test
+  void aScheduledMessageLeavesAFullDiskAndWaitsForNoRoom() throws Exception {
+    sendBefore();
+    schedule();
+    broker.setSchedulerSupport(true);
+    startOnAFullDisk();
+    JobScheduler scheduler = broker.getJobSchedulerStore().getJobScheduler("JMS");
+    await().atMost(Duration.ofSeconds(30)).until(() -> scheduler.getAllJobs().isEmpty());
+    assertThat(drain()).containsExactly("stored", "reminder");
+  }
+
+  private static void fill(Path file, long bytes) throws IOException {
+    byte[] piece = new byte[(int) MIB];
+    try (OutputStream out = Files.newOutputStream(file)) {
+      for (long left = bytes; left > 0; left -= piece.length) {
+        out.write(piece);
+      }
+    }
+  }
+
+  private void sendUnchecked(String text) {
+    try {
+      send(text);
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.levee.activemq.limit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.store.StoreStatus;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.usage.StoreUsage;
+import org.apache.activemq.usage.SystemUsage;
+import org.junit.jupiter.api.Test;
+
+/** The size of a store as the broker and others are told it. */
+final class ReportedSizeTest {
+
+  private static final long MIB = 1 << 20;
+  private static final long LIMIT = 1_000 * MIB;
+
+  private final BusyUsage store = new BusyUsage();
+  private final ReportedSize size = new ReportedSize(Path.of("store"), usage());
+
+  /** The broker's figures, with somebody at work on them while the limit is asked for. */
+  private static final class BusyUsage extends StoreUsage {
+    private volatile Runnable atWork = () -> {};
+
+    @Override
+    public long getLimit() {
+      Runnable other = atWork;
+      atWork = () -> {};
+      other.run();
+      return LIMIT;
+    }
+  }
+
+  private SystemUsage usage() {
+    SystemUsage usage = new SystemUsage();
+    usage.setStoreUsage(store);
+    return usage;
+  }
+
+  private static StoreStatus status(long taken, long free, long reserve) {
+    return new StoreStatus(1, 1, 1, taken, free, reserve, "");
+  }
+
+  /** A broker asks for the size with its limits locked; a console asks for it without. */
+  @Test
+  void whoAsksForTheSizeKeepsNobodyFromIt() throws Exception {
+    StoreStatus full = status(7, 0, MIB);
+    store.atWork = () -> CompletableFuture.supplyAsync(() -> size.of(full, 0)).join();
+
+    CompletableFuture<Long> told = CompletableFuture.supplyAsync(() -> size.of(full, 0));
+
+    assertThat(told.get(1, TimeUnit.MINUTES)).isEqualTo(LIMIT);
+  }
+
+  @Test
+  void aStoreHasReachedItsLimitShortlyBeforeTheReserve() {
+    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0)).isEqualTo(7);
+    assertThat(size.of(status(7, 576 * MIB - 1, 512 * MIB), 0)).isEqualTo(LIMIT);
+    assertThat(size.of(status(LIMIT + 1, 0, 512 * MIB), 0)).isEqualTo(LIMIT + 1);
+    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0)).isEqualTo(7);
+    assertThat(size.of(status(7, 0, 0), 0)).as("without a reserve").isEqualTo(7);
+  }
+
+  @Test
+  void aStoreThatHasFailedIsNotAFullOne() {
+    assertThat(size.of(new StoreStatus(1, 1, 1, 0, 0, MIB, "a write failed"), 0)).isZero();
+  }
+}

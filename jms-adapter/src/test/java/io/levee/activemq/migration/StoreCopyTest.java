@@ -1,0 +1,597 @@
+package io.levee.activemq.migration;
+
+import static io.levee.activemq.StartedAdapter.CONTEXT;
+import static io.levee.activemq.StartedAdapter.message;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.FaultCase;
+import io.levee.activemq.HandedOut;
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.XaBrokerCase;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Bytes;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
+import io.levee.testkit.ForkedJvm;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQSession;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.broker.scheduler.Job;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTextMessage;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.openwire.OpenWireFormat;
+import org.apache.activemq.store.MessageStore;
+import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
+import org.junit.jupiter.api.Test;
+
+/** A broker that had KahaDB goes on with Levee where it was. */
+final class StoreCopyTest extends FaultCase {
+
+  private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
+  private static final ActiveMQQueue LATER = new ActiveMQQueue("later");
+  private static final long AN_HOUR = 3_600_000;
+  private static final int MANY = 20_000;
+
+  private boolean oldOpenWire;
+
+  private KahaDBPersistenceAdapter kahaDb() {
+    KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
+    former.setDirectory(directory.resolve("kahadb").toFile());
+    return former;
+  }
+
+  private PersistenceAdapter oneKahaDbForEachDestination() {
+    FilteredKahaDBPersistenceAdapter each = new FilteredKahaDBPersistenceAdapter();
+    each.setPerDestination(true);
+    each.setPersistenceAdapter(new KahaDBPersistenceAdapter());
+    MultiKahaDBPersistenceAdapter former = new MultiKahaDBPersistenceAdapter();
+    former.setDirectory(directory.resolve("kahadb").toFile());
+    former.setFilteredPersistenceAdapters(new ArrayList<>(List.of(each)));
+    return former;
+  }
+
+  private BrokerService startFormer(PersistenceAdapter former) throws Exception {
+    BrokerService service = newBroker("fault");
+    service.setDataDirectoryFile(directory.resolve("data").toFile());
+    service.setPersistenceAdapter(former);
+    if (oldOpenWire) {
+      service.setStoreOpenWireVersion(OpenWireFormat.DEFAULT_LEGACY_VERSION);
+    }
+    service.setSchedulerSupport(true);
+    service.setDestinationPolicy(priorities());
+    service.addConnector(address());
+    service.start();
+    assertThat(service.waitUntilStarted()).isTrue();
+    return service;
+  }
+
+  private static void stop(BrokerService service) throws Exception {
+    service.stop();
+    service.waitUntilStopped();
+  }
+
+  private static PolicyMap priorities() {
+    PolicyEntry entry = new PolicyEntry();
+    entry.setQueue("urgent");
+    entry.setPrioritizedMessages(true);
+    PolicyMap policies = new PolicyMap();
+    policies.setPolicyEntries(List.of(entry));
+    return policies;
+  }
+
+  private void startWithACopyOf(PersistenceAdapter former) throws Exception {
+    adapter.setCopyFrom(former);
+    broker.setSchedulerSupport(true);
+    broker.setDestinationPolicy(priorities());
+    start();
+  }
+
+  private void sendBefore(String... texts) throws Exception {
+    BrokerService former = startFormer(kahaDb());
+    send(texts);
+    stop(former);
+  }
+
+  private void subscribe(String... names) throws Exception {
+    for (String name : names) {
+      assertThat(subscribed(name, 0)).isEmpty();
+    }
+  }
+
+  /**
+   * What a durable subscription is given, which shall be so many; it acknowledges those that are
+   * named, one by one.
+   */
+  private List<String> subscribed(String name, int count, String... acknowledged) throws Exception {
+    List<String> given = new ArrayList<>();
+    try (Connection connection = new ActiveMQConnectionFactory(address()).createConnection()) {
+      connection.setClientID(name);
+      connection.start();
+      Session session = connection.createSession(false, ActiveMQSession.INDIVIDUAL_ACKNOWLEDGE);
+      MessageConsumer consumer = session.createDurableSubscriber(TOPIC, name);
+      Message next = consumer.receive(count == 0 ? 100 : 30_000);
+      while (next != null) {
+        String text = ((TextMessage) next).getText();
+        given.add(text);
+        if (List.of(acknowledged).contains(text)) {
+          next.acknowledge();
+        }
+        next = consumer.receive(given.size() < count ? 30_000 : 100);
+      }
+    }
+    return given;
+  }
+
+  private static void publish(Session session, String... texts) throws JMSException {
+    try (MessageProducer producer = session.createProducer(TOPIC)) {
+      for (String text : texts) {
+        producer.send(session.createTextMessage(text));
+      }
+    }
+  }
+
+  @Test
+  void aDurableSubscriptionGoesOnWithWhatItWaitedFor() throws Exception {
+    BrokerService former = startFormer(kahaDb());
+    subscribe("takes all", "takes some", "takes none");
+    inSession(session -> publish(session, "1", "2", "3"));
+    subscribe("comes later");
+    inSession(session -> publish(session, "4", "5"));
+    assertThat(subscribed("takes all", 5, "1", "2", "3", "4", "5")).hasSize(5);
+    assertThat(subscribed("takes some", 5, "2", "4")).hasSize(5);
+    stop(former);
+
+    startWithACopyOf(kahaDb());
+    inSession(session -> publish(session, "6"));
+
+    assertThat(subscribed("takes all", 1)).containsExactly("6");
+    assertThat(subscribed("takes some", 4)).containsExactly("1", "3", "5", "6");
+    assertThat(subscribed("takes none", 6)).containsExactly("1", "2", "3", "4", "5", "6");
+    assertThat(subscribed("comes later", 3)).containsExactly("4", "5", "6");
+    assertThat(log.has("Copied 5 messages, 4 durable subscriptions")).isTrue();
+  }
+
+  @Test
+  void aDurableSubscriptionWithASelectorWaitsForNothingElse() throws Exception {
+    BrokerService former = startFormer(kahaDb());
+    subscribe("takes none");
+    try (Connection connection = new ActiveMQConnectionFactory(address()).createConnection()) {
+      connection.setClientID("chooses");
+      connection.start();
+      Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+      session.createDurableSubscriber(TOPIC, "chooses", "JMSType = 'wanted'", false);
+      publish(session, "1", "2", "3");
+    }
+    inSession(
+        session -> {
+          TextMessage wanted = session.createTextMessage("4");
+          wanted.setJMSType("wanted");
+          session.createProducer(TOPIC).send(wanted);
+        });
+    stop(former);
+
+    startWithACopyOf(kahaDb());
+
+    assertThat(adapter.createTopicMessageStore(TOPIC).getMessageCount("chooses", "chooses"))
+        .isEqualTo(1);
+    assertThat(subscribed("takes none", 4)).containsExactly("1", "2", "3", "4");
+  }
+
+  @Test
+  void aQueueKeepsItsMessagesAndTheirOrder() throws Exception {
+    BrokerService former = startFormer(kahaDb());
+    ActiveMQQueue urgent = new ActiveMQQueue("urgent");
+    send("a", "b", "c");
+    inSession(
+        session -> {
+          session.createConsumer(QUEUE).receive(10_000);
+          MessageProducer producer = session.createProducer(urgent);
+          for (int priority : new int[] {1, 9, 4}) {
+            producer.setPriority(priority);
+            producer.send(session.createTextMessage("priority " + priority));
+          }
+        });
+    stop(former);
+
+    startWithACopyOf(kahaDb());
+
+    assertThat(drain()).containsExactly("b", "c");
+    inSession(
+        session -> {
+          MessageConsumer consumer = session.createConsumer(urgent);
+          for (int priority : new int[] {9, 4, 1}) {
+            TextMessage next = (TextMessage) consumer.receive(10_000);
+            assertThat(next.getText()).isEqualTo("priority " + priority);
+          }
+        });
+  }
+
+  private static List<String> jobs(BrokerService service) throws Exception {
+    List<String> texts = new ArrayList<>();
+    for (Job job : service.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs()) {
+      texts.add(
+          "%s '%s' start %d delay %d period %d repeat %d, next %s"
+              .formatted(
+                  job.getJobId(),
+                  job.getCronEntry(),
+                  job.getStart(),
+                  job.getDelay(),
+                  job.getPeriod(),
+                  job.getRepeat(),
+                  job.getNextExecutionTime()));
+    }
+    return texts;
+  }
+
+  private static void schedule(Session session, String text, String property, Object value)
+      throws JMSException {
+    TextMessage message = session.createTextMessage(text);
+    message.setObjectProperty(property, value);
+    session.createProducer(LATER).send(message);
+  }
+
+  @Test
+  void scheduledMessagesAreDueWhenTheyWere() throws Exception {
+    BrokerService former = startFormer(kahaDb());
+    inSession(
+        session -> {
+          schedule(session, "soon", ScheduledMessage.AMQ_SCHEDULED_DELAY, 8_000L);
+          schedule(session, "in an hour", ScheduledMessage.AMQ_SCHEDULED_DELAY, AN_HOUR);
+          schedule(session, "in a year", ScheduledMessage.AMQ_SCHEDULED_DELAY, 8_760 * AN_HOUR);
+          schedule(session, "at New Year", ScheduledMessage.AMQ_SCHEDULED_CRON, "0 0 1 1 *");
+          TextMessage hourly = session.createTextMessage("hourly, the first time now");
+          hourly.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
+          hourly.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD, AN_HOUR);
+          hourly.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, 9);
+          session.createProducer(LATER).send(hourly);
+          TextMessage first = (TextMessage) session.createConsumer(LATER).receive(30_000);
+          assertThat(first.getText()).startsWith("hourly");
+        });
+    await().until(() -> jobs(former).toString().contains("repeat 8"));
+    List<String> before = jobs(former);
+    stop(former);
+
+    startWithACopyOf(kahaDb());
+
+    assertThat(jobs(broker)).hasSizeGreaterThanOrEqualTo(4).isSubsetOf(before);
+    inSession(
+        session -> {
+          Message soon = session.createConsumer(LATER).receive(30_000);
+          assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
+        });
+  }
+
+  /** KahaDB keeps to the version of OpenWire with which it began, and the broker to that. */
+  @Test
+  void whatAnOldBrokerHasScheduledIsReadAlsoWithoutItsStore() throws Exception {
+    oldOpenWire = true;
+    BrokerService former = startFormer(kahaDb());
+    inSession(session -> schedule(session, "soon", ScheduledMessage.AMQ_SCHEDULED_DELAY, 10_000L));
+    stop(former);
+    startWithACopyOf(kahaDb());
+    stop();
+
+    startWithACopyOf(kahaDb());
+    inSession(
+        session -> {
+          Message soon = session.createConsumer(LATER).receive(30_000);
+          assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
+        });
+  }
+
+  @Test
+  void aSubscriberWhoWantsNothingOfHisOwnIsNotGivenIt() throws Exception {
+    BrokerService former = startFormer(kahaDb());
+    subscribe("other");
+    assertThat(withoutHisOwn("own")).isEmpty();
+    stop(former);
+
+    startWithACopyOf(kahaDb());
+    assertThat(withoutHisOwn()).isEmpty();
+    assertThat(subscribed("other", 1)).containsExactly("own");
+  }
+
+  /** What one who publishes these texts, and has a durable subscription without them, is given. */
+  private List<String> withoutHisOwn(String... published) throws Exception {
+    List<String> given = new ArrayList<>();
+    try (Connection connection = new ActiveMQConnectionFactory(address()).createConnection()) {
+      connection.setClientID("writer");
+      connection.start();
+      Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+      MessageConsumer consumer = session.createDurableSubscriber(TOPIC, "writer", null, true);
+      publish(session, published);
+      for (Message next; (next = consumer.receive(1_000)) != null; ) {
+        given.add(((TextMessage) next).getText());
+      }
+    }
+    return given;
+  }
+
+  @Test
+  void severalKahaDbsAreCopiedAsOne() throws Exception {
+    BrokerService former = startFormer(oneKahaDbForEachDestination());
+    subscribe("reader");
+    inSession(
+        session -> {
+          send(session, "queued");
+          publish(session, "published");
+          schedule(session, "soon", ScheduledMessage.AMQ_SCHEDULED_DELAY, 2_000L);
+        });
+    stop(former);
+
+    startWithACopyOf(oneKahaDbForEachDestination());
+
+    assertThat(drain()).containsExactly("queued");
+    inSession(session -> assertThat(session.createConsumer(LATER).receive(30_000)).isNotNull());
+    assertThat(subscribed("reader", 1)).containsExactly("published");
+  }
+
+  @Test
+  void itIsCopiedOnce() throws Exception {
+    sendBefore("before");
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).containsExactly("before");
+    stop();
+
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).isEmpty();
+    assertThat(log.has("copyFrom does nothing any more")).isTrue();
+  }
+
+  @Test
+  void aCopyThatFailedIsNoStoreAndBeginsAnew() throws Exception {
+    sendBefore("small", "large " + "x".repeat(5_000));
+    adapter.setCopyFrom(kahaDb());
+    adapter.setMaxMessageSize("4kb");
+    assertThat(refusal()).hasStackTraceContaining("is not copied: MESSAGE_TOO_LARGE");
+
+    assertThat(refusal()).hasStackTraceContaining("has only a part of what was to be copied");
+
+    Files.move(directory.resolve("kahadb"), directory.resolve("away"));
+    for (int start = 0; start < 2; start++) {
+      adapter.setCopyFrom(kahaDb());
+      assertThat(refusal()).hasStackTraceContaining("is its disk there?");
+    }
+    Files.move(directory.resolve("away"), directory.resolve("kahadb"));
+
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).hasSize(2);
+  }
+
+  @Test
+  void aDirectoryThatWasMovedWithoutItsTimesIsTheSame() throws Exception {
+    sendBefore("before");
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).containsExactly("before");
+    stop();
+    Path journal = directory.resolve("kahadb").resolve("db-1.log");
+    Files.setLastModifiedTime(journal, FileTime.from(Instant.now().plusSeconds(60)));
+
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).isEmpty();
+  }
+
+  @Test
+  void anotherFormerStoreIsNotTakenForTheOneThatWasCopied() throws Exception {
+    sendBefore("before");
+    startWithACopyOf(kahaDb());
+    stop();
+    Path kahaDb = directory.resolve("kahadb");
+    Files.move(kahaDb, directory.resolve("kahadb-before"));
+    sendBefore("after a step back");
+
+    adapter.setCopyFrom(kahaDb());
+    assertThat(refusal()).hasStackTraceContaining("is not what was copied");
+    assertThat(kahaDb.resolve(FormerDirectory.COPIED)).doesNotExist();
+  }
+
+  @Test
+  void aCopyThatFailsTakesNothingOfAStoreWithIt() throws Exception {
+    sendBefore("before");
+    Files.createDirectories(place());
+    try (io.levee.store.MessageStore used =
+        LevelDbMessageStore.open(store(), StoreOptions.DEFAULT.withDiskReserveBytes(0))) {
+      used.topics()
+          .create("news", TopicOptions.KEEP_ALL)
+          .append(TopicMessage.of(Bytes.utf8("yesterday")));
+    }
+    for (int start = 0; start < 2; start++) {
+      adapter.setCopyFrom(kahaDb());
+      assertThat(refusal()).hasStackTraceContaining("has had messages, subscriptions");
+    }
+    start();
+    long kept = adapter.gate().ask(store -> store.topics().get("news").info().count());
+    assertThat(kept).isEqualTo(1);
+  }
+
+  /** Copies until it is killed, or is done. */
+  static final class Copying {
+    public static void main(String[] args) throws Exception {
+      KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
+      former.setDirectory(Path.of(args[0]).toFile());
+      LeveePersistenceAdapter copy = new LeveePersistenceAdapter();
+      copy.setDirectory(Path.of(args[1]).toFile());
+      copy.setDiskReserve("0");
+      copy.setWriteBufferSize("64kb"); // so that there are many segments
+      copy.setCopyFrom(former);
+      copy.start();
+      System.in.read();
+    }
+  }
+
+  /** The number of the last segment that was written; later ones have higher numbers. */
+  private int lastSegment() throws IOException {
+    try (Stream<Path> files = Files.exists(store()) ? Files.list(store()) : Stream.empty()) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.startsWith("segment-"))
+          .mapToInt(name -> Integer.parseInt(name.replace("segment-", "")))
+          .max()
+          .orElse(0);
+    }
+  }
+
+  @Test
+  void aCopyThatIsKilledBeginsAnew() throws Exception {
+    KahaDBPersistenceAdapter former = kahaDb();
+    former.start();
+    MessageStore queue = former.createQueueMessageStore(QUEUE);
+    queue.start();
+    for (int number = 1; number <= MANY; number++) {
+      ActiveMQTextMessage message = message(QUEUE, number);
+      message.setResponseRequired(number == MANY); // the last one is synced, and all before it
+      queue.addMessage(CONTEXT, message);
+    }
+    former.stop();
+
+    try (ForkedJvm copying =
+        ForkedJvm.start(
+            List.of(), Copying.class, former.getDirectory().toString(), place().toString())) {
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .pollInterval(Duration.ofMillis(5))
+          .until(() -> lastSegment() > 20);
+      copying.kill();
+    }
+
+    startWithACopyOf(kahaDb());
+    HandedOut all = new HandedOut();
+    adapter.createQueueMessageStore(QUEUE).recover(all);
+    assertThat(all.numbers()).isEqualTo(LongStream.rangeClosed(1, MANY).boxed().toList());
+  }
+
+  @Test
+  void nothingIsCopiedIntoAStoreThatIsInUse() throws Exception {
+    sendBefore("before");
+    start();
+    send("after");
+    stop();
+
+    adapter.setCopyFrom(kahaDb());
+    assertThat(refusal()).hasStackTraceContaining("this store has had messages, subscriptions");
+
+    start();
+    assertThat(drain()).containsExactly("after");
+  }
+
+  @Test
+  void whatWasCopiedIsNotCopiedToAnotherStoreByMistake() throws Exception {
+    sendBefore("before");
+    startWithACopyOf(kahaDb());
+    stop();
+    moveTo(directory.resolve("another"));
+    adapter.setCopyFrom(kahaDb());
+    assertThat(refusal())
+        .hasStackTraceContaining("store before, and its messages would be delivered again");
+
+    moveTo(directory.resolve("levee"));
+    sendBefore("after a step back");
+    adapter.setCopyFrom(kahaDb());
+    assertThat(refusal()).hasStackTraceContaining("has been used since");
+
+    moveTo(directory.resolve("one more"));
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).containsExactly("before", "after a step back");
+  }
+
+  @Test
+  void aFormerSlaveDoesNotGetWhatWasCopied() throws Exception {
+    sendBefore("before");
+    startWithACopyOf(kahaDb());
+
+    KahaDBPersistenceAdapter slave = kahaDb();
+    slave.getLocker().setFailIfLocked(true);
+    assertThatThrownBy(slave::start).isInstanceOf(IOException.class);
+    stop();
+    slave.start();
+    slave.stop();
+  }
+
+  @Test
+  void withoutAFormerStoreThereIsNothingToCopy() throws Exception {
+    startWithACopyOf(kahaDb());
+    assertThat(log.has("Nothing is copied")).isTrue();
+    assertThat(directory.resolve("kahadb")).doesNotExist();
+  }
+
+  @Test
+  void whatIsToBeDeletedAtTheStartIsNotCopied() throws Exception {
+    sendBefore("before");
+    broker.setDeleteAllMessagesOnStartup(true);
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).isEmpty();
+    stop();
+
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).isEmpty();
+  }
+
+  @Test
+  void aStoreThatAnotherBrokerHasIsNotCopied() throws Exception {
+    KahaDBPersistenceAdapter former = kahaDb();
+    former.start();
+    adapter.setCopyFrom(kahaDb());
+    assertThat(refusal()).hasStackTraceContaining("is not copied").hasStackTraceContaining("lock");
+    former.stop();
+
+    startWithACopyOf(kahaDb());
+  }
+
+  @Test
+  void transactionsInDoubtAreEndedBeforeTheCopy() throws Exception {
+    BrokerService former = startFormer(kahaDb());
+    try (XAConnection connection =
+        new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
+      XASession session = connection.createXASession();
+      XAResource resource = session.getXAResource();
+      resource.start(XaBrokerCase.xid(1), XAResource.TMNOFLAGS);
+      send(session, "in doubt");
+      resource.end(XaBrokerCase.xid(1), XAResource.TMSUCCESS);
+      resource.prepare(XaBrokerCase.xid(1));
+    }
+    stop(former);
+
+    adapter.setCopyFrom(kahaDb());
+    assertThat(refusal()).hasStackTraceContaining("1 distributed transactions are in doubt");
+
+    former = startFormer(kahaDb());
+    try (XAConnection connection =
+        new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
+      connection.createXASession().getXAResource().commit(XaBrokerCase.xid(1), false);
+    }
+    stop(former);
+    startWithACopyOf(kahaDb());
+    assertThat(drain()).containsExactly("in doubt");
+  }
+}

@@ -1,0 +1,92 @@
+package io.levee.activemq.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.BrokerProcess;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Scheduled messages come once, though the broker is killed while it sends them. */
+final class ScheduledKillTest {
+
+  private static final int COUNT = 400;
+  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("reminders");
+
+  private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
+
+  @TempDir private Path directory;
+
+  private static void schedule(BrokerProcess broker) throws JMSException {
+    try (Connection connection = broker.connections().createConnection()) {
+      Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
+      MessageProducer producer = session.createProducer(QUEUE);
+      for (int number = 0; number < COUNT; number++) {
+        TextMessage message = session.createTextMessage("m" + number);
+        message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1_000);
+        producer.send(message);
+      }
+      session.commit();
+    }
+  }
+
+  /** Takes what comes; ends when the broker is gone, or when nothing came for a while. */
+  private void receive(BrokerProcess broker) {
+    try (Connection connection = broker.connections().createConnection()) {
+      connection.start();
+      Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
+      MessageConsumer consumer = session.createConsumer(QUEUE);
+      for (TextMessage next; (next = (TextMessage) consumer.receive(5_000)) != null; ) {
+        next.acknowledge();
+        acknowledged.add(next.getText());
+      }
+    } catch (JMSException expected) {
+      // The broker was killed.
+    }
+  }
+
+  @Test
+  void eachScheduledMessageComesOnceThoughTheBrokerIsKilledTwiceWhileItSendsThem()
+      throws Exception {
+    try (BrokerProcess broker = BrokerProcess.start(directory)) {
+      schedule(broker);
+      killAfter(broker, COUNT / 4);
+    }
+    try (BrokerProcess broker = BrokerProcess.start(directory)) {
+      killAfter(broker, COUNT / 2);
+    }
+    try (BrokerProcess broker = BrokerProcess.start(directory)) {
+      receive(broker);
+    }
+    List<String> received = new ArrayList<>(acknowledged);
+    Set<String> missing = new HashSet<>(IntStream.range(0, COUNT).mapToObj(i -> "m" + i).toList());
+    received.forEach(missing::remove);
+    assertThat(received).doesNotHaveDuplicates();
+    assertThat(missing).as("acknowledged when the broker was killed").hasSizeLessThanOrEqualTo(2);
+  }
+
+  private void killAfter(BrokerProcess broker, int count) throws InterruptedException {
+    Thread receiver = new Thread(() -> receive(broker));
+    receiver.start();
+    await().atMost(Duration.ofSeconds(60)).until(() -> acknowledged.size() >= count);
+    broker.kill();
+    receiver.join();
+  }
+}
