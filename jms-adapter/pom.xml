@@ -63,6 +63,11 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Logged topics under other protocols, security and runtime reconfiguration -->
     <dependency>
       <groupId>org.apache.activemq</groupId>

@@ -16,7 +16,7 @@ import org.apache.activemq.util.DefaultIOExceptionHandler;
  * What an operator sets of the {@link LeveePersistenceAdapter}, whose properties these are. Each is
  * checked when it is set, and counts from the next start on.
  */
-public abstract class AdapterSettings extends LockableServiceSupport {
+abstract class AdapterSettings extends LockableServiceSupport {
 
   private static final long MIN_TRANSACTION_BYTES = 8 << 20;
   private static final long MAX_TRANSACTION_BYTES = 512 << 20;
@@ -36,11 +36,11 @@ public abstract class AdapterSettings extends LockableServiceSupport {
   private long maxMessageBytes = Long.MAX_VALUE;
   private boolean storeAndDispatch = true;
 
-  public final StoreOptions options() {
+  final StoreOptions options() {
     return options;
   }
 
-  public final TransactionLimits limits() {
+  final TransactionLimits limits() {
     BrokerService broker = brokerService;
     return new TransactionLimits(
         options.maxBodyBytes(),

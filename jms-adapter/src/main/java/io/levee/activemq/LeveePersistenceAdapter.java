@@ -2,9 +2,9 @@ package io.levee.activemq;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.chain.AdapterFilters;
-import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.jmx.AdapterMBean;
+import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.lifecycle.OtherBroker;
 import io.levee.activemq.lifecycle.StartClean;
 import io.levee.activemq.lifecycle.StoreOpening;
@@ -12,11 +12,9 @@ import io.levee.activemq.limit.ReportedSize;
 import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.LazyTransactionStore;
-import io.levee.activemq.scheduler.StoreAccess;
+import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.temporary.TemporaryLists;
-import io.levee.activemq.transaction.TransactionStoreAdapter;
-import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -32,7 +30,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.broker.ConnectionContext;
@@ -91,13 +88,13 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private static final long LOCK_ACQUIRE_MILLIS = 1_000;
 
   private final TemporaryLists temporary = new TemporaryLists();
+  private final StoreHandle handle = new StoreHandle(this::toString, this::options, this::limits);
 
   private String brokerName = "";
   private SystemUsage usage;
   private volatile File directory;
   private volatile boolean wipeAtStart;
   private volatile boolean resumable;
-  private volatile BrokerStores stores;
   private StoreCopy copy;
   private volatile ReportedSize reportedSize;
   private final AtomicBoolean givingUp = new AtomicBoolean();
@@ -187,7 +184,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     Files.createDirectories(place);
     givingUp.set(false);
     reportedSize = new ReportedSize(place, usage);
-    stores =
+    BrokerStores stores =
         new BrokerStores(
             new StoreGate(
                 StoreCopy.openWhole(place, this::open, copyFrom().isPresent()),
@@ -196,6 +193,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
             inDoubt(),
             limits(),
             earlyBodyBytes());
+    handle.attach(stores);
     if (copyFrom().isPresent()) {
       copy =
           new StoreCopy(
@@ -250,15 +248,18 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private void registerMBean() throws Exception {
     if (brokerService != null && brokerService.isUseJmx()) {
-      mbean = AdapterMBean.register(brokerService, this);
+      mbean =
+          AdapterMBean.register(
+              brokerService,
+              toString(),
+              new LeveePersistenceAdapterView(this, new BranchControl(brokerService, handle)));
     }
   }
 
   /** Closes the store and gives its lock back before it returns. */
   @Override
   protected void doStop(ServiceStopper stopper) throws Exception {
-    BrokerStores open = stores;
-    stores = null;
+    BrokerStores open = handle.detach().orElse(null);
     try {
       if (open != null) {
         open.close();
@@ -279,24 +280,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
   }
 
-  public StoreGate gate() throws IOException {
-    return opened().gate();
-  }
-
-  public JmsMessages messages() throws IOException {
-    return opened().messages();
-  }
-
-  public TransactionStoreAdapter transactions() throws IOException {
-    return opened().transactions();
-  }
-
-  public PreparedBranches prepared() throws IOException {
-    return transactions().prepared();
-  }
-
-  public String openTransactions() throws IOException {
-    return transactions().toString();
+  StoreHandle handle() {
+    return handle;
   }
 
   /**
@@ -326,12 +311,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public org.apache.activemq.store.MessageStore createQueueMessageStore(ActiveMQQueue queue)
       throws IOException {
-    return opened().queue(queue);
+    return handle.opened().queue(queue);
   }
 
   @Override
   public TopicMessageStore createTopicMessageStore(ActiveMQTopic topic) throws IOException {
-    TopicMessageStore store = opened().topic(topic);
+    TopicMessageStore store = handle.opened().topic(topic);
     store.getMessageStoreSubStatistics().setEnabled(hasSubscriptionStatistics());
     return store;
   }
@@ -341,10 +326,10 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   public TransactionStore createTransactionStore() throws IOException {
     if (brokerService != null) {
       // The broker calls this just before it installs its plug-ins, whether it has started or not.
-      AdapterFilters.install(brokerService, this);
+      AdapterFilters.install(brokerService, handle);
     }
-    BrokerStores open = stores;
-    return open == null ? new LazyTransactionStore(this) : open.transactions();
+    BrokerStores open = handle.current().orElse(null);
+    return open == null ? new LazyTransactionStore(handle) : open.transactions();
   }
 
   /** Scheduled messages in the same store; it may be made before the adapter is started. */
@@ -360,12 +345,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private StoredJobSchedulers newJobSchedulers() {
     BrokerService broker = brokerService;
     return new StoredJobSchedulers(
-        new StoreAccess() {
-          @Override
-          public <T> T ask(Function<MessageStore, T> question) throws IOException {
-            return gate().ask(question);
-          }
-        },
+        handle,
         this::getDirectory,
         payload ->
             broker == null
@@ -395,7 +375,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private void remove(Destination place) {
     try {
-      opened().remove(place);
+      handle.opened().remove(place);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot remove " + place, e);
     }
@@ -404,7 +384,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public Set<ActiveMQDestination> getDestinations() {
     try {
-      return opened().destinations();
+      return handle.opened().destinations();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot list the destinations", e);
     }
@@ -413,7 +393,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   /** Of a started adapter at once; otherwise everything in the directory goes when it starts. */
   @Override
   public void deleteAllMessages() throws IOException {
-    BrokerStores open = stores;
+    BrokerStores open = handle.current().orElse(null);
     if (open == null) {
       wipeAtStart = true;
     } else {
@@ -424,10 +404,10 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   public void checkpoint(boolean cleanup) throws IOException {
     if (resumable && cleanup) {
-      gate().resume(new StoreOpening(place(), options())::openAgain);
+      handle.gate().resume(new StoreOpening(place(), options())::openAgain);
       resumable = false;
     }
-    opened().flush();
+    handle.opened().flush();
   }
 
   /**
@@ -436,7 +416,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   @Override
   public long size() {
-    BrokerStores open = stores;
+    BrokerStores open = handle.current().orElse(null);
     return open == null
         ? 0
         : open.gate()
@@ -451,13 +431,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    * io.levee.micrometer.StoreMeters}; others see it through JMX.
    */
   public Optional<StoreMetrics> metrics() {
-    BrokerStores open = stores;
-    return open == null ? Optional.empty() : open.gate().metrics();
+    return handle.metrics();
   }
 
   @Override
   public long getLastProducerSequenceId(ProducerId id) throws IOException {
-    return opened().lastProducerSequence(id);
+    return handle.opened().lastProducerSequence(id);
   }
 
   /** The broker counts its own sequences from here; the store has sequences of its own. */
@@ -508,14 +487,6 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private static IOException noAdapterTransactions() {
     return new IOException("transactions belong to the transaction store, not to the adapter");
-  }
-
-  private BrokerStores opened() throws IOException {
-    BrokerStores open = stores;
-    if (open == null) {
-      throw new IOException(this + " is not started");
-    }
-    return open;
   }
 
   /** Becomes a part of the name under which JMX shows the adapter. */

@@ -5,16 +5,16 @@ import io.levee.activemq.jmx.StoreFigures;
 import javax.management.openmbean.TabularData;
 
 /** The management view of the adapter. */
-public final class LeveePersistenceAdapterView extends StoreFigures
+final class LeveePersistenceAdapterView extends StoreFigures
     implements LeveePersistenceAdapterViewMBean {
 
   private final BranchControl branches;
 
-  public LeveePersistenceAdapterView(LeveePersistenceAdapter adapter, BranchControl branches) {
-    super(adapter);
+  LeveePersistenceAdapterView(LeveePersistenceAdapter adapter, BranchControl branches) {
+    super(adapter, adapter.handle());
     this.branches = branches;
     setDataViewCallable(() -> adapter.getDirectory().getAbsolutePath());
-    setInflightTransactionViewCallable(adapter::openTransactions);
+    setInflightTransactionViewCallable(() -> adapter.handle().transactions().toString());
   }
 
   @Override

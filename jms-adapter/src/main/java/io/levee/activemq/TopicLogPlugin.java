@@ -79,8 +79,10 @@ public final class TopicLogPlugin implements BrokerPlugin {
     }
     BrokerService service = broker.getBrokerService();
     AppendLimits limits =
-        new AppendLimits(adapter, () -> service.getSystemUsage().getMemoryUsage().getUsage());
-    StoredTopicLog log = new StoredTopicLog(adapter, policies, limits);
+        new AppendLimits(
+            adapter.handle(), () -> service.getSystemUsage().getMemoryUsage().getUsage());
+    StoredTopicLog log =
+        new StoredTopicLog(adapter.handle(), new TopicLogPolicyMap(policies), limits);
     BrokerChain.insertBelowPlugins(
         broker, next -> ReplayBroker.install(next, log, reconnectMillis));
     return broker;

@@ -73,12 +73,12 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
     }
   }
 
-  public TopicOptions options() {
+  TopicOptions options() {
     return key.isPresent() ? options.compacting(compaction) : options;
   }
 
   /** What a message is about, where only the newest one of each key is kept. */
-  public Optional<Bytes> key(Message message) throws IOException {
+  Optional<Bytes> key(Message message) throws IOException {
     if (key.isEmpty()) {
       return Optional.empty();
     }

@@ -96,7 +96,7 @@ final class EmbeddedBrokerTest extends FaultCase {
       assertThatThrownBy(client::commit).hasMessage("denied");
       assertThatThrownBy(() -> broker.removeDestination(QUEUE)).hasMessage("denied");
     }
-    assertThat(adapter.prepared().ids()).hasSize(1);
+    assertThat(adapter.handle().prepared().ids()).hasSize(1);
     assertThat(adapter.createQueueMessageStore(QUEUE).getMessageCount()).isZero();
   }
 
@@ -139,7 +139,7 @@ final class EmbeddedBrokerTest extends FaultCase {
   /** Keeps the committer busy until this thread waits for it. */
   private void interruptWhenWaitingForTheStore() throws IOException {
     Thread caller = Thread.currentThread();
-    StoreTransaction blocker = adapter.gate().ask(store -> store.begin());
+    StoreTransaction blocker = adapter.handle().gate().ask(store -> store.begin());
     blocker.beforeVisible(
         receipt -> {
           await().until(() -> caller.getState() == Thread.State.WAITING);

@@ -1,6 +1,5 @@
 package io.levee.activemq.access;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.scheduler.StoreAccess;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
@@ -29,7 +28,7 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     MessageStore open() throws IOException;
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final Consumer<IOException> whenFailed;
   private final boolean skipDamaged;

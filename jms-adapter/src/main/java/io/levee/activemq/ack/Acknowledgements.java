@@ -1,6 +1,6 @@
 package io.levee.activemq.ack;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.CommitsInFlight;
 import io.levee.activemq.access.StoreGate;
 import io.levee.store.CommitDurability;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Acknowledgements {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final StoreGate gate;
   private final CommitsInFlight inFlight;

@@ -1,12 +1,12 @@
 package io.levee.activemq.chain;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.limit.WholeTransactions;
+import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.activemq.xa.NeededDestinations;
 import io.levee.activemq.xa.OverlappingAcks;
@@ -27,9 +27,9 @@ public final class AdapterFilters {
   private AdapterFilters() {}
 
   /** Replaces an earlier installation. Takes effect when the broker builds its filter chain. */
-  public static void install(BrokerService broker, LeveePersistenceAdapter adapter) {
+  public static void install(BrokerService broker, StoreHandle handle) {
     List<BrokerPlugin> all = new ArrayList<>();
-    all.add((Own) next -> belowPlugins(next, adapter));
+    all.add((Own) next -> belowPlugins(next, handle));
     all.addAll(userPlugins(broker));
     all.add(
         (Own)
@@ -52,18 +52,18 @@ public final class AdapterFilters {
   }
 
   /** These filters act on requests, so security plug-ins must see each request first. */
-  private static Broker belowPlugins(Broker next, LeveePersistenceAdapter adapter) {
+  private static Broker belowPlugins(Broker next, StoreHandle handle) {
     Broker chain = new BrokerChain(next);
     chain = new JobsAfterStart(chain);
     if (next.getBrokerService().isSchedulerSupport()) {
-      chain = new ScheduledSendLimits(chain, adapter);
+      chain = new ScheduledSendLimits(chain, handle, handle::options, handle::limits);
     }
     chain = new OverlappingAcks(chain); // needs ranges in the broker's order
     chain = new AcknowledgedRanges(chain);
-    chain = new NeededDestinations(chain, adapter);
+    chain = new NeededDestinations(chain, handle);
     chain = new WholeTransactions(chain);
     chain = new ReplayedTransactions(chain);
-    return new XaOutcomes(chain, adapter);
+    return new XaOutcomes(chain, handle);
   }
 
   /** These filters only react to failures, and must see those of plug-ins too. */

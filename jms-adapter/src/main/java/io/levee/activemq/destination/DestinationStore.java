@@ -8,10 +8,9 @@ import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.expiry.DroppedMessages;
 import io.levee.activemq.limit.RefusalFilter;
-import io.levee.activemq.migration.CopyBatch;
-import io.levee.activemq.queue.EarlyAddition;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.transaction.BrokerTransaction;
+import io.levee.activemq.transaction.SendTarget;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -24,7 +23,6 @@ import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
-import io.levee.store.StoreTransaction.OnDuplicate;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.List;
@@ -46,7 +44,7 @@ import org.apache.activemq.store.MessageStoreStatistics;
  * What the broker's queues and topics share: adding, finding, updating and removing the messages of
  * one destination, and its exact figures.
  */
-public abstract class DestinationStore extends AbstractMessageStore {
+public abstract class DestinationStore extends AbstractMessageStore implements SendTarget {
 
   /** The sequence of a message that is stored already; the broker does not dispatch it again. */
   public static final long SEQUENCE_OF_DUPLICATE = -1L;
@@ -86,7 +84,7 @@ public abstract class DestinationStore extends AbstractMessageStore {
   /** Called before a message that was stored is given to the broker. */
   public void markHandedOut(Message message) {}
 
-  /** Called before messages are stored that the broker does not have yet. */
+  @Override
   public void beforeStoring() {
     dropped.write(); // one of them may come back
     acknowledgements.retryPostponedIfPossible();
@@ -95,6 +93,7 @@ public abstract class DestinationStore extends AbstractMessageStore {
   /** Called on the store's committing thread when {@code message} has got its sequence. */
   public abstract void added(ConnectionContext context, Message message, boolean duplicate);
 
+  @Override
   public final Destination place() {
     return declared.destination();
   }
@@ -194,16 +193,11 @@ public abstract class DestinationStore extends AbstractMessageStore {
     add(transaction, context, message, toStored(message), more);
   }
 
-  private io.levee.store.Message toStored(Message message) throws IOException {
+  /** Checks the size of {@code message} and converts it to its stored form. */
+  public final io.levee.store.Message toStored(Message message) throws IOException {
     session.limits().requireSize(message);
     mark(message);
     return session.messages().toStored(message, laneOf(message));
-  }
-
-  /** Takes over a message that the broker had in another store. */
-  public final void copy(Message message, CopyBatch batch) throws IOException {
-    io.levee.store.Message stored = toStored(message);
-    batch.add(message.getSize(), tx -> tx.enqueue(place(), stored, OnDuplicate.KEEP_STORED));
   }
 
   /** Stores a message, and returns when its producer may be answered. */
@@ -307,11 +301,9 @@ public abstract class DestinationStore extends AbstractMessageStore {
   }
 
   /** One that was here and is not was removed since, and must not come back. */
-  private boolean wasStored(MessageId id) {
-    return id.getEntryLocator() instanceof EarlyAddition soon
-        ? soon.isOf(place())
-        : id.getEntryLocator() instanceof Position position
-            && position.destinationId() == declared.id();
+  protected boolean wasStored(MessageId id) {
+    return id.getEntryLocator() instanceof Position position
+        && position.destinationId() == declared.id();
   }
 
   /** The broker calls this only when it removes the destination. */

@@ -5,7 +5,6 @@ import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.QueueCursors;
 import io.levee.activemq.limit.DiskRoom;
 import io.levee.activemq.limit.TransactionLimits;
-import io.levee.activemq.queue.SendsInFlight;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.activemq.xa.PreparedBranches;
@@ -17,7 +16,6 @@ import io.levee.activemq.xa.PreparedBranches;
  * @param messages turns the broker's messages into stored ones and back
  * @param transactions the open and the prepared transactions
  * @param cursors how far the queues have read
- * @param sends the sends that are not written yet
  * @param room whether the store takes new messages
  * @param limits the size limits of messages and transactions
  * @param earlyBodyBytes the largest body of a message that consumers may have while it is being
@@ -28,7 +26,6 @@ public record StoreSession(
     JmsMessages messages,
     TransactionStoreAdapter transactions,
     QueueCursors cursors,
-    SendsInFlight sends,
     DiskRoom room,
     TransactionLimits limits,
     long earlyBodyBytes) {
@@ -44,7 +41,6 @@ public record StoreSession(
         new JmsMessages(gate),
         transactions,
         cursors,
-        new SendsInFlight(),
         new DiskRoom(gate),
         limits,
         earlyBodyBytes);

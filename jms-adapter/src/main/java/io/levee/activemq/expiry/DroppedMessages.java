@@ -1,6 +1,6 @@
 package io.levee.activemq.expiry;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.ack.Acknowledgements;
 import io.levee.store.Position;
 import java.io.IOException;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DroppedMessages {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final int MOST = 64;
   private static final Executor SOON = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 

@@ -1,8 +1,10 @@
 package io.levee.activemq.expiry;
 
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.codec.JmsSubscriptions;
-import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.store.Bytes;
+import io.levee.store.Destination;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,13 +20,18 @@ import org.apache.activemq.util.SubscriptionKey;
 /** Collects, for each of some durable subscriptions, the expired messages that it waits for. */
 public final class ExpiredPending {
 
-  private final TopicStoreAdapter topic;
+  private final Destination topic;
+  private final StoreGate gate;
+  private final JmsMessages messages;
   private final Set<SubscriptionKey> subscriptions;
   private final Map<SubscriptionKey, List<Message>> bySubscription = new HashMap<>();
   private final long nowMillis = System.currentTimeMillis();
 
-  public ExpiredPending(TopicStoreAdapter topic, Set<SubscriptionKey> subscriptions) {
+  public ExpiredPending(
+      Destination topic, StoreGate gate, JmsMessages messages, Set<SubscriptionKey> subscriptions) {
     this.topic = topic;
+    this.gate = gate;
+    this.messages = messages;
     this.subscriptions = subscriptions;
   }
 
@@ -39,7 +46,7 @@ public final class ExpiredPending {
     if (waiting.isEmpty()) {
       return;
     }
-    Optional<Message> message = topic.session().messages().toJms(stored);
+    Optional<Message> message = messages.toJms(stored);
     if (message.isPresent()) {
       waiting.forEach(key -> expiredOf(key).add(message.get()));
       listener.recoverMessage(message.get());
@@ -58,9 +65,7 @@ public final class ExpiredPending {
     List<SubscriptionKey> waiting = new ArrayList<>();
     for (SubscriptionKey key : subscriptions) {
       Bytes name = JmsSubscriptions.name(key.getClientId(), key.getSubscriptionName());
-      if (topic
-          .gate()
-          .ask(store -> store.subscriptions().isPending(topic.place(), name, sequence))) {
+      if (gate.ask(store -> store.subscriptions().isPending(topic, name, sequence))) {
         waiting.add(key);
       }
     }

@@ -1,7 +1,5 @@
 package io.levee.activemq.jmx;
 
-import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.activemq.LeveePersistenceAdapterView;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.apache.activemq.broker.BrokerService;
@@ -19,13 +17,11 @@ public final class AdapterMBean {
     this.name = name;
   }
 
-  public static AdapterMBean register(BrokerService broker, LeveePersistenceAdapter adapter)
+  public static AdapterMBean register(BrokerService broker, String adapterName, StoreFigures view)
       throws Exception {
-    LeveePersistenceAdapterView view =
-        new LeveePersistenceAdapterView(adapter, new BranchControl(broker, adapter));
     ObjectName name =
         BrokerMBeanSupport.createPersistenceAdapterName(
-            broker.getBrokerObjectName().toString(), adapter.toString());
+            broker.getBrokerObjectName().toString(), adapterName);
     AnnotatedMBean.registerMBean(broker.getManagementContext(), view, name);
     return new AdapterMBean(broker, name);
   }

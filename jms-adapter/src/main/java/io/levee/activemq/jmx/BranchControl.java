@@ -1,7 +1,7 @@
 package io.levee.activemq.jmx;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.codec.BrokerXid;
+import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.xa.BranchRecovery;
 import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.BranchId;
@@ -32,23 +32,22 @@ public final class BranchControl {
   private static final int MAX_SHOWN = 1_000;
 
   private final BrokerService broker;
-  private final LeveePersistenceAdapter adapter;
+  private final StoreHandle handle;
 
-  BranchControl(BrokerService broker, LeveePersistenceAdapter adapter) {
+  public BranchControl(BrokerService broker, StoreHandle handle) {
     this.broker = broker;
-    this.adapter = adapter;
+    this.handle = handle;
   }
 
   public TabularData list(long afterNumber, int limit) throws Exception {
-    return BranchTable.of(
-        adapter.gate().ask(store -> store.dtx().list(afterNumber, limit)).items());
+    return BranchTable.of(handle.gate().ask(store -> store.dtx().list(afterNumber, limit)).items());
   }
 
   /** A line for the branch, and one for each of its operations. */
   public List<String> show(String text) throws IOException {
     BranchInfo branch = require(text);
     Page<BranchOperation> operations =
-        adapter.gate().ask(store -> store.dtx().operations(branch.id(), -1, MAX_SHOWN));
+        handle.gate().ask(store -> store.dtx().operations(branch.id(), -1, MAX_SHOWN));
     List<String> lines = new ArrayList<>();
     lines.add(BranchRecovery.described(branch));
     operations.items().forEach(operation -> lines.add(described(operation)));
@@ -89,7 +88,7 @@ public final class BranchControl {
   /** Its transaction manager may be about to end it, too: the first of them does. */
   private void end(String text, InStore inStore, InBroker inBroker) throws Exception {
     BranchId id = BranchId.parse(text.trim());
-    PreparedBranches prepared = adapter.prepared();
+    PreparedBranches prepared = handle.prepared();
     prepared
         .turns()
         .take(
@@ -117,7 +116,7 @@ public final class BranchControl {
 
   public void forget(String text) throws IOException {
     BranchInfo branch = require(text);
-    adapter.transactions().forget(branch.id());
+    handle.prepared().forget(branch.id());
     LOG.warn("{} was forgotten on an operator's word", BranchRecovery.described(branch));
   }
 
@@ -131,7 +130,7 @@ public final class BranchControl {
 
   private BranchInfo require(String text) throws IOException {
     BranchId id = BranchId.parse(text.trim());
-    return adapter
+    return handle
         .gate()
         .ask(store -> store.dtx().find(id))
         .orElseThrow(

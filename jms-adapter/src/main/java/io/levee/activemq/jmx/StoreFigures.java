@@ -1,7 +1,7 @@
 package io.levee.activemq.jmx;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.StoreFiguresMBean;
+import io.levee.activemq.registry.StoreHandle;
 import io.levee.store.DiskUse;
 import io.levee.store.Stall;
 import io.levee.store.Stall.Cause;
@@ -16,23 +16,24 @@ import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.OpenDataException;
 import javax.management.openmbean.TabularData;
 import org.apache.activemq.broker.jmx.PersistenceAdapterView;
+import org.apache.activemq.store.PersistenceAdapter;
 
 /** Reads the figures of the adapter's store, each at the moment that it is asked for. */
 public abstract class StoreFigures extends PersistenceAdapterView implements StoreFiguresMBean {
 
   private static final int HOLDERS_SHOWN = 20;
 
-  private final LeveePersistenceAdapter adapter;
+  private final StoreHandle handle;
   private final StatisticsText statistics;
 
-  public StoreFigures(LeveePersistenceAdapter adapter) {
+  protected StoreFigures(PersistenceAdapter adapter, StoreHandle handle) {
     super(adapter);
-    this.adapter = adapter;
+    this.handle = handle;
     this.statistics = new StatisticsText(System::nanoTime);
   }
 
   private StoreMetrics metrics() {
-    return adapter.metrics().orElseThrow(() -> new IllegalStateException("the store is not open"));
+    return handle.metrics().orElseThrow(() -> new IllegalStateException("the store is not open"));
   }
 
   private StallTime stall(Cause cause) {
@@ -53,7 +54,7 @@ public abstract class StoreFigures extends PersistenceAdapterView implements Sto
     if (!failure.isEmpty()) {
       throw new IOException(failure);
     }
-    return adapter.gate().ask(store -> store.diskUse(limit));
+    return handle.gate().ask(store -> store.diskUse(limit));
   }
 
   @Override

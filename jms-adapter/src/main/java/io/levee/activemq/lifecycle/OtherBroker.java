@@ -1,6 +1,6 @@
 package io.levee.activemq.lifecycle;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ public enum OtherBroker {
 
   static final String FILE = "broker";
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   /** Refuses the broker {@code name}, which has the lock, if the store is another's. */
   public void admit(String name, Path directory) throws IOException {

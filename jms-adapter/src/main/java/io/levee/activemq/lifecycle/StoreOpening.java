@@ -1,6 +1,6 @@
 package io.levee.activemq.lifecycle;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreOpening {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final long ASK_AGAIN_MILLIS = 500;
 
   private final Path place;

@@ -1,6 +1,6 @@
 package io.levee.activemq.limit;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.store.StoreStatus;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReportedSize {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final Path directory;
   private final LongSupplier limitBytes;

@@ -1,10 +1,12 @@
 package io.levee.activemq.limit;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.scheduler.StoreAccess;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.leveldb.StoreOptions;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreStatus;
 import java.io.IOException;
+import java.util.function.Supplier;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
@@ -17,12 +19,20 @@ import org.apache.activemq.command.Message;
  */
 public final class ScheduledSendLimits extends BrokerFilter {
 
-  private final LeveePersistenceAdapter adapter;
+  private final StoreAccess access;
+  private final Supplier<StoreOptions> options;
+  private final Supplier<TransactionLimits> limits;
   private final boolean storesJobs;
 
-  public ScheduledSendLimits(Broker next, LeveePersistenceAdapter adapter) {
+  public ScheduledSendLimits(
+      Broker next,
+      StoreAccess access,
+      Supplier<StoreOptions> options,
+      Supplier<TransactionLimits> limits) {
     super(next);
-    this.adapter = adapter;
+    this.access = access;
+    this.options = options;
+    this.limits = limits;
     this.storesJobs = next.getBrokerService().getJobSchedulerStore() instanceof StoredJobSchedulers;
   }
 
@@ -30,7 +40,7 @@ public final class ScheduledSendLimits extends BrokerFilter {
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     if (isScheduled(message)) {
       if (message.isPersistent()) {
-        adapter.limits().requireSize(message);
+        limits.get().requireSize(message);
       }
       if (storesJobs) {
         requireRoomForJob(message);
@@ -48,8 +58,7 @@ public final class ScheduledSendLimits extends BrokerFilter {
 
   private void requireRoomForJob(Message message) throws IOException {
     long bytes = message.getSize();
-    long limit =
-        Math.min(adapter.options().maxValueBytes(), adapter.options().maxTransactionBytes());
+    long limit = Math.min(options.get().maxValueBytes(), options.get().maxTransactionBytes());
     if (bytes > limit) {
       throw Refusals.of(
           Code.VALUE_TOO_LARGE,
@@ -59,7 +68,7 @@ public final class ScheduledSendLimits extends BrokerFilter {
     if (!message.isInTransaction()) {
       return; // the store itself refuses in time
     }
-    StoreStatus disk = adapter.gate().ask(store -> store.status());
+    StoreStatus disk = access.ask(store -> store.status());
     if (disk.usableDiskBytes() - 2 * bytes < DiskRoom.wanted(disk)) {
       throw Refusals.of(
           Code.DISK_RESERVE,

@@ -1,7 +1,7 @@
 package io.levee.activemq.logtopic;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.registry.StoreHandle;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.topic.TopicMessage;
@@ -24,11 +24,11 @@ public final class AppendLimits {
   /** More than the names, keys and reader position that a move commits with a message. */
   private static final long MOVE_OVERHEAD_BYTES = 64 << 10;
 
-  private final LeveePersistenceAdapter adapter;
+  private final StoreHandle handle;
   private final LongSupplier brokerMemoryBytes;
 
-  public AppendLimits(LeveePersistenceAdapter adapter, LongSupplier brokerMemoryBytes) {
-    this.adapter = adapter;
+  public AppendLimits(StoreHandle handle, LongSupplier brokerMemoryBytes) {
+    this.handle = handle;
     this.brokerMemoryBytes = brokerMemoryBytes;
   }
 
@@ -36,7 +36,7 @@ public final class AppendLimits {
   void require(Message message) throws IOException {
     message.beforeMarshall(null);
     if (message.getContent() != null) {
-      adapter
+      handle
           .gate()
           .tell(store -> requireHeap(message.getContent().getLength() * HEAP_PER_APPENDED_BYTE));
     }
@@ -44,7 +44,7 @@ public final class AppendLimits {
 
   /** A staged message is moved after its transaction has committed: too late to refuse it. */
   void requireMovable(String topic, TopicMessage message) {
-    long limit = adapter.options().maxTransactionBytes() - MOVE_OVERHEAD_BYTES;
+    long limit = handle.options().maxTransactionBytes() - MOVE_OVERHEAD_BYTES;
     if (message.size() > limit) {
       throw new StoreException(
           Code.TRANSACTION_TOO_LARGE,
@@ -63,6 +63,6 @@ public final class AppendLimits {
   /** Without a batch limit: the store checks that against the actual size. */
   private TransactionLimits limits() {
     return new TransactionLimits(
-        adapter.options().maxBodyBytes(), Long.MAX_VALUE, brokerMemoryBytes);
+        handle.options().maxBodyBytes(), Long.MAX_VALUE, brokerMemoryBytes);
   }
 }

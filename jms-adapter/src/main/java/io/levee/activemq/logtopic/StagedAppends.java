@@ -1,7 +1,7 @@
 package io.levee.activemq.logtopic;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.codec.BrokerXid;
+import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.BranchId;
 import io.levee.store.MessageStore;
@@ -49,7 +49,7 @@ final class StagedAppends {
     StagingTopic staging;
   }
 
-  private final LeveePersistenceAdapter adapter;
+  private final StoreHandle handle;
   private final AppendLimits limits;
 
   // Weak keys: a Synchronization to clean up would count against maxUncommittedCount.
@@ -57,15 +57,15 @@ final class StagedAppends {
       Collections.synchronizedMap(new WeakHashMap<>());
   private final Set<StagingTopic> unresolved = ConcurrentHashMap.newKeySet();
 
-  StagedAppends(LeveePersistenceAdapter adapter, AppendLimits limits) {
+  StagedAppends(StoreHandle handle, AppendLimits limits) {
     this.limits = limits;
-    this.adapter = adapter;
+    this.handle = handle;
   }
 
   /** Appends at commit. {@code published} runs once staged messages have become readable. */
   void append(Transaction transaction, String topic, TopicMessage message, Runnable published)
       throws IOException {
-    MessageStore store = adapter.gate().ask(Function.identity());
+    MessageStore store = handle.gate().ask(Function.identity());
     TransactionId id = transaction.getTransactionId();
     Optional<BranchId> branch =
         id.isXATransaction() ? Optional.of(BrokerXid.branch(id)) : Optional.empty();
@@ -97,7 +97,7 @@ final class StagedAppends {
             appends.staging.add(store, topic, message);
           }
         };
-    adapter.transactions().perform(id, null, step);
+    handle.transactions().perform(id, null, step);
   }
 
   /** The store checks this per commit, and never sees a staged transaction whole. */
@@ -132,7 +132,7 @@ final class StagedAppends {
 
   /** Resolves the staging topics of the previous run. No transaction may be open. */
   void recover() throws IOException {
-    adapter.gate().ask(StagingTopic::list).forEach(this::resolve);
+    handle.gate().ask(StagingTopic::list).forEach(this::resolve);
   }
 
   /** Retries those that were in doubt or failed, and returns whether there were any. */
@@ -145,7 +145,7 @@ final class StagedAppends {
   /** The transaction's outcome is final, so a failure here is retried, not sent to the client. */
   private void resolve(StagingTopic staging) {
     try {
-      if (adapter.gate().ask(staging::resolve)) {
+      if (handle.gate().ask(staging::resolve)) {
         unresolved.remove(staging);
       } else {
         unresolved.add(staging);

@@ -1,12 +1,11 @@
 package io.levee.activemq.logtopic;
 
-import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.activemq.TopicLogPolicy;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
+import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replay.MessageLog;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.topic.TopicStoreAdapter;
@@ -37,7 +36,6 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
-import org.apache.activemq.filter.DestinationMap;
 import org.apache.activemq.store.InlineListenableFuture;
 import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.ProxyTopicMessageStore;
@@ -54,16 +52,15 @@ public final class StoredTopicLog implements MessageLog {
   private static final String JMS_HEADER = "jms";
 
   private final AppendLimits limits;
-  private final LeveePersistenceAdapter adapter;
+  private final StoreHandle handle;
   private final StagedAppends staged;
-  private final DestinationMap policies = new DestinationMap();
+  private final LogPolicies policies;
 
-  public StoredTopicLog(
-      LeveePersistenceAdapter adapter, List<TopicLogPolicy> policies, AppendLimits limits) {
+  public StoredTopicLog(StoreHandle handle, LogPolicies policies, AppendLimits limits) {
     this.limits = limits;
-    this.adapter = adapter;
-    this.staged = new StagedAppends(adapter, limits);
-    policies.forEach(policy -> this.policies.put(policy.getDestination(), policy));
+    this.handle = handle;
+    this.staged = new StagedAppends(handle, limits);
+    this.policies = policies;
   }
 
   @Override
@@ -71,12 +68,12 @@ public final class StoredTopicLog implements MessageLog {
     return topic.isTopic()
         && !topic.isTemporary()
         && !AdvisorySupport.isAdvisoryTopic(topic)
-        && policies.chooseValue(topic) != null;
+        && policies.covers(topic);
   }
 
   @Override
   public List<ActiveMQDestination> topics() throws IOException {
-    return adapter.gate().ask(store -> store.topics().list()).stream()
+    return handle.gate().ask(store -> store.topics().list()).stream()
         .map(TopicInfo::name)
         .filter(name -> name.startsWith(ActiveMQDestination.TOPIC_QUALIFIED_PREFIX))
         .map(name -> ActiveMQDestination.createDestination(name, ActiveMQDestination.TOPIC_TYPE))
@@ -84,14 +81,10 @@ public final class StoredTopicLog implements MessageLog {
         .toList();
   }
 
-  private TopicLogPolicy policy(ActiveMQDestination topic) {
-    return (TopicLogPolicy) policies.chooseValue(topic);
-  }
-
   @Override
   public void open(ActiveMQDestination topic) throws IOException {
-    TopicOptions options = policy(topic).options();
-    adapter
+    TopicOptions options = policies.options(topic);
+    handle
         .gate()
         .tell(
             store -> {
@@ -115,7 +108,7 @@ public final class StoredTopicLog implements MessageLog {
       return appendNow(message);
     }
     TopicMessage logged = logged(message);
-    adapter
+    handle
         .transactions()
         .perform(
             transaction,
@@ -187,7 +180,7 @@ public final class StoredTopicLog implements MessageLog {
     List<TopicMessage> logged = List.of(logged(message));
     boolean confirmed = message.isPersistent() && message.isResponseRequired();
     CommitDurability durability = DestinationStore.durability(confirmed);
-    StoreGate gate = adapter.gate();
+    StoreGate gate = handle.gate();
     CompletableFuture<Void> appended =
         gate.ask(
                 store ->
@@ -228,7 +221,7 @@ public final class StoredTopicLog implements MessageLog {
   /** What the log keeps of a message. */
   private TopicMessage logged(Message message) throws IOException {
     limits.require(message);
-    Bytes header = adapter.messages().header(message); // before the content, which it marshals
+    Bytes header = handle.messages().header(message); // before the content, which it marshals
     ByteSequence content = message.getContent();
     Bytes value =
         content == null
@@ -240,7 +233,7 @@ public final class StoredTopicLog implements MessageLog {
     if (!DeadLetterSends.isUnderWay()) {
       logged = logged.withDeduplicationKey(deduplicationKey(message));
     }
-    return policy(message.getDestination()).key(message).map(logged::withKey).orElse(logged);
+    return policies.key(message).map(logged::withKey).orElse(logged);
   }
 
   /**
@@ -259,7 +252,7 @@ public final class StoredTopicLog implements MessageLog {
 
   @Override
   public TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException {
-    return adapter.gate().ask(store -> store.topics().get(name(topic)).read(after, limit));
+    return handle.gate().ask(store -> store.topics().get(name(topic)).read(after, limit));
   }
 
   @Override
@@ -273,7 +266,7 @@ public final class StoredTopicLog implements MessageLog {
   @Override
   public void keepPlace(ActiveMQDestination topic, String consumer, long position)
       throws IOException {
-    adapter
+    handle
         .gate()
         .tell(
             store -> {
@@ -285,7 +278,7 @@ public final class StoredTopicLog implements MessageLog {
 
   @Override
   public void forgetPlace(ActiveMQDestination topic, String consumer) throws IOException {
-    adapter.gate().tell(store -> store.topics().get(name(topic)).reader(consumer).remove());
+    handle.gate().tell(store -> store.topics().get(name(topic)).reader(consumer).remove());
   }
 
   @Override
@@ -294,7 +287,7 @@ public final class StoredTopicLog implements MessageLog {
   }
 
   private List<ReaderInfo> readers(ActiveMQDestination topic) throws IOException {
-    return adapter.gate().ask(store -> store.topics().get(name(topic)).info().readers());
+    return handle.gate().ask(store -> store.topics().get(name(topic)).info().readers());
   }
 
   @Override
@@ -304,7 +297,7 @@ public final class StoredTopicLog implements MessageLog {
       throw new IOException(
           "the message at position " + stored.position() + " was not appended by a broker");
     }
-    return adapter
+    return handle
         .messages()
         .unmarshal(header, new ByteArrayInputStream(stored.message().value().toArray()));
   }

@@ -1,17 +1,20 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
+import io.levee.store.StoreTransaction.OnDuplicate;
 import java.io.IOException;
 import java.util.function.Consumer;
+import org.apache.activemq.command.Message;
 
 /**
  * What is copied into a store, in transactions of a good size. They survive a power cut when the
  * store was flushed, and not before.
  */
-public final class CopyBatch {
+final class CopyBatch {
 
   private static final int MAX_OPERATIONS = 1_000;
   private static final long MAX_BYTES = 4 << 20;
@@ -26,12 +29,18 @@ public final class CopyBatch {
   }
 
   /** Does {@code work} of about so many bytes, now or with the next {@link #commit}. */
-  public void add(long workBytes, Consumer<StoreTransaction> work) throws IOException {
+  void add(long workBytes, Consumer<StoreTransaction> work) throws IOException {
     gate.tell(store -> work.accept(transaction));
     bytes += workBytes;
     if (transaction.size() >= MAX_OPERATIONS || bytes >= MAX_BYTES) {
       commit();
     }
+  }
+
+  /** Adds a message of the former store to {@code to}. */
+  void copy(Message message, DestinationStore to) throws IOException {
+    io.levee.store.Message stored = to.toStored(message);
+    add(message.getSize(), tx -> tx.enqueue(to.place(), stored, OnDuplicate.KEEP_STORED));
   }
 
   /** Returns when the store has all that was added. */

@@ -1,6 +1,6 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /** Counts what is copied, tells the log of it now and then, and ends it when it is given up. */
 final class CopyProgress {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final long TELL_EVERY = 500_000;
 
   private final BooleanSupplier givenUp;

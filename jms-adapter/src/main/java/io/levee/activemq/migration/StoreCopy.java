@@ -1,6 +1,6 @@
 package io.levee.activemq.migration;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreCopy implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private static final String NOTES = "activemq.copy";
   private static final Bytes STATE = Bytes.utf8("state");
@@ -280,7 +280,7 @@ public final class StoreCopy implements AutoCloseable {
         .recover(
             new CopyListener(
                 message -> {
-                  to.copy(message, batch);
+                  batch.copy(message, to);
                   progress.message();
                 }));
     batch.commit();

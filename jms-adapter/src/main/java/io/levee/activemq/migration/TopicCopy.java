@@ -95,7 +95,7 @@ final class TopicCopy {
       begin(beginning);
     }
     if (anyBegun) {
-      to.copy(message, batch);
+      batch.copy(message, to);
       progress.message();
     }
   }

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * its identity is, without a flush: the producer is not answered before a broker that dies would
  * know the message again, should the producer send it once more.
  */
-public final class EarlyAddition {
+final class EarlyAddition {
 
   /** Costs no stack trace, of which nobody would ever see one. */
   private static final class Consumed extends CancellationException {
@@ -71,7 +71,7 @@ public final class EarlyAddition {
    * Whether it is one of {@code destination}: the broker may send one message with one id to
    * several.
    */
-  public boolean isOf(Destination destination) {
+  boolean isOf(Destination destination) {
     return queue.equals(destination);
   }
 

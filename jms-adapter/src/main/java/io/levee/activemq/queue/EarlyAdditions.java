@@ -68,13 +68,17 @@ final class EarlyAdditions {
    * @param pending what the queue has yet to put into its cursor
    * @param delivered what the queue may have had
    */
-  EarlyAdditions(DestinationStore store, PendingAdditions pending, DeliveredWatermark delivered) {
+  EarlyAdditions(
+      DestinationStore store,
+      SendsInFlight sends,
+      PendingAdditions pending,
+      DeliveredWatermark delivered) {
     this.queue = store.place();
     this.gate = store.gate();
     this.room = store.session().room();
     this.maxBodyBytes = store.session().earlyBodyBytes();
     this.inFlight = store.inFlight();
-    this.sends = store.session().sends();
+    this.sends = sends;
     this.acknowledgements = store.acknowledgements();
     this.pending = pending;
     this.delivered = delivered;

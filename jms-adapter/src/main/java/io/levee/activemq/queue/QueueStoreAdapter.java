@@ -48,10 +48,11 @@ public final class QueueStoreAdapter extends DestinationStore {
   private final Set<MessageId> beingAdded = ConcurrentHashMap.newKeySet();
   private boolean otherBandsUsed = true;
 
-  public QueueStoreAdapter(ActiveMQQueue queue, DestinationInfo declared, StoreSession session) {
+  public QueueStoreAdapter(
+      ActiveMQQueue queue, DestinationInfo declared, StoreSession session, SendsInFlight sends) {
     super(queue, declared, session);
     cursor = session.cursors().of(declared.id());
-    early = new EarlyAdditions(this, pending, delivered);
+    early = new EarlyAdditions(this, sends, pending, delivered);
   }
 
   @Override
@@ -62,6 +63,13 @@ public final class QueueStoreAdapter extends DestinationStore {
             || holdsAny(PriorityBand.HIGH)
             || holdsAny(PriorityBand.LOW)
             || !session().transactions().prepared().isEmpty(); // what they will store is not seen
+  }
+
+  @Override
+  protected boolean wasStored(MessageId id) {
+    return id.getEntryLocator() instanceof EarlyAddition soon
+        ? soon.isOf(place())
+        : super.wasStored(id);
   }
 
   private boolean holdsAny(PriorityBand band) throws IOException {

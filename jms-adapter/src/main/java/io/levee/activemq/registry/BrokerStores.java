@@ -1,6 +1,6 @@
 package io.levee.activemq.registry;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.codec.JmsMessages;
@@ -9,6 +9,7 @@ import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.queue.SendsInFlight;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
@@ -40,12 +41,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class BrokerStores implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final String FOREIGN =
       " in the store was not made by a broker: another program has the name. Give that program a"
           + " store of its own, or use another name.";
 
   private final StoreSession session;
+  private final SendsInFlight sends = new SendsInFlight();
   private final Map<Destination, DestinationStore> stores = new HashMap<>();
   private final Set<Destination> foreign = new HashSet<>();
 
@@ -61,7 +63,7 @@ public final class BrokerStores implements AutoCloseable {
       return known;
     }
     DestinationInfo declared = declare(place, QueueStoreAdapter.OPTIONS);
-    QueueStoreAdapter created = new QueueStoreAdapter(queue, declared, session);
+    QueueStoreAdapter created = new QueueStoreAdapter(queue, declared, session, sends);
     stores.put(place, created);
     return created;
   }
@@ -184,7 +186,7 @@ public final class BrokerStores implements AutoCloseable {
    * asks has lost a connection, and what came over it may be on its way.
    */
   public long lastProducerSequence(ProducerId id) throws IOException {
-    session.sends().await(id);
+    sends.await(id);
     return session
         .gate()
         .ask(store -> store.lastProducerSequence(JmsMessages.producer(id)))

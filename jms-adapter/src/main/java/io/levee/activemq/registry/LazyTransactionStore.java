@@ -1,6 +1,5 @@
 package io.levee.activemq.registry;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import java.io.IOException;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.TransactionRecoveryListener;
@@ -12,17 +11,17 @@ import org.apache.activemq.store.TransactionStore;
  */
 public final class LazyTransactionStore implements TransactionStore {
 
-  private final LeveePersistenceAdapter adapter;
+  private final StoreHandle handle;
   private volatile TransactionStore target;
 
-  public LazyTransactionStore(LeveePersistenceAdapter adapter) {
-    this.adapter = adapter;
+  public LazyTransactionStore(StoreHandle handle) {
+    this.handle = handle;
   }
 
   /** Bound once: a restarted adapter would confirm commits of transactions that it never saw. */
   private TransactionStore target() throws IOException {
     if (target == null) {
-      target = adapter.transactions();
+      target = handle.transactions();
     }
     return target;
   }

@@ -1,8 +1,8 @@
 package io.levee.activemq.transaction;
 
-import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.xa.BranchWork;
 import io.levee.activemq.xa.DurableAck;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -31,12 +31,12 @@ import org.slf4j.LoggerFactory;
  * Additions and removals that become visible together, and who has to hear of the additions before
  * anybody can read them. A JMS transaction is one; so is a single send or acknowledgement.
  */
-public final class BrokerTransaction {
+public final class BrokerTransaction implements BranchWork {
 
   private record Addition(
-      DestinationStore destination, int operation, Consumer<Receipt.Outcome> announcement) {}
+      SendTarget destination, int operation, Consumer<Receipt.Outcome> announcement) {}
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private final TransactionId id; // null for a single send or acknowledgement
   private final MessageStore store;
@@ -65,7 +65,7 @@ public final class BrokerTransaction {
    * @param announcement called on the store's committing thread, in the order of the commits
    */
   public synchronized void add(
-      DestinationStore destination,
+      SendTarget destination,
       MessageId messageId,
       io.levee.store.Message message,
       Consumer<Receipt.Outcome> announcement) {
@@ -119,6 +119,7 @@ public final class BrokerTransaction {
     durableAcks.add(ack);
   }
 
+  @Override
   public synchronized Set<DurableAck> durableAcks() {
     return durableAcks.isEmpty() ? Set.of() : Set.copyOf(durableAcks);
   }
@@ -143,6 +144,7 @@ public final class BrokerTransaction {
    *
    * @return whether there is anything to commit
    */
+  @Override
   public synchronized boolean prepare(BranchId branch) {
     return !steps.isEmpty() && end(true, tx -> store.dtx().prepare(branch, tx)) == Vote.PREPARED;
   }
@@ -173,6 +175,7 @@ public final class BrokerTransaction {
   }
 
   /** The second phase writes a batch like the first, and the heap may have filled since. */
+  @Override
   public synchronized void beforeBranchCommit() {
     limits.requireHeapForBatch(batchOperations, batchBytes, true);
     beforeStoring();
@@ -180,7 +183,7 @@ public final class BrokerTransaction {
 
   /** Called before the additions get their sequences; a destination may be told repeatedly. */
   private void beforeStoring() {
-    DestinationStore told = null;
+    SendTarget told = null;
     for (Addition addition : additions) {
       if (!addition.destination().equals(told)) {
         told = addition.destination();
@@ -190,6 +193,7 @@ public final class BrokerTransaction {
   }
 
   /** Tells everybody who has to hear of it what became of the additions. */
+  @Override
   public void announce(Receipt receipt) {
     for (Addition addition : additions) {
       addition.announcement().accept(receipt.outcomes().get(addition.operation()));

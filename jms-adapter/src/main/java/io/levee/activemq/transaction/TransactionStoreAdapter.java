@@ -10,7 +10,6 @@ import io.levee.store.BranchId;
 import io.levee.store.CommitDurability;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -32,7 +31,6 @@ public final class TransactionStoreAdapter implements TransactionStore {
   private final TransactionLimits limits;
   private final Map<TransactionId, BrokerTransaction> open = new ConcurrentHashMap<>();
   private final LongAdder unwrittenBytes = new LongAdder();
-  private final Set<BranchId> unlisted = ConcurrentHashMap.newKeySet();
 
   public TransactionStoreAdapter(
       StoreGate gate, PreparedBranches prepared, InDoubt inDoubt, TransactionLimits limits) {
@@ -161,27 +159,16 @@ public final class TransactionStoreAdapter implements TransactionStore {
 
   /**
    * What a transaction manager decides has been done in the store before the broker comes here
-   * ({@link io.levee.activemq.xa.XaOutcomes}). A branch that is still in doubt is ended by somebody
-   * else: by an operator in the broker's own view of a recovered transaction. That view promises
-   * that it is gone from the list of what is prepared.
+   * ({@code XaOutcomes}). A branch that is still in doubt is ended by somebody else: by an operator
+   * in the broker's own view of a recovered transaction. That view promises that it is gone from
+   * the list of what is prepared.
    */
   private void endForOperator(TransactionId id, End end) throws IOException {
     BranchId branch = BrokerXid.branch(id);
     if (prepared.contains(branch)) {
       end.end(prepared, branch);
-      unlisted.add(branch);
+      prepared.unlist(branch);
     }
-  }
-
-  /** Whether a branch that an operator ended is left out of the list of what is prepared. */
-  public boolean isUnlisted(BranchId branch) {
-    return unlisted.contains(branch);
-  }
-
-  /** Forgets a branch that an operator ended. */
-  public void forget(BranchId branch) throws IOException {
-    gate.tell(store -> store.dtx().forget(branch));
-    unlisted.remove(branch);
   }
 
   /** Hands over what was prepared and not ended; all else was never in the store. */

@@ -1,6 +1,6 @@
 package io.levee.activemq.transaction;
 
-import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class WriteAheadBodies {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LeveePersistenceAdapter.class);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   private static final long BATCH_BYTES = 2 << 20;
 

@@ -1,6 +1,5 @@
 package io.levee.activemq.xa;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;
@@ -28,11 +27,11 @@ import org.apache.activemq.command.RemoveSubscriptionInfo;
  */
 public final class NeededDestinations extends BrokerFilter {
 
-  private final LeveePersistenceAdapter adapter;
+  private final BranchAccess branches;
 
-  public NeededDestinations(Broker next, LeveePersistenceAdapter adapter) {
+  public NeededDestinations(Broker next, BranchAccess branches) {
     super(next);
-    this.adapter = adapter;
+    this.branches = branches;
   }
 
   @Override
@@ -56,7 +55,7 @@ public final class NeededDestinations extends BrokerFilter {
     }
     String name = destination.getPhysicalName();
     Destination place = destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
-    Optional<BranchInfo> needing = adapter.gate().ask(store -> store.dtx().needing(place));
+    Optional<BranchInfo> needing = branches.gate().ask(store -> store.dtx().needing(place));
     if (needing.isPresent()) {
       throw new JMSException(
           "%s is needed and cannot be removed. %s; end it first"
@@ -74,7 +73,7 @@ public final class NeededDestinations extends BrokerFilter {
   /** To change a durable subscription, the broker first removes it. */
   @Override
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    if (info.isDurable() && !adapter.prepared().isEmpty() && changesSubscription(context, info)) {
+    if (info.isDurable() && !branches.prepared().isEmpty() && changesSubscription(context, info)) {
       requireSubscriptionNotNeeded(context.getClientId(), info.getSubscriptionName(), "changed");
     }
     return super.addConsumer(context, info);
@@ -97,9 +96,9 @@ public final class NeededDestinations extends BrokerFilter {
   private void requireSubscriptionNotNeeded(String clientId, String subscription, String action)
       throws Exception {
     Bytes name = JmsSubscriptions.name(clientId, subscription);
-    for (DestinationInfo place : adapter.gate().ask(MessageStore::destinations)) {
+    for (DestinationInfo place : branches.gate().ask(MessageStore::destinations)) {
       Optional<BranchInfo> needing =
-          adapter.gate().ask(store -> store.dtx().needing(place.destination(), name));
+          branches.gate().ask(store -> store.dtx().needing(place.destination(), name));
       if (needing.isPresent()) {
         throw new JMSException(
             "the subscription %s of %s is needed and cannot be %s. %s; end it first"

@@ -2,7 +2,6 @@ package io.levee.activemq.xa;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.cursor.QueueCursors;
-import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.dtx.BranchTurns;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
@@ -58,6 +57,7 @@ public final class PreparedBranches {
   private final Map<BranchId, Branch> known = new ConcurrentHashMap<>();
   private final BranchTurns turns = new BranchTurns();
   private final Set<Position> dismissed = ConcurrentHashMap.newKeySet();
+  private final Set<BranchId> unlisted = ConcurrentHashMap.newKeySet();
 
   public PreparedBranches(StoreGate gate, QueueCursors cursors) {
     this.gate = gate;
@@ -65,7 +65,7 @@ public final class PreparedBranches {
   }
 
   /** Promises {@code work}; when nothing of it is left to commit the branch is not remembered. */
-  public void prepare(BranchId id, BrokerTransaction work) throws IOException {
+  public void prepare(BranchId id, BranchWork work) throws IOException {
     if (gate.ask(store -> work.prepare(id))) {
       known.put(
           id, new Branch(work::beforeBranchCommit, work::announce, List.of(), work.durableAcks()));
@@ -162,6 +162,22 @@ public final class PreparedBranches {
     }
     known.remove(id);
     remove(unwanted);
+  }
+
+  /** Leaves a branch that an operator ended out of the list of prepared branches. */
+  public void unlist(BranchId branch) {
+    unlisted.add(branch);
+  }
+
+  /** Whether a branch that an operator ended is left out of the list of what is prepared. */
+  boolean isUnlisted(BranchId branch) {
+    return unlisted.contains(branch);
+  }
+
+  /** Forgets a branch that an operator ended. */
+  public void forget(BranchId branch) throws IOException {
+    gate.tell(store -> store.dtx().forget(branch));
+    unlisted.remove(branch);
   }
 
   private interface Ending {

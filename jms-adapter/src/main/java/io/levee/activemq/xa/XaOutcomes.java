@@ -1,6 +1,5 @@
 package io.levee.activemq.xa;
 
-import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.codec.BrokerXid;
 import io.levee.dtx.BranchTurns;
 import io.levee.dtx.XaErrors;
@@ -37,11 +36,11 @@ public final class XaOutcomes extends BrokerFilter {
 
   private static final int PAGE = 1_000;
 
-  private final LeveePersistenceAdapter adapter;
+  private final BranchAccess branches;
 
-  public XaOutcomes(Broker next, LeveePersistenceAdapter adapter) {
+  public XaOutcomes(Broker next, BranchAccess branches) {
     super(next);
-    this.adapter = adapter;
+    this.branches = branches;
   }
 
   @Override
@@ -89,12 +88,12 @@ public final class XaOutcomes extends BrokerFilter {
   }
 
   private <T> T inTurn(TransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
-    return id.isXATransaction() ? adapter.prepared().turns().take(named(id), step) : step.run();
+    return id.isXATransaction() ? branches.prepared().turns().take(named(id), step) : step.run();
   }
 
   private void redeliverAfterRollback(ConnectionContext context, TransactionId id)
       throws Exception {
-    Set<DurableAck> acks = adapter.prepared().durableAcks(named(id));
+    Set<DurableAck> acks = branches.prepared().durableAcks(named(id));
     if (!acks.isEmpty()) {
       transaction(context, id).addSynchronization(new DurableRedelivery(this, acks));
     }
@@ -156,7 +155,7 @@ public final class XaOutcomes extends BrokerFilter {
    */
   private void end(TransactionId id, End end) throws Exception {
     try {
-      end.end(adapter.prepared(), named(id));
+      end.end(branches.prepared(), named(id));
     } catch (IOException e) {
       throw error(XAException.XAER_RMFAIL, id + " is still in doubt: " + e.getMessage(), e);
     }
@@ -176,7 +175,7 @@ public final class XaOutcomes extends BrokerFilter {
   @Override
   public void forgetTransaction(ConnectionContext context, TransactionId id) throws Exception {
     if (forced(id).isPresent()) {
-      adapter.transactions().forget(named(id));
+      branches.prepared().forget(named(id));
       return;
     }
     throw error(
@@ -194,10 +193,10 @@ public final class XaOutcomes extends BrokerFilter {
     long after = 0;
     while (page.more()) {
       long from = after;
-      page = adapter.gate().ask(store -> store.dtx().list(from, PAGE));
+      page = branches.gate().ask(store -> store.dtx().list(from, PAGE));
       for (BranchInfo branch : page.items()) {
         after = branch.number();
-        if (branch.state() != State.PREPARED && !adapter.transactions().isUnlisted(branch.id())) {
+        if (branch.state() != State.PREPARED && !branches.prepared().isUnlisted(branch.id())) {
           all.add(BrokerXid.xid(branch.id()));
         }
       }
@@ -210,7 +209,7 @@ public final class XaOutcomes extends BrokerFilter {
       return Optional.empty();
     }
     BranchId branch = named(id);
-    return adapter
+    return branches
         .gate()
         .ask(store -> store.dtx().find(branch))
         .filter(known -> known.state() != State.PREPARED);

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -121,7 +122,7 @@ final class RefusalTest extends FaultCase {
               .isBetween(XAException.XA_RBBASE, XAException.XA_RBEND);
         }
       }
-      assertThat(adapter.openTransactions())
+      assertThat(handle(adapter).transactions().toString())
           .isEqualTo("open transactions: [], prepared branches: []");
       assertStillWorks(client);
     }
@@ -138,7 +139,7 @@ final class RefusalTest extends FaultCase {
     adapter.setMaxTransactionSize("8mb");
     broker.setRollbackOnlyOnAsyncException(false);
     start();
-    adapter.gate().ask(store -> store.declare(Destination.queue("foreign")));
+    handle(adapter).gate().ask(store -> store.declare(Destination.queue("foreign")));
 
     assertRefusedInEveryMode(
         Map.of(

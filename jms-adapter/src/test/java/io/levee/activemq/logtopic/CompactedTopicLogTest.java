@@ -1,5 +1,6 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -92,7 +93,7 @@ final class CompactedTopicLogTest extends ReplayCase {
       assertThat(receive(consumer, 2)).containsExactly("ordered", "shipped");
     }
     Optional<StoredTopicMessage> newest =
-        adapter
+        handle(adapter)
             .gate()
             .ask(store -> store.topics().get("topic://" + ORDERS).findNewest(Bytes.utf8("o-1")));
     assertThat(newest.orElseThrow().message().value().toUtf8()).endsWith("shipped");

@@ -1,5 +1,6 @@
 package io.levee.activemq.logtopic;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -56,7 +57,7 @@ final class StagedAppendsTest extends ReplayCase {
   }
 
   private List<StagingTopic> staging() throws IOException {
-    return adapter.gate().ask(StagingTopic::list);
+    return handle(adapter).gate().ask(StagingTopic::list);
   }
 
   private static List<String> numbers(List<String> texts) {
@@ -128,7 +129,7 @@ final class StagedAppendsTest extends ReplayCase {
       send(sender, "news.b", "refused");
       send(sender, TOPIC, "next");
       send(sender, "twice", "forwarded");
-      adapter.gate().tell(store -> store.topics().drop("topic://news.b"));
+      handle(adapter).gate().tell(store -> store.topics().drop("topic://news.b"));
       sender.commit();
     }
   }
@@ -141,7 +142,9 @@ final class StagedAppendsTest extends ReplayCase {
     assertThat(receiveAll(consumer)).as("not even copies with equal ids jump ahead").isEmpty();
     assertThat(staging()).hasSize(1);
 
-    adapter.gate().tell(store -> store.topics().create("topic://news.b", TopicOptions.KEEP_ALL));
+    handle(adapter)
+        .gate()
+        .tell(store -> store.topics().create("topic://news.b", TopicOptions.KEEP_ALL));
     assertThat(receive(consumer, 2)).containsExactly("next", "forwarded");
     await().atMost(Duration.ofMinutes(1)).until(() -> staging().isEmpty());
     assertThat(receiveAll(consumer)).isEmpty();

@@ -1,5 +1,6 @@
 package io.levee.activemq.migration;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.message;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -431,7 +432,7 @@ final class StoreCopyTest extends FaultCase {
       assertThat(refusal()).hasStackTraceContaining("has had messages, subscriptions");
     }
     start();
-    long kept = adapter.gate().ask(store -> store.topics().get("news").info().count());
+    long kept = handle(adapter).gate().ask(store -> store.topics().get("news").info().count());
     assertThat(kept).isEqualTo(1);
   }
 

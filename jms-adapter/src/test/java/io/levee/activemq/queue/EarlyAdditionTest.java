@@ -1,5 +1,6 @@
 package io.levee.activemq.queue;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.ack;
 import static io.levee.activemq.StartedAdapter.message;
@@ -64,8 +65,7 @@ final class EarlyAdditionTest extends QueueCase {
   }
 
   private long sequencesGiven() throws Exception {
-    return started
-        .adapter()
+    return handle(started.adapter())
         .gate()
         .ask(store -> store.find(Destination.queue("orders")).orElseThrow().lastSequence());
   }
@@ -208,7 +208,7 @@ final class EarlyAdditionTest extends QueueCase {
     again.setReconnect(true);
     Message message = message(QUEUE, 1);
     send(CONTEXT, message).get();
-    started.adapter().gate().tell(EarlyAdditionTest::rememberOtherProducers);
+    handle(started.adapter()).gate().tell(EarlyAdditionTest::rememberOtherProducers);
     assertThat(started.adapter().getLastProducerSequenceId(message.getMessageId().getProducerId()))
         .isNegative();
 

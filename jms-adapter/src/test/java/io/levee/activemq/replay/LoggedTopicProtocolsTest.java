@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -132,7 +133,7 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
       }
       client.disconnect();
     }
-    TopicInfo log = adapter.gate().ask(store -> store.topics().get("topic://news").info());
+    TopicInfo log = handle(adapter).gate().ask(store -> store.topics().get("topic://news").info());
     assertThat(log.count()).isEqualTo(1);
   }
 

@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -129,7 +130,7 @@ final class LoggedTopicRefusalTest extends ReplayCase {
       client.setExceptionListener(refusal::complete);
       send(client.createSession(false, Session.AUTO_ACKNOWLEDGE), TOPIC, "postponed");
       FailoverCase.roundTrip(client);
-      adapter.gate().tell(store -> store.topics().drop("topic://" + TOPIC));
+      handle(adapter).gate().tell(store -> store.topics().drop("topic://" + TOPIC));
       memory.decreaseUsage(memory.getLimit());
       assertThat(refusal.get(60, TimeUnit.SECONDS)).hasMessageContaining("NOT_A_TOPIC");
     }

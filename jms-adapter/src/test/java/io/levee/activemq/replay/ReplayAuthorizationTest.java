@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -96,7 +97,7 @@ final class ReplayAuthorizationTest extends ReplayCase {
       }
     }
     assertThat(topics()).isEmpty();
-    List<TopicInfo> logs = adapter.gate().ask(store -> store.topics().list());
+    List<TopicInfo> logs = handle(adapter).gate().ask(store -> store.topics().list());
     assertThat(logs)
         .extracting(TopicInfo::name)
         .containsExactly("topic://news.public", "topic://news.secret");

@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,7 @@ final class ReplayReconnectTest extends ReplayCase {
   }
 
   private List<Long> places(String topic) throws Exception {
-    return adapter
+    return handle(adapter)
         .gate()
         .ask(store -> store.topics().find("topic://" + topic).orElseThrow().readers())
         .stream()

@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.ack;
 import static io.levee.activemq.StartedAdapter.id;
@@ -436,8 +437,7 @@ final class ScheduledJobsTest {
   void deletingAllMessagesAtAStartLeavesScheduledOnes() throws Exception {
     try (StartedAdapter started = new StartedAdapter(directory)) {
       StartedAdapter.sendAll(started.queue("orders"), 1, 3);
-      started
-          .adapter()
+      handle(started.adapter())
           .gate()
           .tell(store -> store.topics().create("topic://news", TopicOptions.KEEP_ALL));
       started
@@ -452,7 +452,7 @@ final class ScheduledJobsTest {
     adapter.start();
     try {
       assertThat(adapter.getDestinations()).isEmpty();
-      List<TopicInfo> topics = adapter.gate().ask(store -> store.topics().list());
+      List<TopicInfo> topics = handle(adapter).gate().ask(store -> store.topics().list());
       assertThat(topics).isEmpty();
       JobScheduler scheduler = adapter.createJobSchedulerStore().getJobScheduler("JMS");
       assertThat(ids(scheduler.getAllJobs())).containsExactly("a");

@@ -1,5 +1,6 @@
 package io.levee.activemq.transaction;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class LargeTransactionTest extends FaultCase {
 
   private long bodiesWrittenAhead() throws IOException {
-    return adapter.gate().ask(store -> store.diskUse(100)).holders().stream()
+    return handle(adapter).gate().ask(store -> store.diskUse(100)).holders().stream()
         .filter(holder -> holder.kind() == DiskHolder.Kind.UNFINISHED_BODIES)
         .mapToLong(DiskHolder::count)
         .sum();
@@ -144,7 +145,7 @@ final class LargeTransactionTest extends FaultCase {
       client.commit();
     }
     StoredMessage first =
-        adapter
+        handle(adapter)
             .gate()
             .ask(
                 store ->

@@ -1,5 +1,6 @@
 package io.levee.activemq.xa;
 
+import static io.levee.activemq.AdapterInternals.handle;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.ack;
 import static io.levee.activemq.StartedAdapter.id;
@@ -96,12 +97,12 @@ final class XaContractTest {
 
   /** As a transaction manager does it: in the store, then in the broker. */
   private void commit(TransactionId transaction) throws Exception {
-    started.adapter().prepared().commit(BrokerXid.branch(transaction));
+    handle(started.adapter()).prepared().commit(BrokerXid.branch(transaction));
     transactions.commit(transaction, true, () -> {}, () -> events.add("after"));
   }
 
   private void rollback(TransactionId transaction) throws Exception {
-    started.adapter().prepared().rollback(BrokerXid.branch(transaction));
+    handle(started.adapter()).prepared().rollback(BrokerXid.branch(transaction));
     transactions.rollback(transaction);
   }
 
@@ -258,8 +259,7 @@ final class XaContractTest {
   void aBranchWhosePrepareWasNotAnsweredGivesBackWhatItHolds() throws Exception {
     sendAll(queue, 1, 1);
     Position taken = ((DestinationStore) queue).locate(id(1)).orElseThrow();
-    started
-        .adapter()
+    handle(started.adapter())
         .gate()
         .tell(
             store -> {

@@ -1,0 +1,103 @@
+package io.levee.activemq.registry;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.scheduler.StoreAccess;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
+import io.levee.activemq.xa.BranchAccess;
+import io.levee.activemq.xa.PreparedBranches;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreMetrics;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Holds the stores while the adapter is started. Broker filters, plug-ins and the MBean are created
+ * before the store opens or outlive it, so they look it up here on each call. Thread-safe.
+ */
+public final class StoreHandle implements StoreAccess, BranchAccess {
+
+  private final Supplier<String> adapterName;
+  private final Supplier<StoreOptions> options;
+  private final Supplier<TransactionLimits> limits;
+  private volatile BrokerStores stores;
+
+  /** An empty handle. The suppliers read the adapter's current properties. */
+  public StoreHandle(
+      Supplier<String> adapterName,
+      Supplier<StoreOptions> options,
+      Supplier<TransactionLimits> limits) {
+    this.adapterName = adapterName;
+    this.options = options;
+    this.limits = limits;
+  }
+
+  public void attach(BrokerStores opened) {
+    stores = opened;
+  }
+
+  /** Empties the handle and returns the stores that it held, for the caller to close. */
+  public Optional<BrokerStores> detach() {
+    Optional<BrokerStores> open = current();
+    stores = null;
+    return open;
+  }
+
+  /** The stores; empty while the adapter is stopped. */
+  public Optional<BrokerStores> current() {
+    return Optional.ofNullable(stores);
+  }
+
+  /**
+   * The stores.
+   *
+   * @throws IOException while the adapter is stopped
+   */
+  public BrokerStores opened() throws IOException {
+    BrokerStores open = stores;
+    if (open == null) {
+      throw new IOException(adapterName.get() + " is not started");
+    }
+    return open;
+  }
+
+  @Override
+  public StoreGate gate() throws IOException {
+    return opened().gate();
+  }
+
+  @Override
+  public <T> T ask(Function<MessageStore, T> question) throws IOException {
+    return gate().ask(question);
+  }
+
+  public JmsMessages messages() throws IOException {
+    return opened().messages();
+  }
+
+  public TransactionStoreAdapter transactions() throws IOException {
+    return opened().transactions();
+  }
+
+  @Override
+  public PreparedBranches prepared() throws IOException {
+    return transactions().prepared();
+  }
+
+  /** The store's metrics; empty while the adapter is stopped. */
+  public Optional<StoreMetrics> metrics() {
+    return current().flatMap(open -> open.gate().metrics());
+  }
+
+  public StoreOptions options() {
+    return options.get();
+  }
+
+  public TransactionLimits limits() {
+    return limits.get();
+  }
+}

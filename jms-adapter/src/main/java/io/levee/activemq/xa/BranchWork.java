@@ -1,0 +1,21 @@
+package io.levee.activemq.xa;
+
+import io.levee.store.BranchId;
+import io.levee.store.Receipt;
+import java.util.Set;
+
+/** The sends and acknowledgements of a transaction that is being prepared. */
+public interface BranchWork {
+
+  /** Prepares the work as {@code branch}, and returns whether there is anything to commit. */
+  boolean prepare(BranchId branch);
+
+  /** Runs before the second phase. If it throws, the branch stays in doubt. */
+  void beforeBranchCommit();
+
+  /** Tells the destinations about the committed sends, on the store's commit thread. */
+  void announce(Receipt receipt);
+
+  /** The acknowledgements for durable subscriptions. */
+  Set<DurableAck> durableAcks();
+}

@@ -1,0 +1,75 @@
+package io.levee.activemq;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import io.levee.activemq.access.AdapterLog;
+import io.levee.store.Internal;
+import org.junit.jupiter.api.Test;
+
+/** The dependency rules between the adapter's packages. */
+final class PackageDependencyTest {
+
+  private static final String ROOT = "io.levee.activemq";
+
+  private static final JavaClasses MAIN =
+      new ClassFileImporter()
+          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+          .importPackages(ROOT);
+
+  @Test
+  void theSubpackagesHaveNoCycles() {
+    slices().matching(ROOT + ".(*)..").should().beFreeOfCycles().check(MAIN);
+  }
+
+  /** The one exception: {@code jmx} implements the public interface of the metrics. */
+  @Test
+  void theSubpackagesDoNotUseTheBeans() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(ROOT)
+        .should()
+        .dependOnClassesThat(resideInAPackage(ROOT).and(not(equivalentTo(StoreFiguresMBean.class))))
+        .check(MAIN);
+  }
+
+  @Test
+  void everySubpackageIsMarkedInternal() {
+    assertThat(MAIN.getPackage(ROOT).getSubpackagesInTree())
+        .isNotEmpty()
+        .allSatisfy(
+            each -> assertThat(each.isAnnotatedWith(Internal.class)).as(each.getName()).isTrue());
+  }
+
+  @Test
+  void noPublicSignatureOfTheBeansExposesAnInternalType() {
+    assertThat(MAIN.getPackage(ROOT).getClasses())
+        .filteredOn(
+            type ->
+                type.getModifiers().contains(JavaModifier.PUBLIC)
+                    || type.isEquivalentTo(AdapterSettings.class))
+        .flatMap(JavaClass::getMembers)
+        .filteredOn(
+            member ->
+                member.getModifiers().contains(JavaModifier.PUBLIC)
+                    || member.getModifiers().contains(JavaModifier.PROTECTED))
+        .flatMap(JavaMember::getAllInvolvedRawTypes)
+        .isNotEmpty()
+        .noneMatch(type -> type.getPackageName().startsWith(ROOT + "."));
+  }
+
+  @Test
+  void theSubpackagesLogUnderTheNameOfTheAdapter() {
+    assertThat(AdapterLog.NAME).isEqualTo(LeveePersistenceAdapter.class.getName());
+  }
+}
