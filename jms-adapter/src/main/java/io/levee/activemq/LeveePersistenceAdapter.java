@@ -1,45 +1,37 @@
 package io.levee.activemq;
 
-import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.chain.AdapterFilters;
 import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.jmx.BranchControl;
-import io.levee.activemq.lifecycle.OtherBroker;
-import io.levee.activemq.lifecycle.StartClean;
+import io.levee.activemq.lifecycle.FailureReporter;
+import io.levee.activemq.lifecycle.StartSettings;
+import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
-import io.levee.activemq.limit.ReportedSize;
-import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.lifecycle.TemporaryStorageSetup;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.LazyTransactionStore;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.temporary.TemporaryLists;
 import io.levee.store.Destination;
-import io.levee.store.MessageStore;
-import io.levee.store.StoreException;
-import io.levee.store.StoreException.Code;
 import io.levee.store.StoreMetrics;
-import io.levee.store.StoreStatus;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.Locker;
-import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.scheduler.JobSchedulerStore;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.ProducerId;
+import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.NoLocalSubscriptionAware;
 import org.apache.activemq.store.PList;
 import org.apache.activemq.store.PListStore;
@@ -89,15 +81,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private final TemporaryLists temporary = new TemporaryLists();
   private final StoreHandle handle = new StoreHandle(this::toString, this::options, this::limits);
+  private final StoreLifecycle lifecycle =
+      new StoreLifecycle(handle, () -> isStopping() || isStopped());
 
   private String brokerName = "";
   private SystemUsage usage;
   private volatile File directory;
-  private volatile boolean wipeAtStart;
-  private volatile boolean resumable;
-  private StoreCopy copy;
-  private volatile ReportedSize reportedSize;
-  private final AtomicBoolean givingUp = new AtomicBoolean();
   private AdapterMBean mbean;
 
   /** An adapter with the defaults, to be changed before its start. */
@@ -171,105 +160,50 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void openStores() throws Exception {
-    Path place = place();
-    Files.createDirectories(place.getParent());
-    if (!brokerName.isEmpty()) {
-      otherBroker().admit(brokerName, place.getParent()); // before anything of another is deleted
-    }
-    boolean wiped = wipeAtStart;
-    if (wiped) {
-      StartClean.run(place, this::open);
-      wipeAtStart = false;
-    }
-    Files.createDirectories(place);
-    givingUp.set(false);
-    reportedSize = new ReportedSize(place, usage);
-    BrokerStores stores =
-        new BrokerStores(
-            new StoreGate(
-                StoreCopy.openWhole(place, this::open, copyFrom().isPresent()),
-                this::reportFailure,
-                options().skipDamagedMessages()),
-            inDoubt(),
-            limits(),
-            earlyBodyBytes());
-    handle.attach(stores);
-    if (copyFrom().isPresent()) {
-      copy =
-          new StoreCopy(
-              stores, newJobSchedulers(), brokerService, () -> isStopping() || isStopped());
-      copy.run(copyFrom().get(), place, !wiped);
-    }
-    if (!brokerName.isEmpty()) {
-      OtherBroker.noteOpened(brokerName, place.getParent());
-    }
-    startTemporary();
+    lifecycle.open(
+        startSettings(),
+        brokerService,
+        new FailureReporter(() -> brokerService, this::stopBroker),
+        newJobSchedulers());
+    TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
     registerMBean();
-    LOG.info("The store in {} is open, {} bytes on disk", place, diskBytes(stores));
+    LOG.info("The store in {} is open, {} bytes on disk", place(), lifecycle.diskBytes());
   }
 
-  /**
-   * The broker takes an adapter that is a store of temporary lists for that, and would measure both
-   * as one. So it is given the lists themselves, unless it was given others.
-   */
-  private void startTemporary() throws IOException {
-    if (brokerService == null) {
-      temporary.setDirectory(getDirectory());
-    } else if (brokerService.getTempDataStore() == this) {
-      temporary.setDirectory(brokerService.getTmpDataDirectory());
-      brokerService.setTempDataStore(temporary);
-      for (SystemUsage each : // the same one, unless producers and consumers have their own
-          List.of(
-              brokerService.getSystemUsage(),
-              brokerService.getProducerSystemUsage(),
-              brokerService.getConsumerSystemUsage())) {
-        each.getTempUsage().setStore(temporary);
-      }
-      temporary.setLimitBytes(brokerService.getSystemUsage().getTempUsage()::getLimit);
-    } else if (brokerService.getTempDataStore() != temporary) {
-      return;
-    }
-    temporary.setDiskReserveBytes(options().diskReserveBytes());
-    temporary.start();
+  private StartSettings startSettings() {
+    return new StartSettings(
+        place(),
+        options(),
+        isUseLock(),
+        brokerName,
+        otherBroker(),
+        inDoubt(),
+        limits(),
+        earlyBodyBytes(),
+        copyFrom(),
+        usage);
   }
 
   private Path place() {
     return getDirectory().toPath().toAbsolutePath().resolve(STORE_DIRECTORY);
   }
 
-  private MessageStore open() throws IOException, InterruptedException {
-    StoreOpening opening = new StoreOpening(place(), options());
-    return isUseLock() ? opening.openWhenFree(() -> isStopping() || isStopped()) : opening.open();
-  }
-
-  private static long diskBytes(BrokerStores open) {
-    return open.gate().status().map(StoreStatus::diskBytes).orElse(0L);
-  }
-
   private void registerMBean() throws Exception {
     if (brokerService != null && brokerService.isUseJmx()) {
-      mbean =
-          AdapterMBean.register(
-              brokerService,
-              toString(),
-              new LeveePersistenceAdapterView(this, new BranchControl(brokerService, handle)));
+      BranchControl branches = new BranchControl(brokerService, handle);
+      LeveePersistenceAdapterView view = new LeveePersistenceAdapterView(this, branches);
+      mbean = AdapterMBean.register(brokerService, toString(), view);
     }
   }
 
   /** Closes the store and gives its lock back before it returns. */
   @Override
   protected void doStop(ServiceStopper stopper) throws Exception {
-    BrokerStores open = handle.detach().orElse(null);
     try {
-      if (open != null) {
-        open.close();
-      }
+      lifecycle.close();
     } finally {
       temporary.stop();
-      if (copy != null) {
-        copy.close();
-        copy = null;
-      }
+      lifecycle.unlockMigrationSource();
     }
     if (brokerService != null) {
       AdapterFilters.uninstall(brokerService);
@@ -284,33 +218,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     return handle;
   }
 
-  /**
-   * The broker's handler decides; unless told otherwise it logs the failure and stops the broker.
-   */
-  private void reportFailure(IOException failure) {
-    if (brokerService == null) {
-      return;
-    }
-    if (failure.getCause() instanceof StoreException cause && cause.code() == Code.TAKEN_OVER) {
-      giveUp(failure);
-    }
-    brokerService.handleIOException(failure);
-  }
-
-  /**
-   * Stops the broker as if its lock was lost, whatever its handler would do: another one has the
-   * store. Clients get no answer, which would be the wrong one, and turn to the other.
-   */
-  private void giveUp(IOException failure) {
-    if (givingUp.compareAndSet(false, true)) {
-      new Thread(this::stopBroker, "levee-gives-up").start();
-    }
-    throw new SuppressReplyException("another broker has the store", failure);
-  }
-
   @Override
-  public org.apache.activemq.store.MessageStore createQueueMessageStore(ActiveMQQueue queue)
-      throws IOException {
+  public MessageStore createQueueMessageStore(ActiveMQQueue queue) throws IOException {
     return handle.opened().queue(queue);
   }
 
@@ -328,8 +237,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       // The broker calls this just before it installs its plug-ins, whether it has started or not.
       AdapterFilters.install(brokerService, handle);
     }
-    BrokerStores open = handle.current().orElse(null);
-    return open == null ? new LazyTransactionStore(handle) : open.transactions();
+    Optional<BrokerStores> open = handle.current();
+    return open.isPresent() ? open.get().transactions() : new LazyTransactionStore(handle);
   }
 
   /** Scheduled messages in the same store; it may be made before the adapter is started. */
@@ -393,19 +302,13 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   /** Of a started adapter at once; otherwise everything in the directory goes when it starts. */
   @Override
   public void deleteAllMessages() throws IOException {
-    BrokerStores open = handle.current().orElse(null);
-    if (open == null) {
-      wipeAtStart = true;
-    } else {
-      open.purgeAll();
-    }
+    lifecycle.deleteAllMessages();
   }
 
   @Override
   public void checkpoint(boolean cleanup) throws IOException {
-    if (resumable && cleanup) {
-      handle.gate().resume(new StoreOpening(place(), options())::openAgain);
-      resumable = false;
+    if (cleanup) {
+      lifecycle.reopenIfAllowed(place());
     }
     handle.opened().flush();
   }
@@ -416,13 +319,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   @Override
   public long size() {
-    BrokerStores open = handle.current().orElse(null);
-    return open == null
-        ? 0
-        : open.gate()
-            .status()
-            .map(status -> reportedSize.of(status, open.transactions().unwrittenBytes()))
-            .orElse(0L);
+    return lifecycle.size();
   }
 
   /**
@@ -457,7 +354,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   @Override
   public void allowIOResumption() {
-    resumable = true;
+    lifecycle.allowReopening();
   }
 
   @Override

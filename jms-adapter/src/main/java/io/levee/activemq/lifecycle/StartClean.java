@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * stores; where there are none the whole directory goes, and so does a store that is damaged. One
  * that does not open for another reason stays, and the broker does not start.
  */
-public final class StartClean {
+final class StartClean {
 
   private static final Logger LOG = LoggerFactory.getLogger(StartClean.class);
   private static final int PAGE = 100;
@@ -28,7 +28,7 @@ public final class StartClean {
   private StartClean() {}
 
   /** Deletes what is in {@code place}; {@code opening} opens the store that is there. */
-  public static void run(Path place, Callable<MessageStore> opening) throws Exception {
+  static void run(Path place, Callable<MessageStore> opening) throws Exception {
     boolean emptied = Files.exists(place.resolve("CURRENT")) && emptiedAroundJobs(place, opening);
     if (!emptied && !IOHelper.deleteFile(place.toFile())) {
       throw new IOException("cannot delete all of " + place.toAbsolutePath());

@@ -28,7 +28,7 @@ public final class StoreOpening {
   private final Path place;
   private final StoreOptions options;
 
-  public StoreOpening(Path place, StoreOptions options) {
+  StoreOpening(Path place, StoreOptions options) {
     this.place = place;
     this.options = options;
   }
@@ -68,12 +68,12 @@ public final class StoreOpening {
   }
 
   /** Opens the store, and makes one if there is none; or says why not. */
-  public MessageStore open() throws IOException {
+  MessageStore open() throws IOException {
     return open(LevelDbMessageStore::open);
   }
 
   /** Opens a store that was there: where its disk is gone, none may be made in its place. */
-  public MessageStore openAgain() throws IOException {
+  MessageStore openAgain() throws IOException {
     return open(LevelDbMessageStore::openExisting);
   }
 
@@ -89,8 +89,7 @@ public final class StoreOpening {
   }
 
   /** The same, but waits while another program has the store, until {@code givenUp}. */
-  public MessageStore openWhenFree(BooleanSupplier givenUp)
-      throws IOException, InterruptedException {
+  MessageStore openWhenFree(BooleanSupplier givenUp) throws IOException, InterruptedException {
     boolean told = false;
     while (!givenUp.getAsBoolean()) {
       try {

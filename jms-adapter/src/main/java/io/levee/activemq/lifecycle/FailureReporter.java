@@ -1,0 +1,46 @@
+package io.levee.activemq.lifecycle;
+
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.SuppressReplyException;
+
+/** Tells the broker that the store has failed. Each start of the adapter has its own. */
+public final class FailureReporter {
+
+  private final Supplier<BrokerService> broker;
+  private final Runnable stopBroker;
+  private final AtomicBoolean stopping = new AtomicBoolean();
+
+  /** {@code broker} supplies null for an adapter that runs without one. */
+  public FailureReporter(Supplier<BrokerService> broker, Runnable stopBroker) {
+    this.broker = broker;
+    this.stopBroker = stopBroker;
+  }
+
+  /** Calls the broker's I/O exception handler, which by default logs and stops the broker. */
+  void report(IOException failure) {
+    BrokerService service = broker.get();
+    if (service == null) {
+      return;
+    }
+    if (failure.getCause() instanceof StoreException cause && cause.code() == Code.TAKEN_OVER) {
+      stopAfterTakeover(failure);
+    }
+    service.handleIOException(failure);
+  }
+
+  /**
+   * Stops the broker as if it had lost its lock, whatever its handler would do. Clients get no
+   * reply, because it could be wrong, and fail over to the broker that has the store.
+   */
+  private void stopAfterTakeover(IOException failure) {
+    if (stopping.compareAndSet(false, true)) {
+      new Thread(stopBroker, "levee-gives-up").start();
+    }
+    throw new SuppressReplyException("another broker has the store", failure);
+  }
+}

@@ -1,0 +1,148 @@
+package io.levee.activemq.lifecycle;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.limit.ReportedSize;
+import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.registry.BrokerStores;
+import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.apache.activemq.broker.BrokerService;
+
+/** Opens the adapter's store, reopens it after a failure, and closes it. */
+public final class StoreLifecycle {
+
+  private final StoreHandle handle;
+  private final BooleanSupplier stopping;
+  private volatile boolean wipeAtStart;
+  private volatile boolean reopeningAllowed;
+  private volatile ReportedSize reportedSize;
+  private StoreCopy migration;
+
+  /**
+   * A closed store.
+   *
+   * @param handle receives the stores when they are open
+   * @param stopping whether the adapter was told to stop, which ends a lock wait or a migration
+   */
+  public StoreLifecycle(StoreHandle handle, BooleanSupplier stopping) {
+    this.handle = handle;
+    this.stopping = stopping;
+  }
+
+  /**
+   * Checks the store's owner, deletes its messages if that was requested, opens it and runs the
+   * migration. If this fails, the caller must {@link #close} and {@link #unlockMigrationSource}.
+   *
+   * @param broker the adapter's broker, or null
+   * @param jobs receives migrated scheduled messages
+   */
+  public void open(
+      StartSettings settings,
+      BrokerService broker,
+      FailureReporter failures,
+      StoredJobSchedulers jobs)
+      throws Exception {
+    Path place = settings.place();
+    String brokerName = settings.brokerName();
+    Files.createDirectories(place.getParent());
+    if (!brokerName.isEmpty()) {
+      settings.otherBroker().admit(brokerName, place.getParent()); // before anything is deleted
+    }
+    boolean wiped = wipeAtStart;
+    if (wiped) {
+      StartClean.run(place, () -> openStore(settings));
+      wipeAtStart = false;
+    }
+    Files.createDirectories(place);
+    reportedSize = new ReportedSize(place, settings.usage());
+    BrokerStores stores = openStores(settings, failures);
+    handle.attach(stores);
+    if (settings.copyFrom().isPresent()) {
+      migration = new StoreCopy(stores, jobs, broker, stopping);
+      migration.run(settings.copyFrom().get(), place, !wiped);
+    }
+    if (!brokerName.isEmpty()) {
+      OtherBroker.noteOpened(brokerName, place.getParent());
+    }
+  }
+
+  private BrokerStores openStores(StartSettings settings, FailureReporter failures)
+      throws Exception {
+    MessageStore store =
+        StoreCopy.openWhole(
+            settings.place(), () -> openStore(settings), settings.copyFrom().isPresent());
+    return new BrokerStores(
+        new StoreGate(store, failures::report, settings.options().skipDamagedMessages()),
+        settings.inDoubt(),
+        settings.limits(),
+        settings.earlyBodyBytes());
+  }
+
+  private MessageStore openStore(StartSettings settings) throws IOException, InterruptedException {
+    StoreOpening opening = new StoreOpening(settings.place(), settings.options());
+    return settings.waitForLock() ? opening.openWhenFree(stopping) : opening.open();
+  }
+
+  /** Purges an open store now, and a closed one when it is next opened. */
+  public void deleteAllMessages() throws IOException {
+    Optional<BrokerStores> open = handle.current();
+    if (open.isPresent()) {
+      open.get().purgeAll();
+    } else {
+      wipeAtStart = true;
+    }
+  }
+
+  /** Lets the next {@link #reopenIfAllowed} reopen a store that has failed. */
+  public void allowReopening() {
+    reopeningAllowed = true;
+  }
+
+  /** Reopens the store in {@code place} if it has failed and the broker has allowed it. */
+  public void reopenIfAllowed(Path place) throws IOException {
+    if (reopeningAllowed) {
+      handle.gate().resume(new StoreOpening(place, handle.options())::openAgain);
+      reopeningAllowed = false;
+    }
+  }
+
+  /** The size that the broker compares with its store limit; 0 while the store is closed. */
+  public long size() {
+    return handle.current().flatMap(this::size).orElse(0L);
+  }
+
+  private Optional<Long> size(BrokerStores open) {
+    return open.gate()
+        .status()
+        .map(status -> reportedSize.of(status, open.transactions().unwrittenBytes()));
+  }
+
+  /** The size of the store's files; 0 while the store is closed. */
+  public long diskBytes() {
+    return handle
+        .current()
+        .flatMap(open -> open.gate().status())
+        .map(StoreStatus::diskBytes)
+        .orElse(0L);
+  }
+
+  /** Closes the store if it is open. */
+  public void close() {
+    handle.detach().ifPresent(BrokerStores::close);
+  }
+
+  /** Releases the lock that kept other brokers from the {@code copyFrom} store. */
+  public void unlockMigrationSource() throws IOException {
+    if (migration != null) {
+      migration.close();
+      migration = null;
+    }
+  }
+}
