@@ -144,7 +144,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     try {
       openStores();
       if (isStopped()) {
-        throw new IOException("the store was open already");
+        throw new IOException("The stop was requested before the store had opened.");
       }
     } catch (Exception e) {
       ServiceStopper stopper = new ServiceStopper();
@@ -156,7 +156,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   private Exception stoppedMeanwhile(Exception e) {
     return new BrokerStoppedException(
-        "the broker was stopped while it opened the store in " + place(), e);
+        "The broker was stopped while opening the store in " + place(), e);
   }
 
   private void openStores() throws Exception {
@@ -286,7 +286,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     try {
       handle.opened().remove(place);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot remove " + place, e);
+      throw new UncheckedIOException("Cannot remove " + place, e);
     }
   }
 
@@ -295,7 +295,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     try {
       return handle.opened().destinations();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot list the destinations", e);
+      throw new UncheckedIOException("Cannot list the destinations", e);
     }
   }
 
@@ -383,7 +383,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private static IOException noAdapterTransactions() {
-    return new IOException("transactions belong to the transaction store, not to the adapter");
+    return new IOException(
+        "The adapter has no transactions of its own. Use createTransactionStore().");
   }
 
   /** Becomes a part of the name under which JMX shows the adapter. */

@@ -17,26 +17,26 @@ public interface LeveePersistenceAdapterViewMBean extends StoreFiguresMBean {
    * @param afterNumber the number after which to start; 0 for the first
    * @param limit the most to answer, 1 to 100,000
    */
-  @MBeanInfo("Lists branches in doubt, and those that an operator ended")
+  @MBeanInfo("Lists in-doubt and heuristically completed XA branches")
   TabularData listBranches(
       @MBeanInfo("afterNumber") long afterNumber, @MBeanInfo("limit") int limit) throws Exception;
 
   /** A branch, and a line for each of its operations, at most 1,000. */
-  @MBeanInfo("Shows a branch and what it holds")
+  @MBeanInfo("Shows an XA branch and its operations")
   String[] showBranch(@MBeanInfo("branch") String branch) throws Exception;
 
   /**
    * Commits a branch in doubt, whatever its transaction manager decides. The manager is told so,
    * and then forgets the branch.
    */
-  @MBeanInfo("Commits a branch in doubt on the operator's word")
+  @MBeanInfo("Forces the commit of an in-doubt XA branch (a heuristic outcome)")
   void commitBranch(@MBeanInfo("branch") String branch) throws Exception;
 
   /** Rolls a branch in doubt back, whatever its transaction manager decides. */
-  @MBeanInfo("Rolls a branch in doubt back on the operator's word")
+  @MBeanInfo("Forces the rollback of an in-doubt XA branch (a heuristic outcome)")
   void rollbackBranch(@MBeanInfo("branch") String branch) throws Exception;
 
   /** Forgets a branch that an operator ended; for a transaction manager that is gone for good. */
-  @MBeanInfo("Forgets a branch that an operator ended")
+  @MBeanInfo("Forgets a heuristically completed XA branch")
   void forgetBranch(@MBeanInfo("branch") String branch) throws Exception;
 }

@@ -6,168 +6,152 @@ import org.apache.activemq.broker.jmx.MBeanInfo;
 import org.apache.activemq.broker.jmx.PersistenceAdapterViewMBean;
 
 /**
- * What the store of a running broker tells an operator. Each number has its unit in its name. What
- * counts only goes up until the broker stops, so that rates can be made of it; {@code
- * resetStatistics} concerns {@code Statistics} alone. {@code docs/operations.md} says what to do
- * when a figure grows.
+ * The metrics of a running broker's store. Each name includes its unit. Counters only increase
+ * until the broker stops, so rates can be derived from them; {@code resetStatistics} resets only
+ * {@code Statistics}. {@code docs/monitor.md} explains how to act on each metric.
  */
 public interface StoreFiguresMBean extends PersistenceAdapterViewMBean {
 
-  @MBeanInfo("Why the store refuses everything; empty while it works")
+  @MBeanInfo("Why the store has failed; empty while it is healthy")
   String getFailure();
 
-  @MBeanInfo("The bytes that the files of the store take")
+  @MBeanInfo("Size of the store's files, in bytes")
   long getDiskUsedBytes();
 
-  @MBeanInfo("The bytes that are free on the disk of the store")
+  @MBeanInfo("Free space on the store's disk, in bytes")
   long getDiskFreeBytes();
 
-  @MBeanInfo("The bytes that sends leave free on that disk")
+  @MBeanInfo("Disk space that sends must leave free, in bytes")
   long getDiskReserveBytes();
 
-  @MBeanInfo("Messages that were stored, or moved to another destination, since the start")
+  @MBeanInfo("Messages stored or moved to another destination since the start")
   long getMessagesIn();
 
-  @MBeanInfo("The bytes of those")
+  @MBeanInfo("Bytes of the messages counted by MessagesIn")
   long getBytesIn();
 
-  @MBeanInfo("Messages that left a destination since the start: consumed, moved, expired or purged")
+  @MBeanInfo("Messages consumed, moved, expired or purged since the start")
   long getMessagesOut();
 
-  @MBeanInfo("The bytes of those")
+  @MBeanInfo("Bytes of the messages counted by MessagesOut")
   long getBytesOut();
 
-  @MBeanInfo("Transactions of the store that were committed since the start, its upkeep included")
+  @MBeanInfo("Store transactions committed since the start, including housekeeping")
   long getCommittedTransactions();
 
-  @MBeanInfo("Transactions of the store that were refused since the start, whatever the reason")
+  @MBeanInfo("Store transactions refused since the start, for any reason")
   long getRefusedTransactions();
 
-  @MBeanInfo("Writes since the start; one carries all transactions that waited for it")
+  @MBeanInfo("Group commits written since the start")
   long getWrittenBatches();
 
-  @MBeanInfo("Commits, from being asked for to their answer: how many since the start")
+  @MBeanInfo("Commits since the start")
   long getCommitCount();
 
-  @MBeanInfo(
-      "Commits, from being asked for to their answer: the time of all of them, in milliseconds")
+  @MBeanInfo("Total commit latency since the start, in milliseconds")
   long getCommitTotalMillis();
 
-  @MBeanInfo(
-      "Commits, from being asked for to their answer: half of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p50 commit latency over the last five minutes, in microseconds")
   long getCommitP50Micros();
 
-  @MBeanInfo(
-      "Commits, from being asked for to their answer: 99 in 100 of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p99 commit latency over the last five minutes, in microseconds")
   long getCommitP99Micros();
 
-  @MBeanInfo(
-      "Commits, from being asked for to their answer: 999 in 1,000 of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p99.9 commit latency over the last five minutes, in microseconds")
   long getCommitP999Micros();
 
-  @MBeanInfo(
-      "Commits, from being asked for to their answer: the longest of the last five minutes, in microseconds")
+  @MBeanInfo("Maximum commit latency over the last five minutes, in microseconds")
   long getCommitMaxMicros();
 
-  @MBeanInfo("Writes that were forced to the disk: how many since the start")
+  @MBeanInfo("Synced writes (fsync) since the start")
   long getSyncCount();
 
-  @MBeanInfo("Writes that were forced to the disk: the time of all of them, in milliseconds")
+  @MBeanInfo("Total synced write latency since the start, in milliseconds")
   long getSyncTotalMillis();
 
-  @MBeanInfo(
-      "Writes that were forced to the disk: half of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p50 synced write latency over the last five minutes, in microseconds")
   long getSyncP50Micros();
 
-  @MBeanInfo(
-      "Writes that were forced to the disk: 99 in 100 of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p99 synced write latency over the last five minutes, in microseconds")
   long getSyncP99Micros();
 
-  @MBeanInfo(
-      "Writes that were forced to the disk: 999 in 1,000 of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p99.9 synced write latency over the last five minutes, in microseconds")
   long getSyncP999Micros();
 
-  @MBeanInfo(
-      "Writes that were forced to the disk: the longest of the last five minutes, in microseconds")
+  @MBeanInfo("Maximum synced write latency over the last five minutes, in microseconds")
   long getSyncMaxMicros();
 
-  @MBeanInfo("Pages of messages that were read: how many since the start")
+  @MBeanInfo("Message pages read since the start")
   long getPageCount();
 
-  @MBeanInfo("Pages of messages that were read: the time of all of them, in milliseconds")
+  @MBeanInfo("Total page read latency since the start, in milliseconds")
   long getPageTotalMillis();
 
-  @MBeanInfo(
-      "Pages of messages that were read: half of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p50 page read latency over the last five minutes, in microseconds")
   long getPageP50Micros();
 
-  @MBeanInfo(
-      "Pages of messages that were read: 99 in 100 of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p99 page read latency over the last five minutes, in microseconds")
   long getPageP99Micros();
 
-  @MBeanInfo(
-      "Pages of messages that were read: 999 in 1,000 of the last five minutes took at most so many microseconds")
+  @MBeanInfo("p99.9 page read latency over the last five minutes, in microseconds")
   long getPageP999Micros();
 
-  @MBeanInfo(
-      "Pages of messages that were read: the longest of the last five minutes, in microseconds")
+  @MBeanInfo("Maximum page read latency over the last five minutes, in microseconds")
   long getPageMaxMicros();
 
-  @MBeanInfo("Pages that are being read now")
+  @MBeanInfo("Page reads in progress")
   int getOpenPages();
 
-  @MBeanInfo("Whether senders wait because more is committed than can be written now")
+  @MBeanInfo("Whether senders are blocked because the commit queue is full")
   boolean isQueueFullNow();
 
-  @MBeanInfo(
-      "How often senders wait because more is committed than can be written, since the start")
+  @MBeanInfo("Stalls on a full commit queue since the start")
   long getQueueFullCount();
 
-  @MBeanInfo(
-      "How long senders wait because more is committed than can be written in all, in milliseconds since the start")
+  @MBeanInfo("Total time stalled on a full commit queue since the start, in milliseconds")
   long getQueueFullMillis();
 
-  @MBeanInfo("Whether the disk reserve refuses sends now")
+  @MBeanInfo("Whether sends are refused because the disk reserve is reached")
   boolean isReserveReachedNow();
 
-  @MBeanInfo("How often the disk reserve refuses sends, since the start")
+  @MBeanInfo("Times the disk reserve was reached since the start")
   long getReserveReachedCount();
 
-  @MBeanInfo("How long the disk reserve refuses sends in all, in milliseconds since the start")
+  @MBeanInfo("Total time at the disk reserve since the start, in milliseconds")
   long getReserveReachedMillis();
 
-  @MBeanInfo("How often a write took 100 ms or longer, since the start")
+  @MBeanInfo("Writes that took 100 ms or longer since the start")
   long getSlowWriteCount();
 
-  @MBeanInfo("How long a write took 100 ms or longer in all, in milliseconds since the start")
+  @MBeanInfo("Total time of writes that took 100 ms or longer, in milliseconds")
   long getSlowWriteMillis();
 
-  @MBeanInfo("Whether the store gives disk space back now")
+  @MBeanInfo("Whether a compaction is reclaiming disk space")
   boolean isCompactingNow();
 
-  @MBeanInfo("Ranges that were compacted since the start")
+  @MBeanInfo("Key ranges compacted since the start")
   long getCompactionCount();
 
-  @MBeanInfo("The time that took, in milliseconds")
+  @MBeanInfo("Total compaction time since the start, in milliseconds")
   long getCompactionMillis();
 
-  @MBeanInfo("About the bytes that those ranges took before")
+  @MBeanInfo("Approximate size of the compacted ranges before compaction, in bytes")
   long getCompactedBytes();
 
-  @MBeanInfo("Prepared branches of distributed transactions that wait for their outcome")
+  @MBeanInfo("Prepared XA branches that wait for their outcome")
   long getBranchesInDoubt();
 
   /** A line for each: when it began, how long it lasted, why, and what the store was doing. */
-  @MBeanInfo("The longest times in which senders stood still, with the cause")
+  @MBeanInfo("The longest stalls of senders, with their causes")
   String[] getLongestStalls();
 
-  @MBeanInfo("About the bytes on disk that were deleted and wait for a compaction")
+  @MBeanInfo("Approximate size of deleted data that awaits compaction, in bytes")
   long getDeadBytes() throws Exception;
 
-  @MBeanInfo("About the bytes on disk that each kind of keys takes")
+  @MBeanInfo("Approximate bytes on disk per key family")
   CompositeData getKeyBytes() throws Exception;
 
-  @MBeanInfo("What holds the disk: the twenty largest")
+  @MBeanInfo("The 20 largest users of disk space")
   TabularData getDiskHolders() throws Exception;
 
   /**
@@ -175,6 +159,6 @@ public interface StoreFiguresMBean extends PersistenceAdapterViewMBean {
    *
    * @param limit the most to answer, 1 to 100,000
    */
-  @MBeanInfo("Lists what holds the disk, the largest first")
+  @MBeanInfo("Lists the users of disk space, largest first")
   TabularData listDiskHolders(@MBeanInfo("limit") int limit) throws Exception;
 }

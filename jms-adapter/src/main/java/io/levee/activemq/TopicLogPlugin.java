@@ -70,12 +70,12 @@ public final class TopicLogPlugin implements BrokerPlugin {
     PersistenceAdapter store = broker.getBrokerService().getPersistenceAdapter();
     if (!(store instanceof LeveePersistenceAdapter adapter)) {
       throw new IllegalStateException(
-          "the TopicLogPlugin needs a Levee store, and the broker has %s; set its persistenceAdapter to %s, or remove the plug-in"
+          "TopicLogPlugin needs a Levee store, but the broker uses %s. Remove the plug-in, or set its persistenceAdapter to %s."
               .formatted(store, LeveePersistenceAdapter.class.getName()));
     }
     if (policies.isEmpty()) {
       throw new IllegalStateException(
-          "the TopicLogPlugin has no policies; name the topics that it shall keep, or remove it");
+          "TopicLogPlugin has no policies. Add a TopicLogPolicy for the log topics, or remove the plug-in.");
     }
     BrokerService service = broker.getBrokerService();
     AppendLimits limits =

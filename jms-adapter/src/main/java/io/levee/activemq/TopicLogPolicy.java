@@ -69,7 +69,8 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
   void requireTopic() {
     if (destination == null || !destination.isTopic()) {
       throw new IllegalArgumentException(
-          "a TopicLogPolicy needs a topic, such as news or news.>, and has " + destination);
+          "A TopicLogPolicy needs a topic, such as news or news.>, but its destination is "
+              + destination);
     }
   }
 
@@ -85,7 +86,7 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
     try {
       return Optional.ofNullable(key.get().evaluate(message)).map(value -> Bytes.utf8("" + value));
     } catch (JMSException e) {
-      throw new IOException("the property " + key.get() + " of a message cannot be read", e);
+      throw new IOException("Cannot read the compactBy property " + key.get() + " of a message", e);
     }
   }
 }

@@ -57,7 +57,8 @@ final class EmbeddedBrokerTest extends FaultCase {
       client.begin();
       send(client.session, "prepared");
       client.prepare();
-      assertThatThrownBy(() -> broker.removeDestination(QUEUE)).hasMessageContaining("is needed");
+      assertThatThrownBy(() -> broker.removeDestination(QUEUE))
+          .hasMessageContaining("cannot be removed while an XA branch uses it");
       client.resource().commit(client.xid(), false);
     }
     assertThat(drain()).containsExactly("prepared");

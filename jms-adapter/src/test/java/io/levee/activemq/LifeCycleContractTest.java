@@ -110,7 +110,7 @@ final class LifeCycleContractTest {
         });
     assertThatThrownBy(overtaken::start)
         .isInstanceOf(BrokerStoppedException.class)
-        .hasMessageContaining("the broker was stopped while");
+        .hasMessageContaining("The broker was stopped while");
 
     try (StartedAdapter next = new StartedAdapter(directory.resolve("levee"))) {
       assertThat(next.adapter().getDestinations()).isEmpty();

@@ -60,7 +60,7 @@ final class RunningFaultsTest extends FaultCase {
     assertThatThrownBy(() -> send("not confirmed")).isInstanceOf(JMSException.class);
     await().atMost(Duration.ofSeconds(30)).until(broker::isStopped);
     assertThat(log.has("The store stops: ")).isTrue();
-    assertThat(log.has("the store has failed (STORE_FAILED): see the log, then restart")).isTrue();
+    assertThat(log.has("The store has failed (STORE_FAILED). See the log, then restart")).isTrue();
 
     stop();
     bringTheDiskBack();

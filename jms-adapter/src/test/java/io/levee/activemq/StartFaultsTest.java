@@ -55,7 +55,7 @@ final class StartFaultsTest extends FaultCase {
     byte[] before = replace(key, new FormatRecord(7, new UUID(1, 2), 3).toBytes(key));
 
     assertThat(refusal())
-        .hasStackTraceContaining("the store in " + store() + " does not open: NEWER_FORMAT")
+        .hasStackTraceContaining("Cannot open the store in " + store() + ": NEWER_FORMAT")
         .hasStackTraceContaining("format version 7; this version of Levee reads up to 1");
 
     replace(key, before);
@@ -79,7 +79,7 @@ final class StartFaultsTest extends FaultCase {
     broker = newBroker("renamed");
 
     assertNothingIsLost();
-    assertThat(log.has("was the broker 'fault's and is 'renamed's from now on")).isTrue();
+    assertThat(log.has("belonged to broker 'fault' and now belongs to 'renamed'")).isTrue();
     assertThat(place().resolve("broker")).hasContent("renamed");
   }
 
@@ -90,7 +90,7 @@ final class StartFaultsTest extends FaultCase {
     adapter.setOtherBroker("refuse");
 
     assertThat(refusal())
-        .hasStackTraceContaining("belongs to the broker 'fault', and this one is 'other'")
+        .hasStackTraceContaining("belongs to broker 'fault', not to 'other'")
         .hasStackTraceContaining("set otherBroker to adopt");
 
     adapter.setOtherBroker("refuse");
@@ -119,7 +119,7 @@ final class StartFaultsTest extends FaultCase {
     adapter.setOtherBroker("refuse");
     broker.setDeleteAllMessagesOnStartup(true);
 
-    assertThat(refusal()).hasStackTraceContaining("belongs to the broker 'fault'");
+    assertThat(refusal()).hasStackTraceContaining("belongs to broker 'fault'");
     assertNothingIsLost();
   }
 
@@ -131,7 +131,7 @@ final class StartFaultsTest extends FaultCase {
     broker.setDeleteAllMessagesOnStartup(true);
 
     assertThat(refusal())
-        .hasStackTraceContaining("are not deleted: ")
+        .hasStackTraceContaining("Cannot delete the messages in " + store() + ": ")
         .hasStackTraceContaining("NEWER_FORMAT");
     replace(key, before);
     assertNothingIsLost();
@@ -143,7 +143,7 @@ final class StartFaultsTest extends FaultCase {
     try (ForkedJvm program = ForkedJvm.start(Program.class, store().toString())) {
       program.awaitLine("has the store");
       CompletableFuture<Void> starting = CompletableFuture.runAsync(this::startUnchecked);
-      await().until(() -> log.has("This broker waits until it is free."));
+      await().until(() -> log.has("Waiting for another process to close the store."));
       assertThat(log.has("is open in another process, process " + program.pid())).isTrue();
       assertThat(starting).isNotDone();
       program.sendLine("");
@@ -165,9 +165,10 @@ final class StartFaultsTest extends FaultCase {
     sendBefore();
     try (MessageStore program = LevelDbMessageStore.open(store(), EMBEDDED)) {
       CompletableFuture<Void> starting = CompletableFuture.runAsync(this::startUnchecked);
-      await().until(() -> log.has("This broker waits until it is free."));
+      await().until(() -> log.has("Waiting for another process to close the store."));
       broker.stop();
-      assertThatThrownBy(starting::join).hasStackTraceContaining("was stopped while it waited");
+      assertThatThrownBy(starting::join)
+          .hasStackTraceContaining("was stopped while waiting for the store");
       assertThat(program.destinations()).hasSize(1);
     }
     stop();
@@ -180,8 +181,8 @@ final class StartFaultsTest extends FaultCase {
     for (String unwritable : new String[] {"/proc/self/levee", "/proc/self"}) {
       moveTo(Path.of(unwritable));
       assertThat(refusal())
-          .hasStackTraceContaining("the broker cannot write to " + unwritable)
-          .hasStackTraceContaining("mount its disk for writing");
+          .hasStackTraceContaining("Cannot write to " + unwritable)
+          .hasStackTraceContaining("Mount the disk read-write");
     }
   }
 
@@ -191,7 +192,7 @@ final class StartFaultsTest extends FaultCase {
       store.declare(Destination.queue("orders"));
     }
     start();
-    String words = "queue://orders in the store was not made by a broker";
+    String words = "queue://orders was created in the store by another program";
     assertThat(log.has(words)).isTrue();
     assertThatThrownBy(() -> send("refused"))
         .isInstanceOf(JMSException.class)

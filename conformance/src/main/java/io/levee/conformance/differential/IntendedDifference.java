@@ -9,11 +9,12 @@ import java.util.stream.Stream;
  * that the test itself established on KahaDB. The rest of such a scenario cannot be compared.
  */
 enum IntendedDifference {
-  REMOVAL_WHILE_IN_DOUBT("is needed and cannot be removed", Trace.IN_DOUBT),
-  RESUBSCRIPTION_WHILE_IN_DOUBT("is needed and cannot be changed", Trace.IN_DOUBT),
+  REMOVAL_WHILE_IN_DOUBT("cannot be removed while an XA branch uses it", Trace.IN_DOUBT),
+  RESUBSCRIPTION_WHILE_IN_DOUBT("cannot be changed while an XA branch uses it", Trace.IN_DOUBT),
   EMPTY_TRANSACTION_AFTER_RECONNECT("lost with the connection", Trace.EMPTY_AFTER_RECONNECT),
   LOST_ACKNOWLEDGEMENTS("lost with the connection", Trace.RECEIVED_BEFORE_RECONNECT),
-  AMBIGUOUS_ACKNOWLEDGEMENT("which messages are meant is unclear", Trace.RECEIVED_BEFORE_RECONNECT),
+  AMBIGUOUS_ACKNOWLEDGEMENT(
+      "range is ambiguous after a reconnect", Trace.RECEIVED_BEFORE_RECONNECT),
   REORDERED_ACKNOWLEDGEMENT("", Trace.RANGE_AFTER_RECONNECT),
   OVERLAPPING_BRANCHES("", Trace.OVERLAP),
   REPLAY_OF_ENDED_BRANCH("", Trace.STALE_REPLAY);

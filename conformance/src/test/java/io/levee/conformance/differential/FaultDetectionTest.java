@@ -78,7 +78,7 @@ class FaultDetectionTest {
 
   @Test
   void aRefusalIsIntendedOnlyInItsDocumentedSituation() {
-    String refusal = "queue://q.a is needed and cannot be removed";
+    String refusal = "queue://q.a cannot be removed while an XA branch uses it";
 
     assertThat(IntendedDifference.explaining(noted(Trace.IN_DOUBT), noted(refusal), 0)).isPresent();
     assertThat(IntendedDifference.explaining(noted(""), noted(refusal), 0)).isEmpty();

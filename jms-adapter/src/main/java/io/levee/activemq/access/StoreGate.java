@@ -104,12 +104,12 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
       throw cause;
     }
     if (skipDamaged) {
-      LOG.error("The message at {} cannot be read and is passed over. It stays.", position, cause);
+      LOG.error("Skipping the unreadable message at {}. It remains in the store.", position, cause);
       return;
     }
     IOException damage =
         new IOException(
-            "the message at %s cannot be read (CORRUPT): see the log; restore a backup, or set skipDamagedMessages"
+            "Cannot read the message at %s (CORRUPT). See the log, then restore a backup or set skipDamagedMessages."
                 .formatted(position),
             cause);
     whenFailed.accept(damage);
@@ -161,7 +161,7 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     // of space, and this one does not go away by itself.
     IOException failure =
         new IOException(
-            "the store has failed (" + e.code() + "): see the log, then restart the broker", e);
+            "The store has failed (" + e.code() + "). See the log, then restart the broker.", e);
     whenFailed.accept(failure);
     return failure;
   }

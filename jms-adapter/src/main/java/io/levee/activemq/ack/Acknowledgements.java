@@ -133,7 +133,7 @@ public final class Acknowledgements {
     try {
       retryPostponed();
     } catch (IOException e) {
-      LOG.debug("What a full disk did not take comes again", e);
+      LOG.debug("Cannot write the acknowledgements that a full disk postponed", e);
     }
   }
 

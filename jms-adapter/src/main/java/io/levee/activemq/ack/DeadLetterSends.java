@@ -64,7 +64,7 @@ public final class DeadLetterSends extends BrokerFilter {
     boolean stays = new MessageKey(destination, id).equals(refused);
     if (stays && ack != null && ack.getConsumerId() != null) {
       throw new IOException(
-          id + " stays where it is, for its dead-letter queue does not take it: see the log");
+          id + " was not removed because its dead-letter queue refused it. See the broker's log.");
     }
     return stays;
   }

@@ -24,7 +24,7 @@ public final class BrokerXid {
           Bytes.copyOf(xid.getGlobalTransactionId()),
           Bytes.copyOf(xid.getBranchQualifier()));
     } catch (IllegalArgumentException | NullPointerException e) {
-      throw new IOException("the xid " + id + " names no branch: " + e.getMessage(), e);
+      throw new IOException("Invalid XID " + id + ": " + e.getMessage(), e);
     }
   }
 

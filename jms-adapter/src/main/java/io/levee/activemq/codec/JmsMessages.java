@@ -224,7 +224,8 @@ public final class JmsMessages {
     ByteBuffer prefix = header.asBuffer();
     byte format = prefix.get();
     if (format != FORMAT) {
-      throw new IOException("the message has the unknown format " + format);
+      throw new IOException(
+          "Unknown stored message format " + format + "; this version reads format " + FORMAT);
     }
     int version = prefix.get();
     int contentAt = prefix.getInt(CONTENT_AT);

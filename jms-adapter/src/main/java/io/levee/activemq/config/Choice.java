@@ -18,7 +18,7 @@ public final class Choice {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "%s is one of %s, not %s".formatted(property, words(choices), text)));
+                    "%s must be one of %s, not '%s'".formatted(property, words(choices), text)));
   }
 
   private static String words(Class<? extends Enum<?>> choices) {

@@ -167,7 +167,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     }
     try {
       if (!job.hasRoom()) {
-        throw new IOException("the store is as large as storeUsage lets it be");
+        throw new IOException(
+            "The store has reached the storeUsage limit. Consume messages, or raise the limit.");
       }
       add(
           null,

@@ -25,7 +25,7 @@ final class RangeRecovery {
     this.last = last();
     if (last < first) {
       throw new IllegalStateException(
-          "%s holds %s, sequence %d, behind %s, sequence %d; ask for it from the first to the last"
+          "Invalid range in %s: the start message %s (sequence %d) is after the end message %s (sequence %d). Swap them."
               .formatted(store, wanted.getStartMessageId(), first, wanted.getEndMessageId(), last));
     }
   }

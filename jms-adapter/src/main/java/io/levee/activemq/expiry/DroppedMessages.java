@@ -75,7 +75,7 @@ public final class DroppedMessages {
         writeAll();
       }
     } catch (IOException e) {
-      LOG.debug("What the broker has dropped stays for now", e);
+      LOG.debug("Cannot delete expired or purged messages yet", e);
     }
   }
 

@@ -158,7 +158,7 @@ public final class AcknowledgedRanges extends BrokerFilter {
    */
   private static void requireClear(MessageAck ack, List<MessageKey> messages) throws Exception {
     if (messages.isEmpty()) {
-      String unclear = "which messages are meant is unclear since the connection was lost: " + ack;
+      String unclear = "The acknowledged range is ambiguous after a reconnect: " + ack;
       throw ack.isPoisonAck() ? new IOException(unclear) : new JMSException(unclear);
     }
   }

@@ -52,7 +52,7 @@ public final class BranchControl {
     lines.add(BranchRecovery.described(branch));
     operations.items().forEach(operation -> lines.add(described(operation)));
     if (operations.more()) {
-      lines.add("and more");
+      lines.add("Only the first " + MAX_SHOWN + " operations are shown.");
     }
     return lines;
   }
@@ -109,7 +109,8 @@ public final class BranchControl {
       return transactions.getTransaction(null, xid, true);
     } catch (XAException e) {
       throw new IllegalStateException(
-          "the broker has not taken up the branch %s; try again when it has started".formatted(xid),
+          "The broker has not recovered XA branch %s yet. Retry when it has started."
+              .formatted(xid),
           e);
     }
   }
@@ -117,14 +118,15 @@ public final class BranchControl {
   public void forget(String text) throws IOException {
     BranchInfo branch = require(text);
     handle.prepared().forget(branch.id());
-    LOG.warn("{} was forgotten on an operator's word", BranchRecovery.described(branch));
+    LOG.warn("{} was forgotten by an operator", BranchRecovery.described(branch));
   }
 
   private void requireInDoubt(String text) throws IOException {
     BranchInfo branch = require(text);
     if (branch.state() != State.PREPARED) {
       throw new IllegalStateException(
-          BranchRecovery.described(branch) + " was ended before; it can be forgotten");
+          BranchRecovery.described(branch)
+              + " is already completed. Use forgetBranch to remove it.");
     }
   }
 
@@ -134,6 +136,8 @@ public final class BranchControl {
         .gate()
         .ask(store -> store.dtx().find(id))
         .orElseThrow(
-            () -> new IllegalArgumentException("no branch %s is prepared here".formatted(id)));
+            () ->
+                new IllegalArgumentException(
+                    "Unknown XA branch %s. Use listBranches to see the branches.".formatted(id)));
   }
 }

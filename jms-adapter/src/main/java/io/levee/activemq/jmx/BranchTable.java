@@ -20,13 +20,13 @@ final class BranchTable {
   };
 
   private static final String[] DESCRIPTIONS = {
-    "its place in the order of the prepares",
+    "Sequence number, in prepare order",
     "format:globalId:qualifier",
-    "PREPARED is in doubt; FORCED_COMMIT and FORCED_ROLLBACK were ended by an operator",
-    "when it was prepared",
-    "when an operator ended it",
-    "how many operations it asked for",
-    "about how many bytes its commit writes"
+    "PREPARED (in doubt), or the heuristic outcome FORCED_COMMIT or FORCED_ROLLBACK",
+    "Time of the prepare",
+    "Time of the heuristic outcome, if any",
+    "Number of operations",
+    "Approximate size of its commit, in bytes"
   };
 
   private static final OpenType<?>[] TYPES = {
@@ -42,7 +42,7 @@ final class BranchTable {
   private BranchTable() {}
 
   static TabularData of(List<BranchInfo> branches) throws OpenDataException {
-    CompositeType row = new CompositeType("Branch", "A branch", COLUMNS, DESCRIPTIONS, TYPES);
+    CompositeType row = new CompositeType("Branch", "An XA branch", COLUMNS, DESCRIPTIONS, TYPES);
     TabularDataSupport table =
         new TabularDataSupport(
             new TabularType("Branches", "Branches", row, new String[] {COLUMNS[0]}));

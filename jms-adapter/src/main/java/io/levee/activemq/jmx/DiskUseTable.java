@@ -24,11 +24,11 @@ final class DiskUseTable {
   private static final String[] COLUMNS = {"kind", "holder", "count", "bytes"};
 
   private static final String[] DESCRIPTIONS = {
-    "DESTINATION, SUBSCRIPTION (what only it still waits for), BRANCH in doubt, COLLECTION,"
-        + " TOPIC (that keeps its messages), UNFINISHED_BODIES or DEAD_SPACE",
-    "its name; empty for what has none",
-    "how many messages, items or bodies",
-    "their bytes"
+    "DESTINATION, SUBSCRIPTION (messages pending only for it), BRANCH (in doubt), COLLECTION,"
+        + " TOPIC (log topic), UNFINISHED_BODIES or DEAD_SPACE",
+    "Name, if it has one",
+    "Number of messages, items or bodies",
+    "Size in bytes"
   };
 
   private static final OpenType<?>[] TYPES = {
@@ -38,7 +38,8 @@ final class DiskUseTable {
   private DiskUseTable() {}
 
   static TabularData holders(DiskUse use) throws OpenDataException {
-    CompositeType row = new CompositeType("Holder", "A holder", COLUMNS, DESCRIPTIONS, TYPES);
+    CompositeType row =
+        new CompositeType("Holder", "A user of disk space", COLUMNS, DESCRIPTIONS, TYPES);
     TabularDataSupport table =
         new TabularDataSupport(
             new TabularType("Holders", "Holders", row, new String[] {COLUMNS[0], COLUMNS[1]}));
@@ -67,8 +68,7 @@ final class DiskUseTable {
     String[] kinds = use.keyBytes().keySet().toArray(String[]::new);
     OpenType<?>[] types = new OpenType<?>[kinds.length];
     Arrays.fill(types, SimpleType.LONG);
-    CompositeType type =
-        new CompositeType("KeyBytes", "Bytes by kind of keys", kinds, kinds, types);
+    CompositeType type = new CompositeType("KeyBytes", "Bytes per key family", kinds, kinds, types);
     return new CompositeDataSupport(type, use.keyBytes());
   }
 }

@@ -33,7 +33,7 @@ public abstract class StoreFigures extends PersistenceAdapterView implements Sto
   }
 
   private StoreMetrics metrics() {
-    return handle.metrics().orElseThrow(() -> new IllegalStateException("the store is not open"));
+    return handle.metrics().orElseThrow(() -> new IllegalStateException("The store is not open."));
   }
 
   private StallTime stall(Cause cause) {

@@ -39,8 +39,8 @@ public final class FailureReporter {
    */
   private void stopAfterTakeover(IOException failure) {
     if (stopping.compareAndSet(false, true)) {
-      new Thread(stopBroker, "levee-gives-up").start();
+      new Thread(stopBroker, "levee-stop-after-takeover").start();
     }
-    throw new SuppressReplyException("another broker has the store", failure);
+    throw new SuppressReplyException("Another broker has taken over the store.", failure);
   }
 }

@@ -26,7 +26,7 @@ public enum OtherBroker {
     String before = lastIn(directory);
     if (this == REFUSE && !before.isEmpty() && !before.equals(name)) {
       throw new IOException(
-          "the store in %s belongs to the broker '%s', and this one is '%s'; correct the directory or the name, or set otherBroker to adopt"
+          "The store in %s belongs to broker '%s', not to '%s'. Correct the directory or the broker name, or set otherBroker to adopt."
               .formatted(directory, before, name));
     }
   }
@@ -39,7 +39,7 @@ public enum OtherBroker {
     }
     if (!before.isEmpty()) {
       LOG.warn(
-          "The store in {} was the broker '{}'s and is '{}'s from now on. If that is not meant,"
+          "The store in {} belonged to broker '{}' and now belongs to '{}'. If this is a mistake,"
               + " stop this broker and correct its directory.",
           directory,
           before,
@@ -58,7 +58,7 @@ public enum OtherBroker {
     try {
       Files.writeString(file, name + "\n");
     } catch (IOException e) {
-      LOG.warn("The name of the broker cannot be noted in {}: {}", file, e.toString());
+      LOG.warn("Cannot write the broker's name to {}: {}", file, e.toString());
     }
   }
 }

@@ -31,7 +31,7 @@ final class StartClean {
   static void run(Path place, Callable<MessageStore> opening) throws Exception {
     boolean emptied = Files.exists(place.resolve("CURRENT")) && emptiedAroundJobs(place, opening);
     if (!emptied && !IOHelper.deleteFile(place.toFile())) {
-      throw new IOException("cannot delete all of " + place.toAbsolutePath());
+      throw new IOException("Cannot delete " + place.toAbsolutePath());
     }
   }
 
@@ -50,9 +50,9 @@ final class StartClean {
       Throwable refusal = e instanceof StoreException ? e : e.getCause();
       if (!(refusal instanceof StoreException damage) || damage.code() != Code.CORRUPT) {
         throw new IOException(
-            "the messages in " + place.toAbsolutePath() + " are not deleted: " + e.getMessage(), e);
+            "Cannot delete the messages in " + place.toAbsolutePath() + ": " + e.getMessage(), e);
       }
-      LOG.warn("Also scheduled messages are deleted, for {}", e.getMessage());
+      LOG.warn("Deleting scheduled messages too, because the store is corrupt: {}", e.getMessage());
       return false;
     }
   }

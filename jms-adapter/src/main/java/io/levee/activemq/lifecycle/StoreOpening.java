@@ -62,7 +62,7 @@ public final class StoreOpening {
 
   private static IOException notWritable(Path directory, IOException cause) {
     return new IOException(
-        "the broker cannot write to %s%s; mount its disk for writing, or give the directory and the file lock in it to the broker's user"
+        "Cannot write to %s%s. Mount the disk read-write, or give the broker's user write access to the directory and to the file 'lock' in it."
             .formatted(directory, cause == null ? "" : " (" + cause + ")"),
         cause);
   }
@@ -84,7 +84,7 @@ public final class StoreOpening {
       store.makeWritesUninterruptible(); // the broker treats any exception as "not stored"
       return store;
     } catch (StoreException e) {
-      throw new IOException("the store in " + place + " does not open: " + e.getMessage(), e);
+      throw new IOException("Cannot open the store in " + place + ": " + e.getMessage(), e);
     }
   }
 
@@ -100,12 +100,12 @@ public final class StoreOpening {
           throw e;
         }
         if (!told) {
-          LOG.warn("{}. This broker waits until it is free.", e.getMessage());
+          LOG.warn("Waiting for another process to close the store. {}", e.getMessage());
           told = true;
         }
       }
       TimeUnit.MILLISECONDS.sleep(ASK_AGAIN_MILLIS);
     }
-    throw new IOException("the broker was stopped while it waited for the store in " + place);
+    throw new IOException("The broker was stopped while waiting for the store in " + place);
   }
 }

@@ -68,14 +68,14 @@ public final class ReportedSize {
   private void tell(boolean isFull, long free, long wanted) {
     if (isFull) {
       LOG.warn(
-          "The disk of the store in {} is full: {} bytes are free, and {} are kept. Producers wait"
-              + " or are refused, as systemUsage says; consumers go on. Free some space, or consume"
-              + " what is stored.",
+          "The store in {} has reached its disk reserve: {} bytes are free, {} are required."
+              + " Producers are blocked or refused, as set in systemUsage; consumers continue."
+              + " Free disk space, or consume messages.",
           directory,
           free,
           wanted);
     } else {
-      LOG.info("The disk of the store in {} has room again: producers go on.", directory);
+      LOG.info("The store in {} is above its disk reserve again. Producers resume.", directory);
     }
   }
 }

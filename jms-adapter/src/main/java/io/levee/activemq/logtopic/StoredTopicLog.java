@@ -295,7 +295,9 @@ public final class StoredTopicLog implements MessageLog {
     Bytes header = stored.message().headers().get(JMS_HEADER);
     if (header == null) {
       throw new IOException(
-          "the message at position " + stored.position() + " was not appended by a broker");
+          "Cannot replay the message at position "
+              + stored.position()
+              + ": it was not appended by a broker");
     }
     return handle
         .messages()

@@ -26,7 +26,8 @@ final class CopyListener implements MessageRecoveryListener {
 
   @Override
   public boolean recoverMessageReference(MessageId id) {
-    throw new UnsupportedOperationException("only whole messages can be copied, not " + id);
+    throw new UnsupportedOperationException(
+        "Cannot copy a message reference without its message: " + id);
   }
 
   @Override

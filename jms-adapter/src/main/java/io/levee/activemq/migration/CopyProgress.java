@@ -23,7 +23,7 @@ final class CopyProgress {
 
   void requireGoingOn() throws IOException {
     if (givenUp.getAsBoolean()) {
-      throw new IOException("the broker was stopped meanwhile");
+      throw new IOException("The broker was stopped during the migration.");
     }
   }
 

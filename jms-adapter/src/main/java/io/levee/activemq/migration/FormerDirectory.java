@@ -138,7 +138,7 @@ record FormerDirectory(Path path) {
     mark.setProperty("checksum", checksum);
     mark.setProperty("changed", changedAtMillis());
     try (Writer out = Files.newBufferedWriter(path.resolve(COPIED))) {
-      mark.store(out, "What is here was copied. Delete this file to have it copied again.");
+      mark.store(out, "This store was copied to Levee. Delete this file to allow another copy.");
     }
   }
 }

@@ -40,7 +40,7 @@ final class FormerLock implements AutoCloseable {
         locker.stop();
       }
     } catch (Exception e) {
-      throw new IOException("the lock of the former store is not given back", e);
+      throw new IOException("Cannot release the lock of the copyFrom store", e);
     }
   }
 }

@@ -98,7 +98,7 @@ final class FormerStore implements AutoCloseable {
     transactions.recover((id, added, acknowledged) -> inDoubt.add(id.toString()));
     if (!inDoubt.isEmpty()) {
       throw new IOException(
-          "%d distributed transactions are in doubt in it, such as %s; start the broker with it once more, and have them committed or rolled back"
+          "It has %d in-doubt XA transactions, including %s. Start the broker on that store and commit or roll them back first."
               .formatted(
                   inDoubt.size(),
                   inDoubt.subList(0, Math.min(NAMED_TRANSACTIONS, inDoubt.size()))));
@@ -137,7 +137,7 @@ final class FormerStore implements AutoCloseable {
         adapter.stop();
       }
     } catch (Exception e) {
-      throw new IOException(adapter + " does not stop: " + e.getMessage(), e);
+      throw new IOException("Cannot stop " + adapter + ": " + e.getMessage(), e);
     } finally {
       useLock(true);
     }

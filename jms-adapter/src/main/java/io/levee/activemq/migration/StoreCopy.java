@@ -86,10 +86,10 @@ public final class StoreCopy implements AutoCloseable {
     }
     if (!again) {
       throw new IOException(
-          "the store in %s has only a part of what was to be copied into it; set copyFrom again, or delete that directory and %s"
+          "The store in %s holds an incomplete migration. Set copyFrom again, or delete that directory and %s."
               .formatted(place, partial));
     }
-    LOG.info("The copy into {} was cut off, and begins anew", place);
+    LOG.info("The migration into {} was interrupted and restarts from the beginning", place);
     if (!Files.exists(partial)) {
       Files.move(place, partial); // in one step: a half deleted store does not open
     }
@@ -105,7 +105,7 @@ public final class StoreCopy implements AutoCloseable {
     try {
       note(empty, BEGUN);
       if (!IOHelper.deleteFile(partial.toFile())) {
-        throw new IOException("cannot delete all of " + partial);
+        throw new IOException("Cannot delete " + partial);
       }
       return empty;
     } catch (Exception e) {
@@ -145,10 +145,10 @@ public final class StoreCopy implements AutoCloseable {
       mark(directory, checksum, place);
     } else if (begun) {
       throw new IOException(
-          "there is no %s any more, and its copy was cut off; is its disk there?"
+          "Cannot restart the interrupted migration: %s is missing. Check that its disk is mounted."
               .formatted(former));
     } else {
-      LOG.info("Nothing is copied, for there is no {}", former);
+      LOG.info("Skipping the migration: {} has no data", former);
     }
   }
 
@@ -156,7 +156,7 @@ public final class StoreCopy implements AutoCloseable {
       throws IOException {
     requireStill(checksum, directory, former);
     keepClosed(former);
-    LOG.info("{} was copied when this store was new; copyFrom does nothing any more", former);
+    LOG.info("Skipping the migration: {} was already copied into this store", former);
     return checksum;
   }
 
@@ -175,7 +175,9 @@ public final class StoreCopy implements AutoCloseable {
       copyAll(former, withMessages);
     } else {
       keepClosed(former);
-      LOG.info("Nothing of {} is copied, for its messages are to be deleted", former);
+      LOG.info(
+          "Skipping the migration of {}: it was copied before, and deleteAllMessagesOnStartup is set",
+          former);
     }
   }
 
@@ -186,12 +188,12 @@ public final class StoreCopy implements AutoCloseable {
         directory.mark(checksum, place);
       }
     } catch (IOException e) {
-      LOG.warn("{} cannot be marked as copied: {}", directory.path(), e.toString());
+      LOG.warn("Cannot mark {} as copied: {}", directory.path(), e.toString());
     }
   }
 
   private void copyAll(PersistenceAdapter former, boolean withMessages) throws Exception {
-    LOG.info("Copying all of {}", former);
+    LOG.info("Starting the migration from {}", former);
     try {
       lock = FormerLock.take(former);
       stores.gate().tell(store -> note(store, BEGUN));
@@ -202,17 +204,20 @@ public final class StoreCopy implements AutoCloseable {
         copyJobs(open);
       }
     } catch (Exception e) {
-      throw new IOException(former + " is not copied: " + e.getMessage(), e);
+      throw new IOException("The migration from " + former + " failed: " + e.getMessage(), e);
     }
     stores.flush();
-    LOG.info("Copied {} from {}, which is not needed any more", progress, former);
+    LOG.info("Copied {} from {}, which is no longer needed", progress, former);
   }
 
   private void keepClosed(PersistenceAdapter former) {
     try {
       lock = FormerLock.take(former);
     } catch (Exception e) {
-      LOG.warn("{} was copied, and another broker has it now: {}", former, e.toString());
+      LOG.warn(
+          "Cannot lock {}, which was already copied. Another broker may be delivering its messages again: {}",
+          former,
+          e.toString());
     }
   }
 
@@ -228,7 +233,7 @@ public final class StoreCopy implements AutoCloseable {
       String checksum, FormerDirectory directory, PersistenceAdapter former) throws IOException {
     if (!directory.isStill(checksum)) {
       throw new IOException(
-          "%s is not what was copied when this store was new, or has been used since; take copyFrom out of the configuration to go on with the messages of this store, or move this store away to begin with what is there now"
+          "%s has changed since the migration, or is a different store. Remove copyFrom to keep the messages of the Levee store, or move the Levee store away to migrate again."
               .formatted(former));
     }
   }
@@ -238,12 +243,12 @@ public final class StoreCopy implements AutoCloseable {
     Optional<String> target = directory.target();
     if (target.isPresent()) {
       throw new IOException(
-          "%s was copied to %s before, and its messages would be delivered again. Master and slave need one directory on a disk that both have. If a second copy is meant, delete the file %s beside the journals; if none is, take copyFrom out of the configuration"
+          "%s was already copied to %s; a second copy would deliver its messages again. An active and a standby broker must share one directory. To copy it again, delete the file %s beside its journals. Otherwise remove copyFrom."
               .formatted(former, target.get(), FormerDirectory.COPIED));
     }
     if (stores.gate().ask(StoreCopy::isUsed)) {
       throw new IOException(
-          "%s is not copied, for this store has had messages, subscriptions or scheduled messages already; take copyFrom out of the configuration, or delete this store if nothing in it is needed"
+          "Cannot copy %s: the Levee store has already held messages, subscriptions or scheduled messages. Remove copyFrom, or delete the Levee store if nothing in it is needed."
               .formatted(former));
     }
   }

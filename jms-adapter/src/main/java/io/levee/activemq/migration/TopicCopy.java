@@ -58,7 +58,7 @@ final class TopicCopy {
     from.recover(new CopyListener(message -> copy(message, waiting)));
     batch.commit();
     if (!waiting.isEmpty()) {
-      throw disagreement("has subscriptions that wait for messages which it does not have");
+      throw disagreement("has subscriptions with pending messages that are missing from the topic");
     }
     begin(settled);
     for (SubscriptionInfo subscription : pending) {
@@ -136,7 +136,7 @@ final class TopicCopy {
     batch.commit();
     if (to.getMessageCount(client, name) != kept[0]) {
       throw disagreement(
-          "has %d messages for %s:%s, and %d of them were copied"
+          "has %d pending messages for %s:%s, but %d were copied"
               .formatted(kept[0], client, name, to.getMessageCount(client, name)));
     }
   }
@@ -157,6 +157,6 @@ final class TopicCopy {
   }
 
   private IOException disagreement(String what) {
-    return new IOException("topic " + to.place().name() + " " + what);
+    return new IOException("Topic " + to.place().name() + " " + what);
   }
 }

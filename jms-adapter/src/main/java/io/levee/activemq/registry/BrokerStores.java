@@ -43,8 +43,8 @@ public final class BrokerStores implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final String FOREIGN =
-      " in the store was not made by a broker: another program has the name. Give that program a"
-          + " store of its own, or use another name.";
+      " was created in the store by another program, not by a broker. Give that program"
+          + " its own store, or use another name.";
 
   private final StoreSession session;
   private final SendsInFlight sends = new SendsInFlight();
@@ -165,7 +165,7 @@ public final class BrokerStores implements AutoCloseable {
     if (info.options().equals(own)) {
       known.add(name);
     } else if (foreign.add(info.destination())) {
-      LOG.warn("{}{} The broker leaves it alone.", info.destination(), FOREIGN);
+      LOG.warn("{}{} The broker ignores this destination.", info.destination(), FOREIGN);
     }
   }
 
@@ -220,12 +220,12 @@ public final class BrokerStores implements AutoCloseable {
     try {
       retryPostponed();
     } catch (IOException e) {
-      LOG.debug("What a full disk did not take comes again", e);
+      LOG.debug("Cannot write postponed acknowledgements; their messages will be redelivered", e);
     }
     try {
       awaitAll(); // an acknowledgement may wait for its message to be stored
     } catch (IOException e) {
-      LOG.debug("The store closes without what was on its way", e);
+      LOG.debug("Closing the store with writes still pending", e);
     }
     session.gate().close();
   }

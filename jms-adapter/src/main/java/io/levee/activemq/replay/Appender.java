@@ -60,7 +60,7 @@ final class Appender {
       wakeTopic.run();
     } else if (!message.isResponseRequired()) {
       LOG.warn(
-          "Cannot log {} in {}: {}",
+          "Cannot append {} to log topic {}: {}",
           message.getMessageId(),
           message.getDestination(),
           failure.toString());

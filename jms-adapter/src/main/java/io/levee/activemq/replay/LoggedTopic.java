@@ -74,7 +74,7 @@ final class LoggedTopic extends Topic {
           producer,
           usage,
           getStoreUsageHighWaterMark(),
-          "Persistent store is Full: the topic " + getName() + " cannot keep the message");
+          "Persistent store is Full: cannot append to log topic " + getName());
     }
     appended.remove(message); // an earlier send of this object may have been rolled back
     super.send(producer, message);

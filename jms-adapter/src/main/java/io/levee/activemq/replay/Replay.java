@@ -115,7 +115,7 @@ final class Replay {
   private void fail(Throwable e) {
     if (!stopped) {
       stop();
-      LOG.error("The replay of {} for {} ends", topic.getName(), consumer, e);
+      LOG.error("The replay of {} for {} has failed", topic.getName(), consumer, e);
       consumer.getContext().getConnection().serviceException(e);
     }
   }
@@ -157,7 +157,7 @@ final class Replay {
       TopicPage read = log.read(topic.getActiveMQDestination(), next, PAGE);
       if (read.lapsed() > 0) {
         LOG.warn(
-            "{} messages of {} were not kept until {} came to them",
+            "Retention deleted {} messages of {} before {} could replay them",
             read.lapsed(),
             topic.getName(),
             consumer);

@@ -153,14 +153,14 @@ public final class ReplayBroker extends BrokerFilter {
     try {
       getBrokerService().getBroker().addDestination(getAdminConnectionContext(), topic, false);
     } catch (Exception e) { // such as a limit of destinations
-      LOG.warn("What {} has kept is not replayed", topic, e);
+      LOG.warn("Cannot create the destination of log topic {}, so it cannot be replayed", topic, e);
     }
   }
 
   private void requireReplayable(ConsumerInfo info) throws JMSException {
     if (info.isDurable()) {
       throw new JMSException(
-          "the durable subscription %s keeps its own place and cannot have levee_from; subscribe without a name for a replay"
+          "The durable subscription %s tracks its own position and cannot use levee_from. Use a non-durable consumer to replay."
               .formatted(info.getSubscriptionName()));
     }
     ActiveMQDestination destination = info.getDestination();
@@ -169,7 +169,7 @@ public final class ReplayBroker extends BrokerFilter {
     }
     if (!log.keeps(destination)) {
       throw new InvalidDestinationException(
-          "%s is not kept, so there is nothing to replay; name it in a TopicLogPolicy of the broker's TopicLogPlugin"
+          "Cannot replay %s: it is not a log topic. Add a TopicLogPolicy for it to the broker's TopicLogPlugin."
               .formatted(destination));
     }
   }

@@ -57,7 +57,10 @@ final class ReplayingConsumer {
           try {
             replay.place().forget();
           } catch (IOException e) {
-            LOG.warn("The place of a consumer in {} is kept until the next start", topic, e);
+            LOG.warn(
+                "Cannot delete a consumer's replay position in {}; it remains until the next start",
+                topic,
+                e);
           }
         });
   }
@@ -114,7 +117,7 @@ final class ReplayingConsumer {
           try {
             replay.place().store();
           } catch (IOException e) {
-            LOG.warn("The place of a consumer in {} is not up to date", topic, e);
+            LOG.warn("Cannot save a consumer's replay position in {}", topic, e);
           }
         });
   }

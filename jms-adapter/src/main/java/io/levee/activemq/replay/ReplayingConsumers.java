@@ -108,7 +108,11 @@ final class ReplayingConsumers {
     try {
       log.forgetPlace(topic, consumer);
     } catch (IOException e) {
-      LOG.warn("The place of {} in {} is kept until the next start", consumer, topic, e);
+      LOG.warn(
+          "Cannot delete the replay position of {} in {}; it remains until the next start",
+          consumer,
+          topic,
+          e);
     }
   }
 

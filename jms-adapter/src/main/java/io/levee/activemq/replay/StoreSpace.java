@@ -40,13 +40,13 @@ final class StoreSpace {
       throws IOException, InterruptedException {
     while (!store.waitForSpace(LOOK_AGAIN_MILLIS)) {
       if (context.getStopping().get()) {
-        throw new IOException("the connection was closed while a message waited for room");
+        throw new IOException("The connection closed while a send was blocked by the store limit.");
       }
     }
   }
 
   private static ResourceAllocationException refusal(String topic) {
     return new ResourceAllocationException(
-        "Persistent store is Full: the topic " + topic + " cannot keep the message");
+        "Persistent store is Full: cannot append to log topic " + topic);
   }
 }

@@ -94,7 +94,7 @@ final class TopicReplays {
     long last = log.read(destination, Seek.end(), 1).next().offset();
     if (from.offset() > last) {
       throw new InvalidSelectorException(
-          "the log of %s ends with position %d; nobody can begin with %d"
+          "The log of %s ends at position %d, so a replay cannot start at position %d."
               .formatted(destination, last, from.offset() + 1));
     }
   }
@@ -120,7 +120,7 @@ final class TopicReplays {
         place.forget();
       }
     } catch (IOException e) {
-      LOG.warn("The place of {} in {} is not up to date", consumer, destination, e);
+      LOG.warn("Cannot update the replay position of {} in {}", consumer, destination, e);
     }
   }
 }

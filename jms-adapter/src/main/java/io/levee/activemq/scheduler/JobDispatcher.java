@@ -71,7 +71,7 @@ final class JobDispatcher implements Runnable {
         fireOrPause();
       }
     } catch (InterruptedException e) {
-      LOG.debug("Interrupted, as it has to stop");
+      LOG.debug("The job dispatcher was interrupted and stops");
     }
   }
 
@@ -81,8 +81,8 @@ final class JobDispatcher implements Runnable {
       table.earliest().await(System.currentTimeMillis(), againAtMillis);
     } catch (IOException | RuntimeException | Error e) { // a want of memory passes, too
       if (!stopped) {
-        LOG.warn("Scheduled jobs cannot be read; trying again: {}", e.toString());
-        LOG.debug("The reason in full", e);
+        LOG.warn("Cannot read the scheduled jobs, will retry: {}", e.toString());
+        LOG.debug("Cannot read the scheduled jobs", e);
         Thread.sleep(PAUSE_MILLIS);
       }
     }
@@ -149,12 +149,12 @@ final class JobDispatcher implements Runnable {
       if (first && !stopped) {
         LOG.warn(
             sent
-                ? "Scheduled job {} is sent and cannot be ended; it is tried again until it can: {}"
-                : "The message of scheduled job {} is not sent; it is tried again until it is: {}",
+                ? "Cannot complete scheduled job {} after sending its message, will retry: {}"
+                : "Cannot send the message of scheduled job {}, will retry: {}",
             due.job().id(),
             (e.getCause() == null ? e : e.getCause()).toString());
       }
-      LOG.debug("Scheduled job {} is tried again", due.job().id(), e);
+      LOG.debug("Scheduled job {} failed, will retry", due.job().id(), e);
     }
   }
 

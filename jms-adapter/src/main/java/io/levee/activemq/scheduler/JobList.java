@@ -91,7 +91,7 @@ final class JobList extends AbstractList<Job> {
           next = next.after(read.items().get(read.items().size() - 1).key().job());
         }
       } catch (IOException e) {
-        throw new UncheckedIOException("the scheduled jobs cannot be listed", e);
+        throw new UncheckedIOException("Cannot list the scheduled jobs", e);
       }
     }
 

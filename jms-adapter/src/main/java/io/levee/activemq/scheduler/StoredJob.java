@@ -81,7 +81,8 @@ record StoredJob(
     try {
       int version = in.readUnsignedByte();
       if (version != VERSION) {
-        throw new IOException("a scheduled job of version " + version + ", known is " + VERSION);
+        throw new IOException(
+            "Unknown scheduled job format " + version + "; this version reads format " + VERSION);
       }
       return new StoredJob(
           in.readUTF(),

@@ -244,14 +244,14 @@ final class TemporaryList implements PList {
       try {
         return page(after == Long.MIN_VALUE ? after : after + 1, PAGE);
       } catch (IOException e) {
-        throw new IllegalStateException("the list " + name + " cannot be read", e);
+        throw new IllegalStateException("Cannot read temporary list " + name, e);
       }
     }
 
     @Override
     public PListEntry next() {
       if (!hasNext()) {
-        throw new NoSuchElementException("the end of the list " + name);
+        throw new NoSuchElementException("No more entries in temporary list " + name);
       }
       current = next;
       next = null;
@@ -261,14 +261,14 @@ final class TemporaryList implements PList {
     @Override
     public void remove() {
       if (current == null) {
-        throw new IllegalStateException("there is no entry to remove before the first");
+        throw new IllegalStateException("Call next() before remove().");
       }
       try {
         boolean alone = removals() == removalsSeen;
         boolean removed = TemporaryList.this.remove(current.getLocator());
         removalsSeen += alone && removed ? 1 : 0;
       } catch (IOException e) {
-        throw new IllegalStateException("an entry of the list " + name + " is not removed", e);
+        throw new IllegalStateException("Cannot remove an entry of temporary list " + name, e);
       }
       current = null;
     }

@@ -101,7 +101,7 @@ public final class TemporaryLists implements PListStore {
 
   private static void delete(File database) throws IOException {
     if (!IOHelper.deleteFile(database)) {
-      throw new IOException("cannot delete all of " + database.getAbsolutePath());
+      throw new IOException("Cannot delete " + database.getAbsolutePath());
     }
   }
 
@@ -179,7 +179,7 @@ public final class TemporaryLists implements PListStore {
     long free = ask(Engine::usableDiskBytes).orElse(0L);
     if (free < diskReserveBytes / 4 * 3) {
       throw new IOException(
-          "%d bytes are free on the disk of the temporary storage, and three quarters of the reserve of %d must be left"
+          "Cannot write to temporary storage: its disk has %d bytes free, less than three quarters of the disk reserve of %d bytes. Free disk space."
               .formatted(free, diskReserveBytes));
     }
     write(batch);
@@ -195,7 +195,7 @@ public final class TemporaryLists implements PListStore {
   }
 
   private static IOException failure(EngineException e) {
-    return new IOException("the temporary storage does not work: " + e.getMessage(), e);
+    return new IOException("Temporary storage failed: " + e.getMessage(), e);
   }
 
   private Engine opened() throws IOException {
@@ -205,13 +205,15 @@ public final class TemporaryLists implements PListStore {
 
   private synchronized Engine open() throws IOException {
     if (!started) {
-      throw new IOException("the temporary storage is not started");
+      throw new IOException("Temporary storage is not started.");
     }
     if (engine == null) {
       IOHelper.mkdirs(directory);
       engine = open(LevelDbEngine::open);
       compactions = Executors.newSingleThreadExecutor(TemporaryLists::thread);
-      LOG.info("Messages overflow memory and go to {}", database.getAbsolutePath());
+      LOG.info(
+          "Spooling non-persistent messages to temporary storage in {}",
+          database.getAbsolutePath());
     } else if (failed) {
       engine.close();
       engine = open(LevelDbEngine::openExisting);
@@ -244,7 +246,7 @@ public final class TemporaryLists implements PListStore {
             try {
               open.compact(range);
             } catch (EngineException e) {
-              LOG.debug("The temporary storage is not compacted: {}", e.getMessage());
+              LOG.debug("Cannot compact temporary storage: {}", e.getMessage());
             }
           });
     }

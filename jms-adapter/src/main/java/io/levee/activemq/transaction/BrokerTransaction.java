@@ -109,7 +109,10 @@ public final class BrokerTransaction implements BranchWork {
       return false;
     }
     if (removed.add(place)) {
-      LOG.warn("{} was removed during transaction {}, which goes on without it", place, id);
+      LOG.warn(
+          "{} was removed during transaction {}. The transaction's operations on it are skipped.",
+          place,
+          id);
     }
     return true;
   }

@@ -50,7 +50,7 @@ public final class BranchRecovery {
   public void run(InDoubt inDoubt, TransactionRecoveryListener listener) throws IOException {
     if (inDoubt != InDoubt.KEEP) {
       LOG.warn(
-          "inDoubtAtStart ends all prepared branches at each start, also those whose transaction manager is about to do so; take it out of the configuration");
+          "inDoubtAtStart forces the outcome of every prepared XA branch at each start, even if its transaction manager is about to complete it. Remove it from the configuration after this start.");
     }
     Page<BranchInfo> page = new Page<>(List.of(), true);
     long after = 0;
@@ -62,7 +62,7 @@ public final class BranchRecovery {
         if (branch.state() == State.PREPARED) {
           settle(branch, inDoubt, listener);
         } else {
-          LOG.info("{} waits to be forgotten", described(branch));
+          LOG.info("{} has a heuristic outcome and waits to be forgotten", described(branch));
         }
       }
     }
@@ -72,22 +72,22 @@ public final class BranchRecovery {
       throws IOException {
     switch (inDoubt) {
       case KEEP -> {
-        LOG.info("{} waits for its transaction manager", described(branch));
+        LOG.info("{} is in doubt and waits for its transaction manager", described(branch));
         hand(branch.id(), listener);
       }
       case COMMIT -> {
         gate.ask(store -> store.dtx().forceCommit(branch.id(), receipt -> {}));
-        LOG.warn("{} was committed because the adapter is configured so", described(branch));
+        LOG.warn("{} was committed because inDoubtAtStart is commit", described(branch));
       }
       case ROLLBACK -> {
         gate.tell(store -> store.dtx().forceRollback(branch.id()));
-        LOG.warn("{} was rolled back because the adapter is configured so", described(branch));
+        LOG.warn("{} was rolled back because inDoubtAtStart is rollback", described(branch));
       }
     }
   }
 
   public static String described(BranchInfo branch) {
-    return "The branch %s (%s since %s, %d operations)"
+    return "XA branch %s (%s since %s, %d operations)"
         .formatted(
             branch.id(),
             branch.state(),

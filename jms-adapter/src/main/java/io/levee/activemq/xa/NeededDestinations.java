@@ -58,7 +58,7 @@ public final class NeededDestinations extends BrokerFilter {
     Optional<BranchInfo> needing = branches.gate().ask(store -> store.dtx().needing(place));
     if (needing.isPresent()) {
       throw new JMSException(
-          "%s is needed and cannot be removed. %s; end it first"
+          "%s cannot be removed while an XA branch uses it. %s must be committed or rolled back first."
               .formatted(place, BranchRecovery.described(needing.get())));
     }
   }
@@ -101,7 +101,7 @@ public final class NeededDestinations extends BrokerFilter {
           branches.gate().ask(store -> store.dtx().needing(place.destination(), name));
       if (needing.isPresent()) {
         throw new JMSException(
-            "the subscription %s of %s is needed and cannot be %s. %s; end it first"
+            "The durable subscription %s of %s cannot be %s while an XA branch uses it. %s must be committed or rolled back first."
                 .formatted(
                     subscription,
                     place.destination(),

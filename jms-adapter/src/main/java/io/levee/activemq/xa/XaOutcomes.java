@@ -47,7 +47,9 @@ public final class XaOutcomes extends BrokerFilter {
   public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
     Optional<BranchInfo> forced = forced(id);
     if (forced.isPresent()) {
-      throw error(XAException.XAER_DUPID, BranchRecovery.described(forced.get()) + " is known");
+      throw error(
+          XAException.XAER_DUPID,
+          BranchRecovery.described(forced.get()) + " already exists. Use another XID.");
     }
     super.beginTransaction(context, id);
   }
@@ -123,7 +125,7 @@ public final class XaOutcomes extends BrokerFilter {
 
   private static void requireTwoPhases(TransactionId id, boolean onePhase) throws XAException {
     if (onePhase) {
-      throw error(XAException.XAER_PROTO, id + " is prepared; its commit is the second phase");
+      throw error(XAException.XAER_PROTO, id + " is prepared and cannot be committed in one phase");
     }
   }
 
@@ -168,7 +170,9 @@ public final class XaOutcomes extends BrokerFilter {
           forced.get().state() == State.FORCED_COMMIT
               ? XAException.XA_HEURCOM
               : XAException.XA_HEURRB;
-      throw error(code, BranchRecovery.described(forced.get()) + " was ended by an operator");
+      throw error(
+          code,
+          BranchRecovery.described(forced.get()) + " was completed heuristically by an operator");
     }
   }
 
@@ -180,8 +184,7 @@ public final class XaOutcomes extends BrokerFilter {
     }
     throw error(
         XAException.XAER_PROTO,
-        transaction(context, id).getTransactionId()
-            + " was not ended by an operator; there is nothing to forget");
+        transaction(context, id).getTransactionId() + " has no heuristic outcome to forget");
   }
 
   /** With those that an operator ended: their manager has to learn of it. */

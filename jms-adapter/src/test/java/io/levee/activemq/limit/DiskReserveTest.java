@@ -77,7 +77,7 @@ final class DiskReserveTest extends FaultCase {
     assertThatThrownBy(() -> send("refused"))
         .isInstanceOf(ResourceAllocationException.class)
         .hasMessageContaining("Persistent store is Full");
-    assertThat(log.has("The disk of the store in " + store() + " is full")).isTrue();
+    assertThat(log.has("The store in " + store() + " has reached its disk reserve")).isTrue();
     assertThat(drain()).containsExactly("stored");
     stop();
     start();
@@ -167,7 +167,7 @@ final class DiskReserveTest extends FaultCase {
     Files.delete(other);
     await().atMost(Duration.ofSeconds(30)).until(sending::isDone);
     sending.join();
-    assertThat(log.has("has room again: producers go on")).isTrue();
+    assertThat(log.has("is above its disk reserve again. Producers resume")).isTrue();
     assertThat(drain()).containsExactly("waiting");
   }
 

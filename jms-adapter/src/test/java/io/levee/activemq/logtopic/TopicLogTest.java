@@ -198,7 +198,7 @@ final class TopicLogTest extends ReplayCase {
     broker.getSystemUsage().getStoreUsage().setLimit(1);
     assertThatThrownBy(() -> send("too much"))
         .isInstanceOf(JMSException.class)
-        .hasMessageContaining("the topic news cannot keep the message");
+        .hasMessageContaining("cannot append to log topic news");
     broker.getSystemUsage().getStoreUsage().setLimit(0);
     assertThat(receiveAll(replay(FROM_BEGINNING))).isEmpty();
   }
@@ -211,7 +211,7 @@ final class TopicLogTest extends ReplayCase {
     other.setPlugins(new BrokerPlugin[] {new TopicLogPlugin()});
     assertThatThrownBy(other::start)
         .hasMessageContaining("set its persistenceAdapter to io.levee.activemq.LeveePersistence")
-        .hasMessageContaining("or remove the plug-in");
+        .hasMessageContaining("Remove the plug-in");
   }
 
   @Test
@@ -235,6 +235,6 @@ final class TopicLogTest extends ReplayCase {
   void aPolicyWithoutATopicIsRefused() {
     assertThatThrownBy(() -> plugin.setPolicies(List.of(new TopicLogPolicy())))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("needs a topic, such as news or news.>, and has null");
+        .hasMessageContaining("needs a topic, such as news or news.>, but its destination is null");
   }
 }

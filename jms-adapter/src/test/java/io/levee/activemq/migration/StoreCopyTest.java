@@ -367,7 +367,7 @@ final class StoreCopyTest extends FaultCase {
 
     startWithACopyOf(kahaDb());
     assertThat(drain()).isEmpty();
-    assertThat(log.has("copyFrom does nothing any more")).isTrue();
+    assertThat(log.has("was already copied into this store")).isTrue();
   }
 
   @Test
@@ -375,14 +375,14 @@ final class StoreCopyTest extends FaultCase {
     sendBefore("small", "large " + "x".repeat(5_000));
     adapter.setCopyFrom(kahaDb());
     adapter.setMaxMessageSize("4kb");
-    assertThat(refusal()).hasStackTraceContaining("is not copied: MESSAGE_TOO_LARGE");
+    assertThat(refusal()).hasStackTraceContaining(" failed: MESSAGE_TOO_LARGE");
 
-    assertThat(refusal()).hasStackTraceContaining("has only a part of what was to be copied");
+    assertThat(refusal()).hasStackTraceContaining("holds an incomplete migration");
 
     Files.move(directory.resolve("kahadb"), directory.resolve("away"));
     for (int start = 0; start < 2; start++) {
       adapter.setCopyFrom(kahaDb());
-      assertThat(refusal()).hasStackTraceContaining("is its disk there?");
+      assertThat(refusal()).hasStackTraceContaining("Check that its disk is mounted.");
     }
     Files.move(directory.resolve("away"), directory.resolve("kahadb"));
 
@@ -413,7 +413,7 @@ final class StoreCopyTest extends FaultCase {
     sendBefore("after a step back");
 
     adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("is not what was copied");
+    assertThat(refusal()).hasStackTraceContaining("or is a different store");
     assertThat(kahaDb.resolve(FormerDirectory.COPIED)).doesNotExist();
   }
 
@@ -429,7 +429,7 @@ final class StoreCopyTest extends FaultCase {
     }
     for (int start = 0; start < 2; start++) {
       adapter.setCopyFrom(kahaDb());
-      assertThat(refusal()).hasStackTraceContaining("has had messages, subscriptions");
+      assertThat(refusal()).hasStackTraceContaining("has already held messages, subscriptions");
     }
     start();
     long kept = handle(adapter).gate().ask(store -> store.topics().get("news").info().count());
@@ -500,7 +500,8 @@ final class StoreCopyTest extends FaultCase {
     stop();
 
     adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("this store has had messages, subscriptions");
+    assertThat(refusal())
+        .hasStackTraceContaining("the Levee store has already held messages, subscriptions");
 
     start();
     assertThat(drain()).containsExactly("after");
@@ -514,12 +515,12 @@ final class StoreCopyTest extends FaultCase {
     moveTo(directory.resolve("another"));
     adapter.setCopyFrom(kahaDb());
     assertThat(refusal())
-        .hasStackTraceContaining("store before, and its messages would be delivered again");
+        .hasStackTraceContaining("store; a second copy would deliver its messages again");
 
     moveTo(directory.resolve("levee"));
     sendBefore("after a step back");
     adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("has been used since");
+    assertThat(refusal()).hasStackTraceContaining("has changed since the migration");
 
     moveTo(directory.resolve("one more"));
     startWithACopyOf(kahaDb());
@@ -542,7 +543,7 @@ final class StoreCopyTest extends FaultCase {
   @Test
   void withoutAFormerStoreThereIsNothingToCopy() throws Exception {
     startWithACopyOf(kahaDb());
-    assertThat(log.has("Nothing is copied")).isTrue();
+    assertThat(log.has("Skipping the migration: " + kahaDb() + " has no data")).isTrue();
     assertThat(directory.resolve("kahadb")).doesNotExist();
   }
 
@@ -563,7 +564,9 @@ final class StoreCopyTest extends FaultCase {
     KahaDBPersistenceAdapter former = kahaDb();
     former.start();
     adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("is not copied").hasStackTraceContaining("lock");
+    assertThat(refusal())
+        .hasStackTraceContaining("The migration from")
+        .hasStackTraceContaining("lock");
     former.stop();
 
     startWithACopyOf(kahaDb());
@@ -584,7 +587,7 @@ final class StoreCopyTest extends FaultCase {
     stop(former);
 
     adapter.setCopyFrom(kahaDb());
-    assertThat(refusal()).hasStackTraceContaining("1 distributed transactions are in doubt");
+    assertThat(refusal()).hasStackTraceContaining("It has 1 in-doubt XA transactions");
 
     former = startFormer(kahaDb());
     try (XAConnection connection =

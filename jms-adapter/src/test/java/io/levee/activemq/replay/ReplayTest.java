@@ -139,7 +139,7 @@ final class ReplayTest extends ReplayCase {
   void aTopicThatIsNotKeptIsRefused() {
     assertThatThrownBy(() -> session.createConsumer(session.createTopic("weather"), FROM_BEGINNING))
         .isInstanceOf(JMSException.class)
-        .hasMessageContaining("topic://weather is not kept")
+        .hasMessageContaining("topic://weather: it is not a log topic")
         .hasMessageContaining("TopicLogPolicy");
   }
 }

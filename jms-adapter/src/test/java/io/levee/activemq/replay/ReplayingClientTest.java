@@ -156,7 +156,7 @@ final class ReplayingClientTest extends ReplayCase {
     send("a");
     assertThatThrownBy(() -> replay("levee_from = 'position:3'"))
         .isInstanceOf(JMSException.class)
-        .hasMessageContaining("ends with position 1; nobody can begin with 3");
+        .hasMessageContaining("ends at position 1, so a replay cannot start at position 3");
   }
 
   @Test
@@ -168,7 +168,7 @@ final class ReplayingClientTest extends ReplayCase {
                   own.createDurableSubscriber(
                       own.createTopic(TOPIC), "place", FROM_BEGINNING, false))
           .isInstanceOf(JMSException.class)
-          .hasMessageContaining("subscribe without a name for a replay");
+          .hasMessageContaining("Use a non-durable consumer to replay");
     }
   }
 }

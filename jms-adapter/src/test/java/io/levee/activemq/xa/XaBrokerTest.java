@@ -134,7 +134,7 @@ final class XaBrokerTest extends XaBrokerCase {
   @Test
   void whatAnOperatorAsksOfAnUnknownOrEndedBranchIsRefused() throws Exception {
     assertThatThrownBy(() -> manage("commitBranch", 9))
-        .hasRootCauseMessage("no branch 7:09:01 is prepared here");
+        .hasRootCauseMessage("Unknown XA branch 7:09:01. Use listBranches to see the branches.");
     assertThatThrownBy(
             () -> manage("commitBranch", new Object[] {"nonsense"}, String.class.getName()))
         .rootCause()
@@ -143,7 +143,7 @@ final class XaBrokerTest extends XaBrokerCase {
     manage("rollbackBranch", 1);
     assertThatThrownBy(() -> manage("commitBranch", 1))
         .rootCause()
-        .hasMessageContaining("was ended before");
+        .hasMessageContaining("is already completed");
     manage("forgetBranch", 1);
     assertThat(listed()).isEmpty();
   }

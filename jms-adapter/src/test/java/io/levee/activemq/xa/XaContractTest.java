@@ -307,7 +307,7 @@ final class XaContractTest {
     empty.setGlobalTransactionId(new byte[0]);
     assertThatThrownBy(() -> send(queue, 1, empty))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("names no branch");
+        .hasMessageContaining("Invalid XID");
   }
 
   @Test
@@ -389,6 +389,6 @@ final class XaContractTest {
   void anUnknownOutcomeForWhatIsInDoubtIsRefusedWithTheChoices() {
     assertThatThrownBy(() -> started.adapter().setInDoubtAtStart("never"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("inDoubtAtStart is one of keep, commit, rollback, not never");
+        .hasMessage("inDoubtAtStart must be one of keep, commit, rollback, not 'never'");
   }
 }

@@ -47,7 +47,7 @@ final class XaHousekeepingTest extends XaBrokerCase {
     prepareTake(1, "taken");
     assertThatThrownBy(() -> broker.getAdminView().removeQueue(QUEUE))
         .isInstanceOf(JMSException.class)
-        .hasMessageContaining("queue://orders is needed")
+        .hasMessageContaining("queue://orders cannot be removed while an XA branch uses it")
         .hasMessageContaining(branch(1));
     put("later");
     assertThat(drain()).containsExactly("free", "later");
@@ -108,10 +108,10 @@ final class XaHousekeepingTest extends XaBrokerCase {
       resource.prepare(xid(1));
     }
     assertThatThrownBy(() -> session.createDurableSubscriber(topic, "a", "n = 1", false))
-        .hasMessageContaining("is needed and cannot be changed");
+        .hasMessageContaining("cannot be changed while an XA branch uses it");
     assertThatThrownBy(() -> session.unsubscribe("a"))
         .isInstanceOf(JMSException.class)
-        .hasMessageContaining("is needed and cannot be removed");
+        .hasMessageContaining("cannot be removed while an XA branch uses it");
     publish(topic, "second");
     resource.commit(xid(1), false);
     session.unsubscribe("a");
