@@ -18,6 +18,8 @@
     <levee.module.name>io.levee.activemq</levee.module.name>
     <!-- Half a minute to four minutes each; the profile slow-tests runs them too. -->
     <levee.slow.tests>**/*CursorOnLeveeTest.java,**/FailoverXaTransactionOnLeveeTest.java,**/*SchedulerOnLeveeTest.java,**/JobManagementOnLeveeTest.java,**/JmsXaConsumerOnLeveeTest.java,**/VmConcurrentDispatchOnLeveeTest.java,**/*TopicTransactionOnLeveeTest.java,**/DurableSubscriptionOnLeveeTest.java,**/MessagePriorityOnLeveeTest.java</levee.slow.tests>
+    <!-- ActiveMQ's JUnit 3 and 4 suites cannot carry the tag "slow". The profile ci runs these. -->
+    <levee.ci.tests>**/*RecoveryOnLeveeTest.java,**/QueueTransactionOnLeveeTest.java,**/XaCompletionOnLeveeTest.java,**/JobTransactionOnLeveeTest.java,**/JobManagementByJmxOnLeveeTest.java,**/JobSchedulerShutdownOnLeveeTest.java,**/PListOnLeveeTest.java,**/StoreSizeStatisticsOnLeveeTest.java</levee.ci.tests>
     <levee.newer.tests>none</levee.newer.tests>
     <levee.test.forks>2</levee.test.forks>
   </properties>
@@ -278,6 +280,7 @@
           <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
           <excludes>
             <exclude>${levee.slow.tests}</exclude>
+            <exclude>${levee.ci.tests}</exclude>
             <exclude>${levee.newer.tests}</exclude>
           </excludes>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -293,9 +296,17 @@
 
   <profiles>
     <profile>
+      <id>ci</id>
+      <properties>
+        <levee.ci.tests>none</levee.ci.tests>
+      </properties>
+    </profile>
+    <profile>
       <id>slow-tests</id>
       <properties>
         <levee.slow.tests>none</levee.slow.tests>
+        <levee.ci.tests>none</levee.ci.tests>
+        <levee.test.excludedTags />
         <!-- The cursor tests listen on the same fixed port. -->
         <levee.test.forks>1</levee.test.forks>
       </properties>
@@ -304,6 +315,8 @@
     <profile>
       <id>activemq-6.1</id>
       <properties>
+        <levee.ci.tests>none</levee.ci.tests>
+        <levee.test.excludedTags />
         <!-- They are about what only newer versions have. -->
         <levee.newer.tests>**/RangeRecoveryTest.java,**/OldestActiveMqTest.java,**/LoggedTopicRefusalTest.java</levee.newer.tests>
       </properties>

@@ -22,6 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -181,6 +182,7 @@ final class BrokerKillTest {
   }
 
   @Test
+  @Tag("slow")
   void aTransactionSurvivesAsAWholeOrNotAtAll() throws Exception {
     workUntilKilled(
         List.of(new Worker(Session.SESSION_TRANSACTED, this::sendInTransactionsOfThree)),
@@ -191,6 +193,7 @@ final class BrokerKillTest {
   }
 
   @Test
+  @Tag("slow")
   void aMessageThatIsMovedInATransactionIsInOneOfBothQueues() throws Exception {
     workUntilKilled(
         List.of(
@@ -205,6 +208,7 @@ final class BrokerKillTest {
   }
 
   @Test
+  @Tag("slow")
   void aDurableSubscriptionMissesNothingThatWasConfirmed() throws Exception {
     try (BrokerProcess broker = BrokerProcess.start(directory)) {
       subscribe(broker).close();

@@ -10,11 +10,13 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.junit.jupiter.api.AfterEach;
@@ -24,6 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class FaultCase {
 
   public static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
+
+  private static final long IDLE_MILLIS = 1_500;
+  private static final long POLL_MILLIS = 50;
 
   /** Work on a session. */
   public interface Work {
@@ -127,10 +132,37 @@ public abstract class FaultCase {
     inSession(
         session -> {
           MessageConsumer consumer = session.createConsumer(QUEUE);
-          for (Message next; (next = consumer.receive(1_500)) != null; ) {
+          for (Message next; (next = consumer.receive(IDLE_MILLIS)) != null; ) {
             texts.add(((TextMessage) next).getText());
           }
         });
     return texts;
+  }
+
+  /**
+   * Like {@link #drain}, but returns as soon as the queue and its store are both empty. Use it when
+   * no message can arrive late, for example from the scheduler or a blocked producer.
+   */
+  public final List<String> drainStored() throws Exception {
+    List<String> texts = new ArrayList<>();
+    inSession(
+        session -> {
+          MessageConsumer consumer = session.createConsumer(QUEUE);
+          long idleMillis = 0;
+          while (idleMillis == 0 || (idleMillis < IDLE_MILLIS && !isQueueEmpty())) {
+            Message next = consumer.receive(POLL_MILLIS);
+            idleMillis = next == null ? idleMillis + POLL_MILLIS : 0;
+            if (next != null) {
+              texts.add(((TextMessage) next).getText());
+            }
+          }
+        });
+    return texts;
+  }
+
+  private boolean isQueueEmpty() throws IOException {
+    Destination queue = broker.getRegionBroker().getDestinationMap().get(QUEUE);
+    return queue.getDestinationStatistics().getMessages().getCount() == 0
+        && queue.getMessageStore().getMessageCount() == 0;
   }
 }

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A lock on a local disk goes with its process. One on a network file system can go while its
  * process is paused; deleting the lock files comes to the same, for the next broker locks new ones.
  */
+@Tag("slow")
 final class MasterSlaveTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Large transactions on a broker process with little heap, which is killed at the end. */
 @Timeout(300)
+@Tag("slow")
 final class SmallHeapTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");

@@ -45,7 +45,7 @@ final class StartFaultsTest extends FaultCase {
 
   private void assertNothingIsLost() throws Exception {
     start();
-    assertThat(drain()).containsExactly("stored");
+    assertThat(drainStored()).containsExactly("stored");
   }
 
   @Test
@@ -149,7 +149,7 @@ final class StartFaultsTest extends FaultCase {
       program.sendLine("");
       starting.join();
     }
-    assertThat(drain()).containsExactly("stored");
+    assertThat(drainStored()).containsExactly("stored");
   }
 
   private void startUnchecked() {

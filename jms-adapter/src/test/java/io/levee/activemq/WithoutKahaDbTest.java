@@ -19,10 +19,12 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A persistent broker needs no KahaDB: neither for what overflows memory nor for its scheduler. */
+@Tag("slow")
 final class WithoutKahaDbTest {
 
   private static final int COUNT = 3_000;

@@ -78,11 +78,11 @@ final class DiskReserveTest extends FaultCase {
         .isInstanceOf(ResourceAllocationException.class)
         .hasMessageContaining("Persistent store is Full");
     assertThat(log.has("The store in " + store() + " has reached its disk reserve")).isTrue();
-    assertThat(drain()).containsExactly("stored");
+    assertThat(drainStored()).containsExactly("stored");
     stop();
     start();
     send("later");
-    assertThat(drain()).containsExactly("later");
+    assertThat(drainStored()).containsExactly("later");
   }
 
   @Test
@@ -93,10 +93,10 @@ final class DiskReserveTest extends FaultCase {
     assertThatThrownBy(() -> send("refused"))
         .isInstanceOf(JMSException.class)
         .hasMessageContaining("DISK_RESERVE");
-    assertThat(drain()).containsExactly("stored");
+    assertThat(drainStored()).containsExactly("stored");
     // To an empty queue too: it could hand the message out before the store has refused it.
     assertThatThrownBy(() -> send("refused")).isInstanceOf(JMSException.class);
-    assertThat(drain()).isEmpty();
+    assertThat(drainStored()).isEmpty();
   }
 
   /** Has the client give a message up at once. */
@@ -197,7 +197,7 @@ final class DiskReserveTest extends FaultCase {
 
     broker.setSchedulerSupport(true);
     start();
-    await().untilAsserted(() -> assertThat(drain()).containsExactly("reminder"));
+    await().untilAsserted(() -> assertThat(drainStored()).containsExactly("reminder"));
   }
 
   @Test

@@ -54,6 +54,7 @@ import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker that had KahaDB goes on with Levee where it was. */
@@ -227,7 +228,7 @@ final class StoreCopyTest extends FaultCase {
 
     startWithACopyOf(kahaDb());
 
-    assertThat(drain()).containsExactly("b", "c");
+    assertThat(drainStored()).containsExactly("b", "c");
     inSession(
         session -> {
           MessageConsumer consumer = session.createConsumer(urgent);
@@ -353,7 +354,7 @@ final class StoreCopyTest extends FaultCase {
 
     startWithACopyOf(oneKahaDbForEachDestination());
 
-    assertThat(drain()).containsExactly("queued");
+    assertThat(drainStored()).containsExactly("queued");
     inSession(session -> assertThat(session.createConsumer(LATER).receive(30_000)).isNotNull());
     assertThat(subscribed("reader", 1)).containsExactly("published");
   }
@@ -362,11 +363,11 @@ final class StoreCopyTest extends FaultCase {
   void itIsCopiedOnce() throws Exception {
     sendBefore("before");
     startWithACopyOf(kahaDb());
-    assertThat(drain()).containsExactly("before");
+    assertThat(drainStored()).containsExactly("before");
     stop();
 
     startWithACopyOf(kahaDb());
-    assertThat(drain()).isEmpty();
+    assertThat(drainStored()).isEmpty();
     assertThat(log.has("was already copied into this store")).isTrue();
   }
 
@@ -387,20 +388,20 @@ final class StoreCopyTest extends FaultCase {
     Files.move(directory.resolve("away"), directory.resolve("kahadb"));
 
     startWithACopyOf(kahaDb());
-    assertThat(drain()).hasSize(2);
+    assertThat(drainStored()).hasSize(2);
   }
 
   @Test
   void aDirectoryThatWasMovedWithoutItsTimesIsTheSame() throws Exception {
     sendBefore("before");
     startWithACopyOf(kahaDb());
-    assertThat(drain()).containsExactly("before");
+    assertThat(drainStored()).containsExactly("before");
     stop();
     Path journal = directory.resolve("kahadb").resolve("db-1.log");
     Files.setLastModifiedTime(journal, FileTime.from(Instant.now().plusSeconds(60)));
 
     startWithACopyOf(kahaDb());
-    assertThat(drain()).isEmpty();
+    assertThat(drainStored()).isEmpty();
   }
 
   @Test
@@ -464,6 +465,7 @@ final class StoreCopyTest extends FaultCase {
   }
 
   @Test
+  @Tag("slow")
   void aCopyThatIsKilledBeginsAnew() throws Exception {
     KahaDBPersistenceAdapter former = kahaDb();
     former.start();
@@ -504,7 +506,7 @@ final class StoreCopyTest extends FaultCase {
         .hasStackTraceContaining("the Levee store has already held messages, subscriptions");
 
     start();
-    assertThat(drain()).containsExactly("after");
+    assertThat(drainStored()).containsExactly("after");
   }
 
   @Test
@@ -524,7 +526,7 @@ final class StoreCopyTest extends FaultCase {
 
     moveTo(directory.resolve("one more"));
     startWithACopyOf(kahaDb());
-    assertThat(drain()).containsExactly("before", "after a step back");
+    assertThat(drainStored()).containsExactly("before", "after a step back");
   }
 
   @Test
@@ -552,11 +554,11 @@ final class StoreCopyTest extends FaultCase {
     sendBefore("before");
     broker.setDeleteAllMessagesOnStartup(true);
     startWithACopyOf(kahaDb());
-    assertThat(drain()).isEmpty();
+    assertThat(drainStored()).isEmpty();
     stop();
 
     startWithACopyOf(kahaDb());
-    assertThat(drain()).isEmpty();
+    assertThat(drainStored()).isEmpty();
   }
 
   @Test
@@ -596,6 +598,6 @@ final class StoreCopyTest extends FaultCase {
     }
     stop(former);
     startWithACopyOf(kahaDb());
-    assertThat(drain()).containsExactly("in doubt");
+    assertThat(drainStored()).containsExactly("in doubt");
   }
 }

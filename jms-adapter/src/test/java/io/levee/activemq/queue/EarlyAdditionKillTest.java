@@ -22,6 +22,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * again. Its producers send again what it did not answer; of that the next broker must know what
  * was consumed.
  */
+@Tag("slow")
 final class EarlyAdditionKillTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");

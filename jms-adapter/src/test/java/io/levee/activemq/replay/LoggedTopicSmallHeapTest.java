@@ -25,10 +25,12 @@ import java.util.SplittableRandom;
 import java.util.concurrent.FutureTask;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Large transactions on a logged topic, in a broker process with a 256 MiB heap. */
+@Tag("slow")
 final class LoggedTopicSmallHeapTest {
 
   private static final ActiveMQTopic TOPIC = new ActiveMQTopic(ReplayCase.TOPIC);
