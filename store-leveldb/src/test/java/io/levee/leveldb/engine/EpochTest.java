@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ final class EpochTest {
 
   /** The former owner is in the middle of its work when the new one opens, wherever that is. */
   @Test
+  @Tag("slow")
   void whatAnOwnerConfirmedBeforeItLostTheStoreIsThere() throws Exception {
     for (int race = 0; race < RACES; race++) {
       try (ForkedJvm former = ForkedJvm.start(EngineProcess.class, store.toString())) {
@@ -159,6 +161,7 @@ final class EpochTest {
 
   /** Left alone, LevelDB tries for ever to write a table, and its close waits for that. */
   @Test
+  @Tag("slow")
   void aFormerOwnerClosesWhateverItIsDoing() throws Exception {
     for (int race = 0; race < RACES; race++) {
       Engine former = TestStore.open(store).engine();

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +142,7 @@ final class SegmentReclaimTest {
   }
 
   @Test
+  @Tag("slow")
   void aFewSurvivorsDoNotKeepTheirSegments() {
     List<Integer> survivors = range(1, KEYS).stream().filter(n -> n % 50 == 0).toList();
     try (Engine engine = TestStore.open(store).engine()) {

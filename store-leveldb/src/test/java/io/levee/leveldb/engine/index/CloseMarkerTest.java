@@ -66,7 +66,7 @@ final class CloseMarkerTest {
 
     String said = log + " has " + Files.size(log) + " bytes instead of the " + whole;
     assertRefused(said);
-    assertRefused("or delete " + marker + " to open");
+    assertRefused("or delete " + marker + " to try opening");
 
     Files.delete(marker);
     assertThat(keys(IndexFiles.validate(store))).isEqualTo(upTo(RECORDS - 1));
@@ -175,7 +175,7 @@ final class CloseMarkerTest {
     reopen();
     Files.write(marker, older);
 
-    assertThat(reopen().ignoredMarker().orElseThrow()).contains(marker + " is of MANIFEST-");
+    assertThat(reopen().ignoredMarker().orElseThrow()).contains(marker + " refers to MANIFEST-");
   }
 
   @Test
