@@ -2,6 +2,9 @@ package io.levee.testkit;
 
 import static io.levee.store.CommitDurability.SYNC;
 import static io.levee.store.StoreException.Code.STORE_FAILED;
+import static io.levee.testkit.StoreContractCase.ORDERS;
+import static io.levee.testkit.StoreContractCase.message;
+import static io.levee.testkit.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -28,9 +32,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * What a store does after a write whose outcome it does not know: nothing, until it is reopened.
  */
-public abstract class FailedStoreContract extends StoreContractCase {
+public abstract class FailedStoreContract {
 
   private CrashableFixture crashable;
+
+  /** A field and not the superclass, so that its members do not become API. */
+  private final StoreContractCase test =
+      new StoreContractCase() {
+        @Override
+        StoreFixture newFixture() {
+          return crashable;
+        }
+      };
 
   /** A fixture whose state is empty. */
   protected abstract CrashableFixture newCrashableFixture();
@@ -39,51 +52,52 @@ public abstract class FailedStoreContract extends StoreContractCase {
     return Stream.of(argumentSet("not applied", false), argumentSet("applied", true));
   }
 
-  @Override
-  final StoreFixture newFixture() {
+  @BeforeEach
+  void openStore() {
     crashable = newCrashableFixture();
-    return crashable;
+    test.openStore();
+    test.store.declare(ORDERS);
   }
 
-  @BeforeEach
-  void declareQueue() {
-    store.declare(ORDERS);
+  @AfterEach
+  void closeStore() {
+    test.closeStore();
   }
 
   @ParameterizedTest
   @MethodSource("outcomes")
   void everyCallButCloseIsRefused(boolean applied) {
-    StoreTransaction failing = EveryCall.storing(store, ORDERS);
-    StoreTransaction first = EveryCall.storing(store, ORDERS);
-    StoreTransaction second = EveryCall.storing(store, ORDERS);
-    ContentWriter writer = store.newContent();
+    StoreTransaction failing = EveryCall.storing(test.store, ORDERS);
+    StoreTransaction first = EveryCall.storing(test.store, ORDERS);
+    StoreTransaction second = EveryCall.storing(test.store, ORDERS);
+    ContentWriter writer = test.store.newContent();
     crashable.failNextWrite(applied);
 
     assertThat(refusal(failing::commit)).isEqualTo(STORE_FAILED);
 
     assertThat(STORE_FAILED.category()).isEqualTo(Category.FATAL);
-    EveryCall.of(store, first, second, writer)
+    EveryCall.of(test.store, first, second, writer)
         .forEach((name, call) -> assertThat(refusal(call)).as(name).isEqualTo(STORE_FAILED));
-    assertThat(store.status().failure()).isNotEmpty();
-    assertThat(store.metrics().status()).isEqualTo(store.status());
+    assertThat(test.store.status().failure()).isNotEmpty();
+    assertThat(test.store.metrics().status()).isEqualTo(test.store.status());
   }
 
   @ParameterizedTest
   @MethodSource("outcomes")
   void openingAgainDecidesFromDisk(boolean applied) {
-    Position kept = put(ORDERS, "kept");
-    StoreTransaction failing = store.begin();
+    Position kept = test.put(ORDERS, "kept");
+    StoreTransaction failing = test.store.begin();
     failing.acknowledge(kept);
     failing.enqueue(ORDERS, message("new"));
     crashable.failNextWrite(applied);
     assertThat(refusal(failing::commit)).isEqualTo(STORE_FAILED);
 
-    reopen();
+    test.reopen();
 
-    assertThat(bodies(ORDERS)).containsExactly(applied ? "new" : "kept");
-    assertThat(info(ORDERS).messageCount()).isEqualTo(1);
-    assertThat(store.status().failure()).isEmpty();
-    assertThat(put(ORDERS, "after").sequence()).isEqualTo(applied ? 3 : 2);
+    assertThat(test.bodies(ORDERS)).containsExactly(applied ? "new" : "kept");
+    assertThat(test.info(ORDERS).messageCount()).isEqualTo(1);
+    assertThat(test.store.status().failure()).isEmpty();
+    assertThat(test.put(ORDERS, "after").sequence()).isEqualTo(applied ? 3 : 2);
   }
 
   @ParameterizedTest
@@ -91,7 +105,7 @@ public abstract class FailedStoreContract extends StoreContractCase {
   void everyCommitThatWaitsIsAnswered(boolean applied) {
     List<StoreTransaction> transactions = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
-      transactions.add(EveryCall.storing(store, ORDERS));
+      transactions.add(EveryCall.storing(test.store, ORDERS));
     }
     crashable.failNextWrite(applied);
 
@@ -105,8 +119,8 @@ public abstract class FailedStoreContract extends StoreContractCase {
   @ParameterizedTest
   @MethodSource("outcomes")
   void whatWasNotAppendedHasNoPosition(boolean applied) {
-    store.topics().create("events", TopicOptions.KEEP_ALL);
-    StoreTransaction transaction = store.begin();
+    test.store.topics().create("events", TopicOptions.KEEP_ALL);
+    StoreTransaction transaction = test.store.begin();
     Appended appended = transaction.append("events", TopicMessage.of(Bytes.utf8("a")));
     crashable.failNextWrite(applied);
 
@@ -118,7 +132,7 @@ public abstract class FailedStoreContract extends StoreContractCase {
   @ParameterizedTest
   @MethodSource("outcomes")
   void anAppendThatNobodyWaitsForFailsAsOneThatSomebodyWaitsFor(boolean applied) {
-    Topic events = store.topics().create("events", TopicOptions.KEEP_ALL);
+    Topic events = test.store.topics().create("events", TopicOptions.KEEP_ALL);
     crashable.failNextWrite(applied);
 
     Throwable reason =

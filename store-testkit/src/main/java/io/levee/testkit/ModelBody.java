@@ -8,11 +8,11 @@ import java.io.InputStream;
 /** Reads a body of the model for as long as its message is there. */
 final class ModelBody extends InputStream {
 
-  private final StoreModel model;
+  private final ModelStore model;
   private final Position position;
   private int offset;
 
-  ModelBody(StoreModel model, Position position) {
+  ModelBody(ModelStore model, Position position) {
     this.model = model;
     this.position = position;
   }

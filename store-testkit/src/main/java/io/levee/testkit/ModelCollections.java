@@ -18,9 +18,9 @@ import java.util.TreeMap;
 /** The collections of the model: maps by name. */
 final class ModelCollections implements Collections {
 
-  private final StoreModel model;
+  private final ModelStore model;
 
-  ModelCollections(StoreModel model) {
+  ModelCollections(ModelStore model) {
     this.model = model;
   }
 

@@ -10,10 +10,10 @@ import java.io.ByteArrayOutputStream;
 /** A streamed payload of the model, in memory until it is finished. */
 final class ModelContentWriter implements ContentWriter {
 
-  private final StoreModel model;
+  private final ModelStore model;
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-  ModelContentWriter(StoreModel model) {
+  ModelContentWriter(ModelStore model) {
     this.model = model;
   }
 

@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 /** The branches of the model. */
 final class ModelDtx implements DtxStore {
 
-  private final StoreModel model;
+  private final ModelStore model;
 
-  ModelDtx(StoreModel model) {
+  ModelDtx(ModelStore model) {
     this.model = model;
   }
 

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** A group of the model by its name. */
-record ModelGroupView(StoreModel model, String topic, String name) implements ConsumerGroup {
+record ModelGroupView(ModelStore model, String topic, String name) implements ConsumerGroup {
 
   private static final TopicMessage NOTHING = TopicMessage.of(Bytes.EMPTY);
   private static final Deliveries NO_DELIVERIES = new Deliveries(List.of(), 0);

@@ -43,7 +43,7 @@ final class ModelPrepare {
   private final Set<Identified> identities = new HashSet<>();
   private int ordinal;
 
-  ModelPrepare(ModelState state, StoreModel model) {
+  ModelPrepare(ModelState state, ModelStore model) {
     this.state = state;
     this.preparedAtMillis = model.nowMillis();
     this.checks = model.commitOn(state);

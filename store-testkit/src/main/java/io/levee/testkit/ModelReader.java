@@ -11,7 +11,7 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.TopicPage;
 
 /** A named reader of the model. */
-record ModelReader(StoreModel model, String topic, String name) implements NamedReader {
+record ModelReader(ModelStore model, String topic, String name) implements NamedReader {
 
   @Override
   public long position() {
@@ -49,7 +49,7 @@ record ModelReader(StoreModel model, String topic, String name) implements Named
     refuseUnless(!topic.groups.containsKey(name), GROUP_EXISTS, name);
   }
 
-  static void checkName(StoreModel model, String name) {
+  static void checkName(ModelStore model, String name) {
     int size = Bytes.utf8(name).size();
     refuseUnless(size <= model.limits().maxNameBytes(), NAME_TOO_LONG, name);
   }

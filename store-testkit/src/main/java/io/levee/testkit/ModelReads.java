@@ -21,7 +21,7 @@ final class ModelReads {
 
   private record Key(String collection, Bytes key) {}
 
-  private final StoreModel model;
+  private final ModelStore model;
   private final Map<Key, Optional<Bytes>> values = new HashMap<>();
   private final Map<Long, Map<String, Long>> places = new HashMap<>();
   private final List<Expectation> expectations = new ArrayList<>();
@@ -29,7 +29,7 @@ final class ModelReads {
   /** What a commit does first, and how a branch promises it. */
   record Expectation(Consumer<ModelState> atCommit, Consumer<ModelPrepare> promise) {}
 
-  ModelReads(StoreModel model) {
+  ModelReads(ModelStore model) {
     this.model = model;
   }
 

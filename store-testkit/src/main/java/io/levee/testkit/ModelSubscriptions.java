@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 /** The subscriptions of the model. */
 final class ModelSubscriptions implements Subscriptions {
 
-  private final StoreModel model;
+  private final ModelStore model;
   private final StoreLimits limits;
 
-  ModelSubscriptions(StoreModel model, StoreLimits limits) {
+  ModelSubscriptions(ModelStore model, StoreLimits limits) {
     this.model = model;
     this.limits = limits;
   }

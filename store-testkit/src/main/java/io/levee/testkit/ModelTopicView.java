@@ -33,7 +33,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** A topic of the model by its name. */
-record ModelTopicView(StoreModel model, String name) implements Topic {
+record ModelTopicView(ModelStore model, String name) implements Topic {
 
   private ModelTopic topic() {
     return model.topic(name);

@@ -18,9 +18,9 @@ import java.util.Optional;
 /** The topics of the model. */
 final class ModelTopics implements Topics {
 
-  private final StoreModel model;
+  private final ModelStore model;
 
-  ModelTopics(StoreModel model) {
+  ModelTopics(ModelStore model) {
     this.model = model;
   }
 

@@ -37,7 +37,7 @@ final class ModelTransaction implements StoreTransaction {
   /** What an operation does when it is committed, and what is promised when it is prepared. */
   record Operation(Function<ModelCommit, Outcome> apply, Consumer<ModelPrepare> promise) {}
 
-  private final StoreModel model;
+  private final ModelStore model;
   private final List<Operation> operations = new ArrayList<>();
   private final List<Consumer<Receipt>> actions = new ArrayList<>();
   private final ModelReads reads;
@@ -47,7 +47,7 @@ final class ModelTransaction implements StoreTransaction {
   private boolean committed;
   private boolean rolledBack;
 
-  ModelTransaction(StoreModel model) {
+  ModelTransaction(ModelStore model) {
     this.model = model;
     this.reads = new ModelReads(model);
   }
@@ -184,7 +184,7 @@ final class ModelTransaction implements StoreTransaction {
 
   @Override
   public DelayedAppend appendAt(String topic, TopicMessage message, long dueAtMillis) {
-    DelayedAppend append = new DelayedAppend(topic, dueAtMillis, StoreModel.takeNumber());
+    DelayedAppend append = new DelayedAppend(topic, dueAtMillis, ModelStore.takeNumber());
     DelayedMessage delayed = new DelayedMessage(append, message);
     count(message.size());
     add(commit -> commit.delay(delayed), prepare -> prepare.delay(delayed));
@@ -289,7 +289,7 @@ final class ModelTransaction implements StoreTransaction {
   }
 
   /** Ends the transaction; answers what is to be promised. */
-  List<Operation> endForPrepare(StoreModel owner) {
+  List<Operation> endForPrepare(ModelStore owner) {
     if (owner != model) {
       throw new IllegalArgumentException("a transaction of another model");
     }

@@ -6,6 +6,7 @@ import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions.Expiry;
+import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import java.util.ArrayList;
@@ -19,14 +20,14 @@ final class RandomPlaces {
   private static final int REMEMBERED = 50;
 
   private final Random random;
-  private final Supplier<StoreModel> model;
+  private final Supplier<MessageStore> model;
   private final List<Position> earlier = new ArrayList<>();
   private final List<Destination> known =
       RandomVocabulary.destinations().keySet().stream()
           .filter(destination -> !RandomVocabulary.CHANNELS.contains(destination))
           .toList();
 
-  RandomPlaces(Random random, Supplier<StoreModel> model) {
+  RandomPlaces(Random random, Supplier<MessageStore> model) {
     this.random = random;
     this.model = model;
   }
