@@ -1,6 +1,10 @@
 package io.levee.testkit;
 
 import io.levee.engine.Engine;
+import io.levee.testkit.contract.engine.EngineConcurrencyContract;
+import io.levee.testkit.contract.engine.EngineEntryContract;
+import io.levee.testkit.contract.engine.EngineLifecycleContract;
+import io.levee.testkit.contract.engine.EngineScanContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 
@@ -22,7 +26,7 @@ public abstract class EngineContract {
   @Nested
   class Entries extends EngineEntryContract {
     @Override
-    Engine open(Path directory) {
+    public Engine open(Path directory) {
       return EngineContract.this.open(directory);
     }
   }
@@ -30,7 +34,7 @@ public abstract class EngineContract {
   @Nested
   class Scans extends EngineScanContract {
     @Override
-    Engine open(Path directory) {
+    public Engine open(Path directory) {
       return EngineContract.this.open(directory);
     }
   }
@@ -38,7 +42,7 @@ public abstract class EngineContract {
   @Nested
   class Lifecycle extends EngineLifecycleContract {
     @Override
-    Engine open(Path directory) {
+    public Engine open(Path directory) {
       return EngineContract.this.open(directory);
     }
   }
@@ -46,7 +50,7 @@ public abstract class EngineContract {
   @Nested
   class Concurrency extends EngineConcurrencyContract {
     @Override
-    Engine open(Path directory) {
+    public Engine open(Path directory) {
       return EngineContract.this.open(directory);
     }
   }

@@ -2,9 +2,9 @@ package io.levee.testkit;
 
 import static io.levee.store.CommitDurability.SYNC;
 import static io.levee.store.StoreException.Code.STORE_FAILED;
-import static io.levee.testkit.StoreContractCase.ORDERS;
-import static io.levee.testkit.StoreContractCase.message;
-import static io.levee.testkit.StoreContractCase.refusal;
+import static io.levee.testkit.contract.StoreContractCase.ORDERS;
+import static io.levee.testkit.contract.StoreContractCase.message;
+import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
@@ -19,6 +19,8 @@ import io.levee.store.topic.Appended;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
+import io.levee.testkit.contract.EveryCall;
+import io.levee.testkit.contract.StoreContractCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +42,7 @@ public abstract class FailedStoreContract {
   private final StoreContractCase test =
       new StoreContractCase() {
         @Override
-        StoreFixture newFixture() {
+        public StoreFixture newFixture() {
           return crashable;
         }
       };

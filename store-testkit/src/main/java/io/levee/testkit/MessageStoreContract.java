@@ -1,5 +1,39 @@
 package io.levee.testkit;
 
+import io.levee.testkit.contract.CollectionContract;
+import io.levee.testkit.contract.ConcurrencyContract;
+import io.levee.testkit.contract.DiskUseContract;
+import io.levee.testkit.contract.LifecycleContract;
+import io.levee.testkit.contract.TransactionContract;
+import io.levee.testkit.contract.jmstopic.RetainedContract;
+import io.levee.testkit.contract.jmstopic.SubscriptionContract;
+import io.levee.testkit.contract.jmstopic.SubscriptionStartContract;
+import io.levee.testkit.contract.jmstopic.TopicContract;
+import io.levee.testkit.contract.logtopic.CompactionContract;
+import io.levee.testkit.contract.logtopic.DeduplicationContract;
+import io.levee.testkit.contract.logtopic.DelayedAppendContract;
+import io.levee.testkit.contract.logtopic.GroupContract;
+import io.levee.testkit.contract.logtopic.GroupTroubleContract;
+import io.levee.testkit.contract.logtopic.LogContract;
+import io.levee.testkit.contract.logtopic.LogRetentionContract;
+import io.levee.testkit.contract.logtopic.NamedReaderContract;
+import io.levee.testkit.contract.logtopic.PublicAppendContract;
+import io.levee.testkit.contract.logtopic.SequenceContract;
+import io.levee.testkit.contract.logtopic.TailContract;
+import io.levee.testkit.contract.logtopic.TopicConsumerContract;
+import io.levee.testkit.contract.queue.AcknowledgeContract;
+import io.levee.testkit.contract.queue.BrowseContract;
+import io.levee.testkit.contract.queue.DeadLetterContract;
+import io.levee.testkit.contract.queue.DestinationContract;
+import io.levee.testkit.contract.queue.EnqueueContract;
+import io.levee.testkit.contract.queue.ExpiryContract;
+import io.levee.testkit.contract.queue.IdentityContract;
+import io.levee.testkit.contract.queue.LargeBodyContract;
+import io.levee.testkit.contract.queue.MoveContract;
+import io.levee.testkit.contract.queue.PurgeContract;
+import io.levee.testkit.contract.xa.BranchContract;
+import io.levee.testkit.contract.xa.BranchEffectContract;
+import io.levee.testkit.contract.xa.BranchWorkContract;
 import org.junit.jupiter.api.Nested;
 
 /**
@@ -14,7 +48,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Destinations extends DestinationContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -22,7 +56,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Enqueuing extends EnqueueContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -30,7 +64,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Identities extends IdentityContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -38,7 +72,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Browsing extends BrowseContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -46,7 +80,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Acknowledging extends AcknowledgeContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -54,7 +88,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Moving extends MoveContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -62,7 +96,7 @@ public abstract class MessageStoreContract {
   @Nested
   class DeadLetters extends DeadLetterContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -70,7 +104,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Expiry extends ExpiryContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -78,7 +112,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Purging extends PurgeContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -86,7 +120,7 @@ public abstract class MessageStoreContract {
   @Nested
   class RetainedValues extends RetainedContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -94,7 +128,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Collecting extends CollectionContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -102,7 +136,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Logs extends LogContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -110,7 +144,7 @@ public abstract class MessageStoreContract {
   @Nested
   class LogCompaction extends CompactionContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -118,7 +152,7 @@ public abstract class MessageStoreContract {
   @Nested
   class LogRetention extends LogRetentionContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -126,7 +160,7 @@ public abstract class MessageStoreContract {
   @Nested
   class NamedReaders extends NamedReaderContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -134,7 +168,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Groups extends GroupContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -142,7 +176,7 @@ public abstract class MessageStoreContract {
   @Nested
   class GroupsInTrouble extends GroupTroubleContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -150,7 +184,7 @@ public abstract class MessageStoreContract {
   @Nested
   class TopicConsumers extends TopicConsumerContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -158,7 +192,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Deduplication extends DeduplicationContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -166,7 +200,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Sequences extends SequenceContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -174,7 +208,7 @@ public abstract class MessageStoreContract {
   @Nested
   class DelayedAppends extends DelayedAppendContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -182,7 +216,7 @@ public abstract class MessageStoreContract {
   @Nested
   class PublicAppends extends PublicAppendContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -190,7 +224,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Tails extends TailContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -198,7 +232,7 @@ public abstract class MessageStoreContract {
   @Nested
   class LargeBodies extends LargeBodyContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -206,7 +240,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Subscriptions extends SubscriptionContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -214,7 +248,7 @@ public abstract class MessageStoreContract {
   @Nested
   class SubscriptionStarts extends SubscriptionStartContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -222,7 +256,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Topics extends TopicContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -230,7 +264,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Transactions extends TransactionContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -238,7 +272,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Concurrency extends ConcurrencyContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -246,7 +280,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Lifecycle extends LifecycleContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -254,7 +288,7 @@ public abstract class MessageStoreContract {
   @Nested
   class Branching extends BranchContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -262,7 +296,7 @@ public abstract class MessageStoreContract {
   @Nested
   class BranchWorking extends BranchWorkContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -270,7 +304,7 @@ public abstract class MessageStoreContract {
   @Nested
   class BranchEffects extends BranchEffectContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }
@@ -278,7 +312,7 @@ public abstract class MessageStoreContract {
   @Nested
   class DiskUses extends DiskUseContract {
     @Override
-    StoreFixture newFixture() {
+    public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();
     }
   }

@@ -23,6 +23,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.store.Subscriptions;
 import io.levee.store.topic.Topics;
+import io.levee.testkit.model.ModelStore;
 import java.io.InputStream;
 import java.time.InstantSource;
 import java.util.List;

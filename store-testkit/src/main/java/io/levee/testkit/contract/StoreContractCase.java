@@ -1,0 +1,175 @@
+package io.levee.testkit.contract;
+
+import static io.levee.store.StoreException.Code;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.Message;
+import io.levee.store.MessageStore;
+import io.levee.store.Page;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
+import io.levee.store.Receipt;
+import io.levee.store.Receipt.Outcome;
+import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
+import io.levee.store.StoredMessage;
+import io.levee.testkit.ManualClock;
+import io.levee.testkit.StoreFixture;
+import io.levee.testkit.StoreLimits;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/**
+ * What every part of the contract starts from: an empty store with a clock that stands still, and
+ * the words that the tests are written in. Every store that a test opened is checked when it
+ * closes.
+ */
+public abstract class StoreContractCase {
+
+  public static final Destination ORDERS = Destination.queue("orders");
+  public static final Destination BILLS = Destination.queue("bills");
+  public static final Destination NEWS = Destination.topic("news");
+  public static final Destination DEAD = Destination.deadLetterChannel("dead");
+
+  public final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T12:00:00Z"));
+
+  public MessageStore store;
+  public StoreLimits limits;
+
+  private StoreFixture fixture;
+
+  public abstract StoreFixture newFixture();
+
+  @BeforeEach
+  public void openStore() {
+    fixture = newFixture();
+    limits = fixture.limits();
+    store = fixture.open(clock);
+  }
+
+  @AfterEach
+  public void closeStore() {
+    try {
+      closeAndCheck();
+    } finally {
+      fixture.close();
+    }
+  }
+
+  /** Closes the store and opens it again over what it left. */
+  public void reopen() {
+    closeAndCheck();
+    store = fixture.open(clock);
+  }
+
+  private void closeAndCheck() {
+    store.close();
+    assertThat(fixture.check()).as("what the check of the closed store finds").isEmpty();
+  }
+
+  public Receipt commit(Consumer<StoreTransaction> work) {
+    StoreTransaction transaction = store.begin();
+    work.accept(transaction);
+    return transaction.commit();
+  }
+
+  /** The one outcome of a transaction of one operation. */
+  public Outcome outcomeOf(Consumer<StoreTransaction> operation) {
+    return commit(operation).outcomes().get(0);
+  }
+
+  public Receipt.Status statusOf(Consumer<StoreTransaction> operation) {
+    return outcomeOf(operation).status();
+  }
+
+  /** Stores one message and answers where it lies. */
+  public Position put(Destination destination, Message message) {
+    return outcomeOf(tx -> tx.enqueue(destination, message)).position().orElseThrow();
+  }
+
+  public Position put(Destination destination, String body) {
+    return put(destination, message(body));
+  }
+
+  public List<Position> putAll(Destination destination, String... bodies) {
+    return Arrays.stream(bodies).map(body -> put(destination, body)).toList();
+  }
+
+  public static Message message(String body) {
+    return Message.of(Bytes.utf8("h"), Bytes.utf8(body));
+  }
+
+  /** A body of {@code size} bytes, no two neighbouring pieces of which are alike. */
+  public static Bytes bytes(int size) {
+    byte[] bytes = new byte[size];
+    for (int i = 0; i < size; i++) {
+      bytes[i] = (byte) (i * 31 + i / 251);
+    }
+    return Bytes.wrap(bytes);
+  }
+
+  /** The small bodies of lane 0, in order. */
+  public List<String> bodies(Destination destination) {
+    return bodies(destination, 0);
+  }
+
+  public List<String> bodies(Destination destination, int lane) {
+    return bodiesOf(store.browse(destination, PageRequest.first(1000).inLane(lane)));
+  }
+
+  public static List<String> bodiesOf(Page<StoredMessage> page) {
+    return page.items().stream().map(StoreContractCase::bodyOf).toList();
+  }
+
+  public static String bodyOf(StoredMessage message) {
+    return message.body().orElseThrow().toUtf8();
+  }
+
+  public StoredMessage stored(Position position) {
+    return store.read(position).orElseThrow();
+  }
+
+  public DestinationInfo info(Destination destination) {
+    return store.find(destination).orElseThrow();
+  }
+
+  /** Everything in pages of {@code limit}; each page but the last must hold as many. */
+  public static <T> List<T> inPages(
+      int limit, Function<Long, Page<T>> page, Function<T, Long> sequence) {
+    List<T> all = new ArrayList<>();
+    Page<T> next = page.apply(0L);
+    while (next.more()) {
+      assertThat(next.items()).as("a page with more after it").hasSize(limit);
+      all.addAll(next.items());
+      next = page.apply(sequence.apply(next.items().get(limit - 1)));
+    }
+    all.addAll(next.items());
+    return all;
+  }
+
+  /** Why {@code call} is refused. */
+  public static Code refusal(ThrowingCallable call) {
+    Throwable thrown = catchThrowableOfType(Throwable.class, call);
+    assertThat(thrown).as("a refusal").isNotNull();
+    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    assertThat(cause).isInstanceOf(StoreException.class);
+    return ((StoreException) cause).code();
+  }
+
+  /** Why a transaction is refused. */
+  public Code refusalOf(Consumer<StoreTransaction> work) {
+    return refusal(() -> commit(work));
+  }
+}

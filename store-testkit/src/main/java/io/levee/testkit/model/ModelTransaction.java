@@ -1,0 +1,322 @@
+package io.levee.testkit.model;
+
+import io.levee.store.BranchOperation.Kind;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
+import io.levee.store.Item;
+import io.levee.store.Message;
+import io.levee.store.MessageIdentity;
+import io.levee.store.Position;
+import io.levee.store.Receipt;
+import io.levee.store.Receipt.Outcome;
+import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Appended;
+import io.levee.store.topic.DelayedAppend;
+import io.levee.store.topic.DelayedMessage;
+import io.levee.store.topic.Delivery;
+import io.levee.store.topic.Seek;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicPage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The operations of one transaction of the model, kept until its commit. Not thread-safe. */
+final class ModelTransaction implements StoreTransaction {
+
+  private static final int MAX_REASON_CHARACTERS = 1024;
+
+  /** What an operation does when it is committed, and what is promised when it is prepared. */
+  record Operation(Function<ModelCommit, Outcome> apply, Consumer<ModelPrepare> promise) {}
+
+  private final ModelStore model;
+  private final List<Operation> operations = new ArrayList<>();
+  private final List<Consumer<Receipt>> actions = new ArrayList<>();
+  private final ModelReads reads;
+  private final Set<List<Object>> settled = new HashSet<>();
+  private final Set<List<Object>> acknowledged = new HashSet<>();
+  private long bytes;
+  private boolean committed;
+  private boolean rolledBack;
+
+  ModelTransaction(ModelStore model) {
+    this.model = model;
+    this.reads = new ModelReads(model);
+  }
+
+  @Override
+  public void enqueue(Destination destination, Message message, OnDuplicate onDuplicate) {
+    Objects.requireNonNull(destination, "destination");
+    Objects.requireNonNull(message, "message");
+    Objects.requireNonNull(onDuplicate, "onDuplicate");
+    count(message.header().size() + message.body().size());
+    add(
+        commit -> commit.enqueue(destination, message, onDuplicate),
+        prepare -> prepare.enqueue(destination, message, onDuplicate));
+  }
+
+  @Override
+  public void acknowledge(Position position) {
+    Objects.requireNonNull(position, "position");
+    add(
+        commit -> commit.acknowledge(position),
+        prepare ->
+            prepare.hold(
+                Kind.ACKNOWLEDGE, position, Optional.empty(), c -> c.acknowledgeHeld(position)));
+  }
+
+  @Override
+  public void consume(Position position) {
+    Objects.requireNonNull(position, "position");
+    add(commit -> commit.consume(position), prepare -> prepare.consume(position));
+  }
+
+  @Override
+  public void move(Position position, Destination target) {
+    Objects.requireNonNull(target, "target");
+    add(
+        commit -> commit.move(position, target),
+        prepare -> {
+          prepare.checkTarget(target);
+          prepare.hold(Kind.MOVE, position, Optional.of(target), c -> c.moveHeld(position, target));
+        });
+  }
+
+  @Override
+  public void deadLetter(Position position, String channel, String reason) {
+    if (reason.length() > MAX_REASON_CHARACTERS) {
+      throw new IllegalArgumentException("a reason of " + reason.length() + " characters");
+    }
+    Destination target = Destination.deadLetterChannel(channel);
+    add(
+        commit -> commit.deadLetter(position, channel, reason),
+        prepare -> {
+          prepare.checkChannel(target);
+          prepare.hold(
+              Kind.DEAD_LETTER,
+              position,
+              Optional.of(target),
+              c -> c.deadLetterHeld(position, channel, reason));
+        });
+  }
+
+  @Override
+  public void restore(Position position, Optional<Destination> target) {
+    add(commit -> commit.restore(position, target), prepare -> prepare.restore(position, target));
+  }
+
+  @Override
+  public void recordRedelivery(Position position) {
+    add(commit -> commit.recordRedelivery(position), prepare -> prepare.refuse("recordRedelivery"));
+  }
+
+  @Override
+  public void updateHeader(Position position, Bytes header) {
+    Objects.requireNonNull(header, "header");
+    add(commit -> commit.updateHeader(position, header), prepare -> prepare.refuse("updateHeader"));
+  }
+
+  @Override
+  public void retain(Destination destination, Message message) {
+    add(commit -> commit.retain(destination, message), prepare -> prepare.refuse("retain"));
+  }
+
+  @Override
+  public void remember(MessageIdentity identity) {
+    add(commit -> commit.remember(identity), prepare -> prepare.refuse("remember"));
+  }
+
+  @Override
+  public void clearRetained(Destination destination) {
+    add(commit -> commit.clearRetained(destination), prepare -> prepare.refuse("clearRetained"));
+  }
+
+  @Override
+  public void settle(Destination topic, Bytes subscription, long sequence) {
+    add(
+        commit -> commit.settle(topic, subscription, sequence),
+        prepare -> prepare.settle(topic, subscription, sequence));
+  }
+
+  @Override
+  public void put(String collection, Bytes key, Bytes value) {
+    Item item = new Item(key, value);
+    count(key.size() + (long) value.size());
+    add(commit -> commit.put(collection, item), prepare -> prepare.put(collection, item));
+    reads.written(collection, key, Optional.of(value));
+  }
+
+  @Override
+  public void delete(String collection, Bytes key) {
+    Item item = new Item(key, Bytes.EMPTY);
+    add(
+        commit -> commit.delete(collection, item.key()),
+        prepare -> prepare.delete(collection, key));
+    reads.written(collection, key, Optional.empty());
+  }
+
+  @Override
+  public Optional<Bytes> get(String collection, Bytes key) {
+    checkOpen();
+    return reads.get(collection, new Item(key, Bytes.EMPTY).key());
+  }
+
+  @Override
+  public Appended append(String topic, List<TopicMessage> messages) {
+    if (messages.isEmpty()) {
+      throw new IllegalArgumentException("nothing to append");
+    }
+    count(messages.stream().mapToLong(TopicMessage::size).sum());
+    ModelAppend appended = new ModelAppend();
+    add(
+        commit -> commit.append(topic, List.copyOf(messages), appended),
+        prepare -> prepare.append(topic, List.copyOf(messages)));
+    return appended;
+  }
+
+  @Override
+  public DelayedAppend appendAt(String topic, TopicMessage message, long dueAtMillis) {
+    DelayedAppend append = new DelayedAppend(topic, dueAtMillis, ModelStore.takeNumber());
+    DelayedMessage delayed = new DelayedMessage(append, message);
+    count(message.size());
+    add(commit -> commit.delay(delayed), prepare -> prepare.delay(delayed));
+    return append;
+  }
+
+  @Override
+  public void cancel(DelayedAppend delayed) {
+    Objects.requireNonNull(delayed, "delayed");
+    add(commit -> commit.cancel(delayed), prepare -> prepare.cancel(delayed));
+  }
+
+  @Override
+  public void expectLast(String topic, long position) {
+    checkOpen();
+    reads.expectLast(topic, position);
+  }
+
+  @Override
+  public TopicPage read(String topic, String reader, int limit) {
+    checkOpen();
+    return reads.read(topic, ModelTopics.requireName(reader), limit);
+  }
+
+  @Override
+  public void seek(String topic, String reader, Seek to) {
+    checkOpen();
+    reads.seek(topic, ModelTopics.requireName(reader), to);
+  }
+
+  @Override
+  public int acknowledge(String topic, String group, List<Long> positions) {
+    checkOpen();
+    List<Delivery> inFlight =
+        new ModelGroupView(model, topic, group)
+            .inFlight(positions).stream().filter(each -> !isSettled(each)).toList();
+    inFlight.forEach(this::acknowledge);
+    return inFlight.size();
+  }
+
+  private boolean isSettled(Delivery delivery) {
+    return settled.contains(settling(delivery));
+  }
+
+  private static List<Object> settling(Delivery delivery) {
+    return List.of(delivery.topic(), delivery.group(), delivery.position());
+  }
+
+  @Override
+  public void acknowledge(Delivery delivery) {
+    checkOpen();
+    settled.add(settling(delivery));
+    if (!acknowledged.add(List.of(settling(delivery), delivery.groupId(), delivery.deliveries()))) {
+      return;
+    }
+    ModelGroupView group = new ModelGroupView(model, delivery.topic(), delivery.group());
+    add(
+        commit -> commit.acknowledge(group, delivery),
+        prepare -> prepare.acknowledge(group, delivery));
+  }
+
+  /** The model's disk is never full. */
+  @Override
+  public void useReserve() {
+    checkOpen();
+  }
+
+  @Override
+  public int size() {
+    return operations.size();
+  }
+
+  @Override
+  public void beforeVisible(Consumer<Receipt> action) {
+    checkOpen();
+    actions.add(action);
+  }
+
+  @Override
+  public Receipt commit(CommitDurability durability) {
+    return model.await(commitAsync(durability));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> commitAsync(CommitDurability durability) {
+    Objects.requireNonNull(durability, "durability");
+    checkOpen();
+    committed = true;
+    return model.submitTransaction(
+        reads.expectations().stream().map(ModelReads.Expectation::atCommit).toList(),
+        operations.stream().map(Operation::apply).toList(),
+        actions,
+        durability);
+  }
+
+  @Override
+  public void rollback() {
+    if (!rolledBack) {
+      checkOpen();
+      rolledBack = true;
+    }
+  }
+
+  /** Ends the transaction; answers what is to be promised. */
+  List<Operation> endForPrepare(ModelStore owner) {
+    if (owner != model) {
+      throw new IllegalArgumentException("a transaction of another model");
+    }
+    checkOpen();
+    committed = true;
+    List<Operation> all = new ArrayList<>();
+    reads.expectations().forEach(each -> all.add(new Operation(commit -> null, each.promise())));
+    all.addAll(operations);
+    return all;
+  }
+
+  private void count(long moreBytes) {
+    bytes += moreBytes;
+    if (bytes > model.limits().maxTransactionBytes()) {
+      throw new StoreException(StoreException.Code.TRANSACTION_TOO_LARGE, bytes + " bytes");
+    }
+  }
+
+  private void add(Function<ModelCommit, Outcome> apply, Consumer<ModelPrepare> promise) {
+    checkOpen();
+    operations.add(new Operation(apply, promise));
+  }
+
+  private void checkOpen() {
+    if (committed || rolledBack) {
+      throw new StoreException(
+          StoreException.Code.TRANSACTION_ENDED, committed ? "committed" : "rolled back");
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** The in-memory reference implementation behind {@code StoreModel}. */
+@Internal
+package io.levee.testkit.model;
+
+import io.levee.store.Internal;
