@@ -20,15 +20,16 @@ public record BranchId(int formatId, Bytes globalId, Bytes qualifier)
     Objects.requireNonNull(globalId, "globalId");
     Objects.requireNonNull(qualifier, "qualifier");
     if (formatId == -1) {
-      throw new IllegalArgumentException("a branch's format must not be -1, which is XA's null");
+      throw new IllegalArgumentException(
+          "The format id of an XA branch must not be -1, which denotes the null XID");
     }
     if (globalId.isEmpty() || globalId.size() > MAX_PART_BYTES) {
       throw new IllegalArgumentException(
-          "a branch's global id has 1 to 64 bytes, not " + globalId.size());
+          "The global id of an XA branch must be 1 to 64 bytes long, not " + globalId.size());
     }
     if (qualifier.size() > MAX_PART_BYTES) {
       throw new IllegalArgumentException(
-          "a branch's qualifier has at most 64 bytes, not " + qualifier.size());
+          "The qualifier of an XA branch must be at most 64 bytes long, not " + qualifier.size());
     }
   }
 
@@ -54,13 +55,15 @@ public record BranchId(int formatId, Bytes globalId, Bytes qualifier)
     String[] parts = text.split(":", -1);
     if (parts.length != 3) {
       throw new IllegalArgumentException(
-          "a branch is written format:globalId:qualifier in hexadecimal, not " + text);
+          ("Invalid XA branch id %s: expected format:globalId:qualifier, with a decimal"
+                  + " format and the other two parts in hexadecimal")
+              .formatted(text));
     }
     try {
       return new BranchId(
           Integer.parseInt(parts[0]), Bytes.fromHex(parts[1]), Bytes.fromHex(parts[2]));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(text + " is not a branch: " + e.getMessage(), e);
+      throw new IllegalArgumentException("Invalid XA branch id " + text + ": " + e.getMessage(), e);
     }
   }
 }

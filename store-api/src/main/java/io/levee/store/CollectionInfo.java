@@ -13,7 +13,7 @@ public record CollectionInfo(String name, long count, long bytes) {
   public CollectionInfo {
     if (name.isEmpty() || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
       throw new IllegalArgumentException(
-          "a collection's name must be text of at least one character, not '" + name + "'");
+          "A collection name must be non-empty, valid Unicode text, not '" + name + "'");
     }
   }
 }

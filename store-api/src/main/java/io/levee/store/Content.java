@@ -14,7 +14,8 @@ public record Content(long contentId, long size, int chunkBytes) implements Mess
   public Content {
     if (contentId < 1 || size < 0 || chunkBytes < 1) {
       throw new IllegalArgumentException(
-          "no store gave out the content %d of %d bytes in chunks of %d"
+          ("Invalid content: contentId=%d size=%d chunkBytes=%d. Use the Content that"
+                  + " ContentWriter.finish() returns.")
               .formatted(contentId, size, chunkBytes));
     }
   }

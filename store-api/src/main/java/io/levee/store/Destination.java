@@ -27,11 +27,12 @@ public record Destination(Kind kind, String name) implements Comparable<Destinat
   public Destination {
     Objects.requireNonNull(kind, "kind");
     if (name.isEmpty()) {
-      throw new IllegalArgumentException("a destination needs a name of at least one character");
+      throw new IllegalArgumentException("A destination name must not be empty");
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
       throw new IllegalArgumentException(
-          "a destination's name must be text: half a surrogate pair is in " + name);
+          "A destination name must be valid Unicode, but this one has an unpaired surrogate: "
+              + name);
     }
   }
 

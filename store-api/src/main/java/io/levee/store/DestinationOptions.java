@@ -40,7 +40,7 @@ public record DestinationOptions(int lanes, Expiry expiry, Optional<String> dead
     deadLetterChannel.ifPresent(Destination::deadLetterChannel); // a name that can be one
     if (deadLetterChannel.isPresent() != (expiry == Expiry.DEAD_LETTER)) {
       throw new IllegalArgumentException(
-          "a dead-letter channel goes with expiry DEAD_LETTER and only with it: expiry="
+          "deadLetterChannel must be set if and only if expiry is DEAD_LETTER: expiry="
               + expiry
               + " deadLetterChannel="
               + deadLetterChannel);

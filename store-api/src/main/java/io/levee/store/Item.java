@@ -12,7 +12,7 @@ public record Item(Bytes key, Bytes value) {
   public Item {
     Objects.requireNonNull(value, "value");
     if (key.isEmpty()) {
-      throw new IllegalArgumentException("a key has at least one byte");
+      throw new IllegalArgumentException("A key must not be empty");
     }
   }
 }

@@ -28,7 +28,7 @@ public record Message(
    */
   public record Inline(Bytes bytes) implements Body {
     public Inline {
-      Objects.requireNonNull(bytes, "a message needs a body; an empty one is Bytes.EMPTY");
+      Objects.requireNonNull(bytes, "body must not be null; use Bytes.EMPTY for an empty body");
     }
 
     @Override
@@ -38,8 +38,8 @@ public record Message(
   }
 
   public Message {
-    Objects.requireNonNull(header, "a message needs a header; an empty one is Bytes.EMPTY");
-    Objects.requireNonNull(body, "a message needs a body; an empty one is Bytes.EMPTY");
+    Objects.requireNonNull(header, "header must not be null; use Bytes.EMPTY for an empty header");
+    Objects.requireNonNull(body, "body must not be null; use Bytes.EMPTY for an empty body");
     Objects.requireNonNull(identity, "identity");
     if (expiresAtMillis < 0) {
       throw new IllegalArgumentException(

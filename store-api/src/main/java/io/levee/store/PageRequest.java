@@ -16,10 +16,11 @@ public record PageRequest(int lane, long afterSequence, int limit, long maxBytes
 
   public PageRequest {
     if (lane < 0 || lane >= DestinationOptions.MAX_LANES) {
-      throw new IllegalArgumentException("no such lane: " + lane);
+      throw new IllegalArgumentException(
+          "lane must be 0 to " + (DestinationOptions.MAX_LANES - 1) + ", not " + lane);
     }
     if (afterSequence < 0) {
-      throw new IllegalArgumentException("a page starts after 0 or more, not " + afterSequence);
+      throw new IllegalArgumentException("afterSequence must not be negative: " + afterSequence);
     }
     if (limit < 1 || limit > 100_000) {
       throw new IllegalArgumentException("limit must be 1 to 100,000, not " + limit);

@@ -13,12 +13,9 @@ public record Position(int destinationId, int lane, long sequence) implements Co
   public Position {
     if (destinationId <= 0 || lane < 0 || lane >= DestinationOptions.MAX_LANES || sequence <= 0) {
       throw new IllegalArgumentException(
-          "no such position: destination "
-              + destinationId
-              + ", lane "
-              + lane
-              + ", sequence "
-              + sequence);
+          ("Invalid position %d/%d/%d: destination id and sequence must be positive, and"
+                  + " the lane 0 to %d")
+              .formatted(destinationId, lane, sequence, DestinationOptions.MAX_LANES - 1));
     }
   }
 

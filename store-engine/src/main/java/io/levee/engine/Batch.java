@@ -49,7 +49,7 @@ public final class Batch {
   public static Batch fromBytes(byte[] bytes) {
     if (bytes.length == 0 || bytes[0] != VERSION) {
       throw new IllegalArgumentException(
-          "not a batch of version " + VERSION + ": " + bytes.length + " bytes");
+          "Invalid batch of " + bytes.length + " bytes: expected version " + VERSION);
     }
     Batch batch = new Batch();
     batch.bytes = bytes.clone();
@@ -189,7 +189,7 @@ public final class Batch {
       byte kind = bytes[at++];
       if (kind != PUT && kind != DELETE) {
         throw new IllegalArgumentException(
-            "not a batch: operation " + kind + " at byte " + (at - 1));
+            "Invalid batch: unknown operation " + kind + " at byte " + (at - 1));
       }
       put = kind == PUT;
       keyLength = skipPart();
@@ -229,7 +229,7 @@ public final class Batch {
       byte part;
       do {
         if (at >= length || shift > 28) {
-          throw new IllegalArgumentException("not a batch: cut off at byte " + at);
+          throw new IllegalArgumentException("Invalid batch: truncated at byte " + at);
         }
         part = bytes[at++];
         size |= (part & 0x7F) << shift;
@@ -237,7 +237,8 @@ public final class Batch {
       } while (part < 0);
       if (size < 0 || size > length - at) {
         throw new IllegalArgumentException(
-            "not a batch: a part of " + size + " bytes at byte " + at + " of " + length);
+            "Invalid batch: a field of %d bytes at byte %d does not fit its length of %d"
+                .formatted(size, at, length));
       }
       at += size;
       return size;

@@ -127,7 +127,7 @@ public final class GuardedEngine implements Engine {
     gate.readLock().lock();
     try {
       if (closed) {
-        throw new EngineException(Code.CLOSED, "the engine is closed; open it again");
+        throw new EngineException(Code.CLOSED, "The engine is closed. Open it again.");
       }
       refuseAfterFailure();
       return call.get();
@@ -150,10 +150,9 @@ public final class GuardedEngine implements Engine {
       }
       throw new EngineException(
           Code.FAILED,
-          "a write of "
-              + batch.operations()
-              + " operations failed and its outcome is unknown; close and open the engine again: "
-              + e.getMessage(),
+          ("A write of %d operations failed and may or may not have been applied. Close"
+                  + " and reopen the engine. Cause: %s")
+              .formatted(batch.operations(), e.getMessage()),
           e);
     }
   }
@@ -166,7 +165,7 @@ public final class GuardedEngine implements Engine {
       }
       throw new EngineException(
           Code.FAILED,
-          "an earlier write failed; close and open the engine again: " + earlier.getMessage(),
+          "An earlier write failed. Close and reopen the engine. Cause: " + earlier.getMessage(),
           earlier);
     }
   }
@@ -178,7 +177,9 @@ public final class GuardedEngine implements Engine {
 
   private void refuseWithinScan(String call) {
     if (gate.getReadHoldCount() > 0) {
-      throw new EngineException(Code.MISUSE, call + " was called from within a scan");
+      throw new EngineException(
+          Code.MISUSE,
+          "Cannot call " + call + " from a scan visitor. Call it after the scan returns.");
     }
   }
 }

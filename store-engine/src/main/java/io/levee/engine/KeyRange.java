@@ -20,7 +20,7 @@ public final class KeyRange {
     Objects.requireNonNull(end, "end");
     if (Arrays.compareUnsigned(first, end) > 0) {
       throw new IllegalArgumentException(
-          "range ends before it starts: first=" + hex(first) + " end=" + hex(end));
+          "The key range ends before it starts: first=" + hex(first) + " end=" + hex(end));
     }
     this.first = first.clone();
     this.end = end.clone();
@@ -68,7 +68,8 @@ public final class KeyRange {
         return next;
       }
     }
-    throw new IllegalArgumentException("no key lies beyond the prefix " + hex(prefix));
+    throw new IllegalArgumentException(
+        "The prefix " + hex(prefix) + " has no upper bound: it needs a byte other than ff");
   }
 
   private static String hex(byte[] key) {

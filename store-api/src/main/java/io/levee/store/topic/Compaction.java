@@ -19,7 +19,7 @@ public record Compaction(long minLagMillis, long tombstoneMillis) {
   public Compaction {
     if (minLagMillis < 0 || tombstoneMillis < 0) {
       throw new IllegalArgumentException(
-          "a time is 0 or more: minLagMillis=%d tombstoneMillis=%d"
+          "Compaction times must not be negative: minLagMillis=%d tombstoneMillis=%d"
               .formatted(minLagMillis, tombstoneMillis));
     }
   }

@@ -17,7 +17,8 @@ public record DelayedAppend(String topic, long dueAtMillis, long number) {
     Objects.requireNonNull(topic, "topic");
     if (dueAtMillis < 0 || number < 0) {
       throw new IllegalArgumentException(
-          "a message is due at an instant from 0 on, not at %d (number %d)"
+          ("The due time and number of a delayed message must not be negative:"
+                  + " dueAtMillis=%d number=%d")
               .formatted(dueAtMillis, number));
     }
   }

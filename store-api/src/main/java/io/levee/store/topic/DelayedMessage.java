@@ -17,7 +17,7 @@ public record DelayedMessage(DelayedAppend append, TopicMessage message) {
     Objects.requireNonNull(append, "append");
     if (message.producerSequence().isPresent()) {
       throw new IllegalArgumentException(
-          "a delayed message has no number of its producer; give it an identity");
+          "A delayed message cannot have a producer sequence. Give it an identity instead.");
     }
   }
 }

@@ -38,14 +38,16 @@ public record GroupOptions(
         "maxInFlight must be 1 to 10,000, not",
         maxInFlight);
     require(
-        maxDeliveries >= 0, "maxDeliveries must be positive, or 0 for none, not", maxDeliveries);
+        maxDeliveries >= 0,
+        "maxDeliveries must be positive, or 0 for no limit, not",
+        maxDeliveries);
     require(
         deadLetterTopic.isEmpty() || maxDeliveries > 0,
-        "nothing would ever go to a dead-letter topic without maxDeliveries:",
-        deadLetterTopic);
+        "A dead-letter topic requires a delivery limit. Set maxDeliveries to use topic",
+        deadLetterTopic.orElse(""));
     require(
         backoffMillis.stream().allMatch(millis -> millis >= 0),
-        "a backoff is 0 or more, not",
+        "backoffMillis must not contain a negative delay:",
         backoffMillis);
   }
 

@@ -11,11 +11,11 @@ public record ProducerSequence(String producer, long sequence) {
 
   public ProducerSequence {
     if (producer.isEmpty()) {
-      throw new IllegalArgumentException("the name of a producer has at least one character");
+      throw new IllegalArgumentException("A producer name must not be empty");
     }
     if (sequence < 0) {
       throw new IllegalArgumentException(
-          "a sequence of producer %s is not negative: %d".formatted(producer, sequence));
+          "The sequence of producer %s must not be negative: %d".formatted(producer, sequence));
     }
   }
 

@@ -1,5 +1,10 @@
 package io.levee.store.topic;
 
+import static java.util.concurrent.TimeUnit.DAYS;
+import static java.util.concurrent.TimeUnit.HOURS;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -7,8 +12,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Appends for those whom nobody knows, such as the senders of a form, as often as the {@linkplain
@@ -59,7 +66,8 @@ public final class PublicAppender {
     if (messages > rate.messages()) {
       throw new StoreException(
           Code.TOPIC_RATE_EXCEEDED,
-          "%s, and never %d at once. Append in parts.".formatted(told(rate), messages));
+          "%s, so a batch of %d can never be accepted. Append smaller batches."
+              .formatted(rateExceeded(rate), messages));
     }
     Duration time = Duration.ofMillis(rate.perMillis());
     Instant now = clock.instant();
@@ -70,7 +78,7 @@ public final class PublicAppender {
       throw StoreException.retryAfter(
           waitMillis,
           Code.TOPIC_RATE_EXCEEDED,
-          "%s. Come again in %d ms.".formatted(told(rate), waitMillis));
+          "%s. Retry in %d ms.".formatted(rateExceeded(rate), waitMillis));
     }
     spentUntil = after;
   }
@@ -82,15 +90,31 @@ public final class PublicAppender {
     return spent.isAfter(most) ? most : spent;
   }
 
-  private String told(PublicRate rate) {
-    return "topic %s takes %d messages in %d ms from those whom nobody knows"
-        .formatted(topic.name(), rate.messages(), rate.perMillis());
+  private String rateExceeded(PublicRate rate) {
+    return "Rate limit exceeded for topic %s: anonymous clients may append %s per %s"
+        .formatted(
+            topic.name(),
+            rate.messages() == 1 ? "1 message" : rate.messages() + " messages",
+            period(rate.perMillis()));
+  }
+
+  /** The period in the largest unit that divides it: "minute", "90 seconds". */
+  private static String period(long millis) {
+    for (TimeUnit unit : List.of(DAYS, HOURS, MINUTES, SECONDS)) {
+      if (millis % unit.toMillis(1) == 0) {
+        long amount = millis / unit.toMillis(1);
+        String plural = unit.name().toLowerCase(Locale.ROOT);
+        return amount == 1 ? plural.substring(0, plural.length() - 1) : amount + " " + plural;
+      }
+    }
+    return millis + " ms";
   }
 
   private StoreException notPublic() {
     return new StoreException(
         Code.TOPIC_NOT_PUBLIC,
-        "topic %s is not open to those whom nobody knows. Give it a public rate."
+        ("Topic %s does not accept messages from anonymous clients. Set a public rate"
+                + " on the topic to allow them.")
             .formatted(topic.name()));
   }
 }

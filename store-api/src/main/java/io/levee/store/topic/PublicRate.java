@@ -12,7 +12,7 @@ public record PublicRate(long messages, long perMillis) {
   public PublicRate {
     if (messages < 1 || perMillis < 1) {
       throw new IllegalArgumentException(
-          "a public rate is of at least 1 message in 1 ms, not %d in %d ms"
+          "A public rate needs a positive message count and period, not %d messages per %d ms"
               .formatted(messages, perMillis));
     }
   }

@@ -84,7 +84,9 @@ final class PublisherTail implements Flow.Subscription, Runnable {
   @Override
   public synchronized void request(long count) {
     if (count <= 0) {
-      mistake = new IllegalArgumentException("a subscriber asks for 1 or more, not " + count);
+      mistake =
+          new IllegalArgumentException(
+              "A subscriber must request at least 1 message, not " + count);
     } else {
       requested = requested + count < 0 ? Long.MAX_VALUE : requested + count;
     }

@@ -25,7 +25,7 @@ public record Seek(From from, long offset) {
   public Seek {
     Objects.requireNonNull(from, "from");
     if (offset < 0) {
-      throw new IllegalArgumentException("a place has an offset of 0 or more, not " + offset);
+      throw new IllegalArgumentException("offset must not be negative: " + offset);
     }
   }
 

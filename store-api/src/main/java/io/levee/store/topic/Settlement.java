@@ -36,8 +36,9 @@ public record Settlement(Kind kind, OptionalLong delayMillis) {
     Objects.requireNonNull(kind, "kind");
     if (delayMillis.isPresent() && (kind != Kind.RETRY || delayMillis.getAsLong() < 0)) {
       throw new IllegalArgumentException(
-          "only a message that is given back has a delay, of 0 or more, not %s after %s"
-              .formatted(kind, delayMillis));
+          ("Only a RETRY settlement may have a delay, and it must not be negative:"
+                  + " kind=%s delayMillis=%d")
+              .formatted(kind, delayMillis.getAsLong()));
     }
   }
 

@@ -33,8 +33,10 @@ final class TailCursor {
     if (place.offset() > last) {
       throw new StoreException(
           Code.POSITION_OUT_OF_RANGE,
-          "topic %s ends with position %d, and those behind %d are asked for: it is not the topic that they were read from, or has lost them. Begin where that is right."
-              .formatted(topic.name(), last, place.offset()));
+          ("Cannot read topic %s after position %d: its last position is %d. The topic"
+                  + " was recreated or has lost messages, or the position is from another topic."
+                  + " Start at an existing position.")
+              .formatted(topic.name(), place.offset(), last));
     }
     return place;
   }
@@ -125,7 +127,8 @@ final class TailCursor {
     if (now.createdAtMillis() != createdAtMillis || now.last() < given) {
       throw new StoreException(
           Code.NOT_A_TOPIC,
-          "topic %s was dropped, and another one was made under its name.".formatted(topic.name()));
+          "Topic %s was dropped and recreated while it was being read. Subscribe again."
+              .formatted(topic.name()));
     }
   }
 

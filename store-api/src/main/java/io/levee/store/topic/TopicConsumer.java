@@ -69,7 +69,7 @@ public final class TopicConsumer implements AutoCloseable {
   public static TopicConsumer start(
       MessageStore store, ConsumerGroup group, int workers, DeliveryHandler handler) {
     if (workers < 1) {
-      throw new IllegalArgumentException("a consumer has 1 worker or more, not " + workers);
+      throw new IllegalArgumentException("workers must be at least 1, not " + workers);
     }
     TopicConsumer consumer = new TopicConsumer(store, group, workers, handler);
     consumer.workers.forEach(Thread::start);
@@ -231,12 +231,12 @@ public final class TopicConsumer implements AutoCloseable {
       return handler.handle(delivery, transaction);
     } catch (RuntimeException e) {
       boolean interrupted = e instanceof StoreException wait && wait.code() == Code.INTERRUPTED;
-      throw interrupted ? new IllegalStateException("the handler was interrupted", e) : e;
+      throw interrupted ? new IllegalStateException("The delivery handler was interrupted", e) : e;
     } catch (Throwable e) {
       if (e instanceof VirtualMachineError error && !(e instanceof StackOverflowError)) {
         throw error;
       }
-      throw new IllegalStateException("the handler threw " + e, e);
+      throw new IllegalStateException("The delivery handler threw " + e, e);
     }
   }
 

@@ -54,14 +54,14 @@ public record TopicMessage(
     headers =
         headers.isEmpty() ? Map.of() : Collections.unmodifiableSortedMap(new TreeMap<>(headers));
     if (identity.isPresent() && identity.get().isEmpty()) {
-      throw new IllegalArgumentException("an identity has at least one character");
+      throw new IllegalArgumentException("A message identity must not be empty");
     }
     if (deduplicationKey.isPresent() && deduplicationKey.get().isEmpty()) {
-      throw new IllegalArgumentException("a deduplication key has at least one byte");
+      throw new IllegalArgumentException("A deduplication key must not be empty");
     }
     if (deduplicationKey.isPresent() && producerSequence.isPresent()) {
       throw new IllegalArgumentException(
-          "a message is known by its sequence or by its deduplication key, not by both: "
+          "A message cannot have both a deduplication key and a producer sequence: "
               + producerSequence.get());
     }
   }

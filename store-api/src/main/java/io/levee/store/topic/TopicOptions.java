@@ -47,17 +47,21 @@ public record TopicOptions(
         || maxMessageBytes < 0
         || deduplicateMillis < 0) {
       throw new IllegalArgumentException(
-          "a limit of a topic is positive, or 0 for none: retainMillis=%d retainBytes=%d"
-                  .formatted(retainMillis, retainBytes)
-              + " retainMessages=%d maxMessageBytes=%d deduplicateMillis=%d"
-                  .formatted(retainMessages, maxMessageBytes, deduplicateMillis));
+          ("Topic limits must be positive, or 0 for no limit: retainMillis=%d"
+                  + " retainBytes=%d retainMessages=%d maxMessageBytes=%d deduplicateMillis=%d")
+              .formatted(
+                  retainMillis, retainBytes, retainMessages, maxMessageBytes, deduplicateMillis));
     }
     if (publicRate.isPresent()
         && (maxMessageBytes == 0 || deduplicateMillis > 0 || compaction.isPresent())) {
       throw new IllegalArgumentException(
-          "a topic with a public rate has a largest message, does not deduplicate and is not"
-              + " compacted: maxMessageBytes=%d deduplicateMillis=%d compaction=%s"
-                  .formatted(maxMessageBytes, deduplicateMillis, compaction));
+          ("A topic with a public rate must have a maximum message size and cannot use"
+                  + " deduplication or compaction: maxMessageBytes=%d deduplicateMillis=%d"
+                  + " compaction=%s")
+              .formatted(
+                  maxMessageBytes,
+                  deduplicateMillis,
+                  compaction.map(String::valueOf).orElse("none")));
     }
   }
 

@@ -27,7 +27,7 @@ public record DelayedRecord(TopicMessage message) {
   private static DelayedRecord read(FieldReader in) {
     List<TopicMessage> messages = PackedMessages.messages(in.rest().toArray());
     if (messages.isEmpty()) {
-      throw new IllegalArgumentException("the pack has no message");
+      throw new IllegalArgumentException("the message pack is empty");
     }
     return new DelayedRecord(messages.get(0));
   }

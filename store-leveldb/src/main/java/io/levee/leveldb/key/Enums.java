@@ -24,7 +24,7 @@ final class Enums {
       case 0 -> Kind.QUEUE;
       case 1 -> Kind.TOPIC;
       case 2 -> Kind.DEAD_LETTER_CHANNEL;
-      default -> throw new IllegalArgumentException("no kind of destination has number " + number);
+      default -> throw new IllegalArgumentException("unknown destination kind " + number);
     };
   }
 
@@ -42,7 +42,7 @@ final class Enums {
       case 0 -> BranchInfo.State.PREPARED;
       case 1 -> BranchInfo.State.FORCED_COMMIT;
       case 2 -> BranchInfo.State.FORCED_ROLLBACK;
-      default -> throw new IllegalArgumentException("no state of a branch has number " + number);
+      default -> throw new IllegalArgumentException("unknown XA branch state " + number);
     };
   }
 
@@ -82,7 +82,7 @@ final class Enums {
       case 11 -> BranchOperation.Kind.ACKNOWLEDGE_DELIVERY;
       case 12 -> BranchOperation.Kind.APPEND_LATER;
       case 13 -> BranchOperation.Kind.CANCEL_DELAYED;
-      default -> throw new IllegalArgumentException("no operation has number " + number);
+      default -> throw new IllegalArgumentException("unknown operation kind " + number);
     };
   }
 
@@ -100,7 +100,7 @@ final class Enums {
       case 0 -> Expiry.KEEP;
       case 1 -> Expiry.DISCARD;
       case 2 -> Expiry.DEAD_LETTER;
-      default -> throw new IllegalArgumentException("no expiry has number " + number);
+      default -> throw new IllegalArgumentException("unknown expiry policy " + number);
     };
   }
 }

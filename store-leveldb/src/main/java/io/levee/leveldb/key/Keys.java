@@ -45,7 +45,7 @@ public final class Keys {
   /** The destination that a dictionary key names. */
   public static Destination destinationOf(byte[] key) {
     if (key.length < 3 || key[1] < 0 || key[1] > 2) {
-      throw Seal.corrupt(key, "no such kind of destination");
+      throw Seal.corrupt(key, "unknown destination kind");
     }
     String name = new String(key, 2, key.length - 2, StandardCharsets.UTF_8);
     return new Destination(Enums.kind(key[1]), name);

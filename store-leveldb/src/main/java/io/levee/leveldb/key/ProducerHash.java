@@ -51,7 +51,7 @@ final class ProducerHash {
       digest.update(name.asBuffer());
       return Arrays.copyOf(digest.digest(), BYTES);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 }

@@ -99,7 +99,7 @@ public record PromiseRecord(
       case ACKNOWLEDGE_DELIVERY -> List.of(Bytes.wrap(Keys.inFlight(placeId, groupId, number)));
       case APPEND -> namesOf(messages());
       case APPEND_LATER, CANCEL_DELAYED -> keysOfDelayed();
-      default -> throw new IllegalArgumentException("no promise of this kind: " + kind);
+      default -> throw new IllegalArgumentException("unknown XA operation kind " + kind);
     };
   }
 

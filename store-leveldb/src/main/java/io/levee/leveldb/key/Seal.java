@@ -56,7 +56,7 @@ public final class Seal {
     try {
       return decoder.apply(new FieldReader(stored, 0, stored.length - SEAL_BYTES));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw corrupt(key, "its " + stored.length + " bytes cannot be read: " + e);
+      throw corrupt(key, "its " + stored.length + " bytes cannot be decoded: " + e);
     }
   }
 
@@ -64,12 +64,12 @@ public final class Seal {
   public static StoreException corrupt(byte[] key, String what) {
     return new StoreException(
         StoreException.Code.CORRUPT,
-        "the value of "
+        "The value of "
             + KeyText.key(key)
             + " is damaged: "
             + what
-            + ". Nothing was changed. Stop the store, keep a copy of its directory, and restore"
-            + " from a backup or remove what is damaged with the levee tool.");
+            + ". Nothing was changed. Stop the store and copy its directory, then run"
+            + " 'levee check' to list the damage, or restore a backup.");
   }
 
   static int checksum(byte[] key, byte[] value, int length) {

@@ -96,8 +96,8 @@ public record TopicRecord(
     if (position > last) {
       throw new StoreException(
           Code.POSITION_OUT_OF_RANGE,
-          "topic %s ends with position %d; who reads on behind %d would miss what comes."
-              .formatted(name, last, position));
+          "Position %d is past the end of topic %s: its last position is %d."
+              .formatted(position, name, last));
     }
   }
 

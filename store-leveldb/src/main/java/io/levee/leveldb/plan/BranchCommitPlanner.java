@@ -19,6 +19,7 @@ import io.levee.store.Position;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
+import java.time.Instant;
 import java.util.Optional;
 
 /** Ends a prepared branch: all that it promised, or nothing of it. */
@@ -116,7 +117,7 @@ final class BranchCommitPlanner {
       case DEAD_LETTER ->
           DeadLetterPlanner.giveUp(position, entry.get(), target, held.record().reason(), draft);
       case RESTORE -> DeadLetterPlanner.putBack(position, entry.get(), target, draft);
-      default -> throw new IllegalStateException("it holds no message: " + held);
+      default -> throw new IllegalStateException("Not a hold that moves a message: " + held);
     }
     return true;
   }
@@ -126,7 +127,10 @@ final class BranchCommitPlanner {
     return draft
         .image()
         .destination(id)
-        .orElseThrow(() -> Seal.corrupt(Keys.counters(id), "a prepared branch needs it"));
+        .orElseThrow(
+            () ->
+                Seal.corrupt(
+                    Keys.counters(id), "it is missing, but a prepared XA branch refers to it"));
   }
 
   /** Of a message that cannot be read the body may stay; else nobody could end the branch. */
@@ -147,7 +151,7 @@ final class BranchCommitPlanner {
     if (branch.record().state() == State.PREPARED) {
       throw new StoreException(
           Code.BRANCH_IN_DOUBT,
-          "the branch %s is prepared and nobody has ended it. Commit it or roll it back."
+          "Cannot forget XA branch %s: it is still in doubt. Commit it or roll it back."
               .formatted(intent.branch()));
     }
     draft.add(new BranchEnded(branch, Optional.empty()));
@@ -168,8 +172,12 @@ final class BranchCommitPlanner {
     if (branch.record().state() != State.PREPARED) {
       throw new StoreException(
           Code.BRANCH_FORCED,
-          "the branch %s was ended by an operator at %d: %s. Forget it."
-              .formatted(id, branch.record().endedAtMillis(), branch.record().state()));
+          ("XA branch %s was already %s heuristically by an operator at %s. Forget the"
+                  + " branch to remove its record.")
+              .formatted(
+                  id,
+                  branch.record().state() == State.FORCED_COMMIT ? "committed" : "rolled back",
+                  Instant.ofEpochMilli(branch.record().endedAtMillis())));
     }
     return branch;
   }
@@ -183,6 +191,8 @@ final class BranchCommitPlanner {
             () ->
                 new StoreException(
                     Code.UNKNOWN_BRANCH,
-                    "no branch %s is prepared here, or not any more.".formatted(id)));
+                    ("Unknown XA branch %s: it was never prepared in this store, or is already"
+                            + " completed.")
+                        .formatted(id)));
   }
 }

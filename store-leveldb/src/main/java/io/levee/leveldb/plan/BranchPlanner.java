@@ -68,7 +68,7 @@ final class BranchPlanner {
             branch -> {
               throw new StoreException(
                   Code.BRANCH_EXISTS,
-                  "the branch %s was prepared before; its state is %s."
+                  "Cannot prepare XA branch %s: it already exists in state %s. Use a new branch id."
                       .formatted(intent.branch(), branch.record().state()));
             });
     BranchPlanner planner = new BranchPlanner(draft);
@@ -150,7 +150,8 @@ final class BranchPlanner {
   private static StoreException notInBranch(Intent intent) {
     return new StoreException(
         Code.NOT_IN_BRANCH,
-        "a branch cannot promise %s; commit it in a transaction of its own."
+        ("The operation %s is not supported in an XA branch. Commit it in a local"
+                + " transaction.")
             .formatted(intent.getClass().getSimpleName()));
   }
 
@@ -169,7 +170,10 @@ final class BranchPlanner {
     if (stored.isPresent() || !first) {
       if (intent.onDuplicate() == OnDuplicate.REFUSE) {
         throw QueuePlanner.duplicate(
-            intent, stored.<Object>map(position -> position).orElse("this branch"));
+            intent,
+            stored
+                .map(position -> "the message at " + position)
+                .orElse("an earlier message of this XA branch"));
       }
       ContentPlanner.abandon(message.body(), draft);
       return;
@@ -225,7 +229,8 @@ final class BranchPlanner {
     if (place.kind() == Destination.Kind.TOPIC) {
       throw new StoreException(
           Code.WRONG_KIND,
-          "the message at %s lies in %s; a branch settles it for a subscription."
+          ("Cannot remove the message at %s from JMS topic %s in an XA branch. Settle it"
+                  + " for a subscription instead.")
               .formatted(position, place));
     }
   }

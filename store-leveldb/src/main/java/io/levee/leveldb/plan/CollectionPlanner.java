@@ -25,8 +25,7 @@ final class CollectionPlanner {
     CollectionTable collections = draft.image().collections();
     boolean exists = collections.find(intent.name()).isPresent();
     if (!exists) {
-      DestinationPlanner.checkLength(
-          "the name of a collection", Bytes.utf8(intent.name()), draft.limits());
+      DestinationPlanner.checkLength("collection name", Bytes.utf8(intent.name()), draft.limits());
       CollectionRecord record = CollectionRecord.empty(intent.name(), draft.nowMillis());
       draft.add(new CollectionDeclared(collections.nextId(), record));
     }
@@ -51,7 +50,7 @@ final class CollectionPlanner {
   /** The collection, if the item can be put there. */
   static int check(Intent.Put intent, Draft draft) {
     final int id = require(intent.collection(), draft);
-    DestinationPlanner.checkLength("the key of an item", intent.key(), draft.limits());
+    DestinationPlanner.checkLength("collection key", intent.key(), draft.limits());
     checkSize(intent, draft.limits());
     requireFree(id, intent.collection(), intent.key(), draft);
     return id;
@@ -68,15 +67,15 @@ final class CollectionPlanner {
 
   /** Refuses to change an item that a prepared branch holds. */
   private static void requireFree(int id, String collection, Bytes key, Draft draft) {
-    draft.requireFree(Keys.item(id, key), "the item " + key + " of collection " + collection);
+    draft.requireFree(Keys.item(id, key), "key " + key + " of collection " + collection);
   }
 
   private static void checkSize(Intent.Put intent, Limits limits) {
     if (intent.value().size() > limits.maxValueBytes()) {
       throw new StoreException(
           Code.VALUE_TOO_LARGE,
-          "the value for collection %s has %d bytes; the limit is %d."
-              .formatted(intent.collection(), intent.value().size(), limits.maxValueBytes()));
+          "Cannot store a value of %d bytes in collection %s: the limit is %d bytes."
+              .formatted(intent.value().size(), intent.collection(), limits.maxValueBytes()));
     }
   }
 
@@ -110,7 +109,8 @@ final class CollectionPlanner {
     if (!now.equals(intent.value())) {
       throw new StoreException(
           Code.CONFLICT,
-          "the value of %s in collection %s was changed by another transaction. Read it again."
+          ("Another transaction changed key %s of collection %s after this one read it."
+                  + " Retry the transaction.")
               .formatted(intent.key(), intent.collection()));
     }
     return id;
@@ -136,7 +136,7 @@ final class CollectionPlanner {
             () ->
                 new StoreException(
                     Code.UNKNOWN_COLLECTION,
-                    "no collection " + collection + " is declared. Declare it first."));
+                    "Collection " + collection + " is not declared. Declare it first."));
   }
 
   /** Whoever replaces an item has to know what it counts for. */

@@ -57,8 +57,9 @@ final class ContentPlanner {
     if (streamed.filter(is(content)).isEmpty() || !draft.takeContent(content.contentId())) {
       throw new StoreException(
           Code.CONTENT_NOT_READY,
-          content
-              + " is not a finished body of this store that no message has taken. Stream it again.");
+          ("Cannot use the streamed body %d: it is unfinished, was already used or"
+                  + " discarded, or belongs to another store. Stream the body again.")
+              .formatted(content.contentId()));
     }
     draft.add(new ContentTaken(content.contentId()));
     return new Placed(Bytes.EMPTY, content.contentId(), content.chunkBytes());
@@ -82,13 +83,14 @@ final class ContentPlanner {
     if (intent.ordinal() != streamed.chunkCount()) {
       throw new StoreException(
           Code.CONTENT_NOT_READY,
-          "chunk %d of the streamed body %d comes after %d chunks. Stream it again."
+          ("Chunk %d of the streamed body %d is out of order: expected chunk %d. Stream"
+                  + " the body again.")
               .formatted(intent.ordinal(), intent.contentId(), streamed.chunkCount()));
     }
     if (streamed.size() + intent.bytes().size() > draft.limits().maxBodyBytes()) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
-          "a streamed body has %d bytes and more; the limit is %d."
+          "Cannot stream a body of at least %d bytes: the limit is %d bytes."
               .formatted(streamed.size() + intent.bytes().size(), draft.limits().maxBodyBytes()));
     }
     draft.add(
@@ -100,7 +102,7 @@ final class ContentPlanner {
     if (intent.bytes().size() > draft.limits().maxBodyBytes()) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
-          "Cannot write a body of %d bytes: the limit is %d."
+          "Cannot write a body of %d bytes: the limit is %d bytes."
               .formatted(intent.bytes().size(), draft.limits().maxBodyBytes()));
     }
     Content content = intent.content();
@@ -160,6 +162,8 @@ final class ContentPlanner {
             () ->
                 new StoreException(
                     Code.CONTENT_NOT_READY,
-                    "the streamed body " + contentId + " is not open. Stream it again."));
+                    "The streamed body "
+                        + contentId
+                        + " is not open for writing. Stream the body again."));
   }
 }

@@ -87,7 +87,8 @@ final class DeadLetterPlanner {
       if (intent.target().get().kind() == Destination.Kind.DEAD_LETTER_CHANNEL) {
         throw new StoreException(
             Code.WRONG_KIND,
-            "the message at %s cannot be restored to %s, a dead-letter channel. Use deadLetter."
+            ("Cannot restore the message at %s to %s: the target is a dead-letter channel."
+                    + " Use deadLetter() instead.")
                 .formatted(intent.position(), intent.target().get()));
       }
       return draft.require(intent.target().get());
@@ -98,7 +99,8 @@ final class DeadLetterPlanner {
                 () ->
                     new StoreException(
                         Code.NO_ORIGIN,
-                        "the message at %s was not dead-lettered. Name a target."
+                        ("Cannot restore the message at %s to its origin: it was not dead-lettered."
+                                + " Specify a target.")
                             .formatted(intent.position())));
     return draft
         .image()
@@ -107,7 +109,8 @@ final class DeadLetterPlanner {
             () ->
                 new StoreException(
                     Code.NO_ORIGIN,
-                    "the message at %s came from %s, which is not declared any more. Name a target."
+                    ("Cannot restore the message at %s: its origin %s no longer exists. Specify a"
+                            + " target.")
                         .formatted(intent.position(), record.origin())));
   }
 

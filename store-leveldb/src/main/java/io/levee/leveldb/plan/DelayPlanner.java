@@ -37,8 +37,7 @@ final class DelayPlanner {
     TopicPlanner.checkAlone(id, message, draft);
     message
         .deduplicationKey()
-        .ifPresent(
-            key -> DestinationPlanner.checkLength("a deduplication key", key, draft.limits()));
+        .ifPresent(key -> DestinationPlanner.checkLength("deduplication key", key, draft.limits()));
   }
 
   private static void change(int id, ScheduleRecord schedule, Draft draft) {

@@ -40,8 +40,9 @@ final class DestinationPlanner {
     if (!existing.options().equals(options)) {
       throw new StoreException(
           Code.OPTIONS_DIFFER,
-          "%s is declared with %s, not with %s. Use the same options, or remove it first."
-              .formatted(existing.destination(), existing.options(), options));
+          ("Cannot declare %s with %s: it already exists with %s. Use the same options,"
+                  + " or remove it first.")
+              .formatted(existing.destination(), options, existing.options()));
     }
   }
 
@@ -51,12 +52,14 @@ final class DestinationPlanner {
     boolean singleLane = destination.kind() != Destination.Kind.QUEUE;
     if (singleLane && options.lanes() > 1) {
       throw new StoreException(
-          Code.WRONG_KIND, destination + " has one lane; only queues have more. Declare 1 lane.");
+          Code.WRONG_KIND,
+          "Cannot declare %s with %d lanes: only queues can have more than one lane."
+              .formatted(destination, options.lanes()));
     }
   }
 
   private static void checkName(String name, Limits limits) {
-    checkLength("the name of a destination", Bytes.utf8(name), limits);
+    checkLength("destination name", Bytes.utf8(name), limits);
   }
 
   /** Refuses a name that is too long; {@code what} says whose it is. */
@@ -65,7 +68,7 @@ final class DestinationPlanner {
       String start = name.toUtf8();
       throw new StoreException(
           Code.NAME_TOO_LONG,
-          "%s has %d bytes; the limit is %d. It starts with %s"
+          "The %s is %d bytes long: the limit is %d bytes. It starts with %s"
               .formatted(
                   what,
                   name.size(),
@@ -99,7 +102,8 @@ final class DestinationPlanner {
             branch -> {
               throw new StoreException(
                   Code.BRANCH_IN_DOUBT,
-                  "%s is needed by %d prepared branches, the first is %s. End them first."
+                  ("Cannot remove or purge %s while prepared XA branches use it (%d in total,"
+                          + " the first is %s). Commit them or roll them back first.")
                       .formatted(
                           destination.destination(),
                           branches.countNeeding(destination.id()),

@@ -163,7 +163,8 @@ public final class Draft implements WriteSet {
             branch -> {
               throw new StoreException(
                   StoreException.Code.BRANCH_IN_DOUBT,
-                  "%s is needed by the prepared branch %s. Wait for its outcome, or end it."
+                  ("Cannot remove %s: the prepared XA branch %s uses it. Retry after the branch"
+                          + " is committed or rolled back.")
                       .formatted(what, branch.record().id()));
             });
   }
@@ -172,8 +173,9 @@ public final class Draft implements WriteSet {
   static StoreException held(String what, BranchImage holder) {
     return new StoreException(
         StoreException.Code.MESSAGE_HELD,
-        "%s is held by the prepared branch %s. Wait for its outcome, or end it."
-            .formatted(what, holder.record().id()));
+        ("The prepared XA branch %s holds %s. Retry after the branch is committed or"
+                + " rolled back.")
+            .formatted(holder.record().id(), what));
   }
 
   /** Whether a message can be live there: what was purged is still stored, below the watermark. */
@@ -281,7 +283,8 @@ public final class Draft implements WriteSet {
     if (bytes > limits.maxPlannedBytes()) {
       throw new StoreException(
           StoreException.Code.TRANSACTION_TOO_LARGE,
-          "the transaction writes %d bytes and more; the limit is %d. Commit in parts."
+          ("The transaction would write at least %d bytes: the limit is %d bytes. Split"
+                  + " it into smaller transactions.")
               .formatted(bytes, limits.maxPlannedBytes()));
     }
   }

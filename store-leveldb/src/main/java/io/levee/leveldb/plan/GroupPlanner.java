@@ -29,8 +29,7 @@ final class GroupPlanner {
       throw exists(intent.topic(), intent.name());
     }
     if (!exists) {
-      DestinationPlanner.checkLength(
-          "the name of a group", Bytes.utf8(intent.name()), draft.limits());
+      DestinationPlanner.checkLength("group name", Bytes.utf8(intent.name()), draft.limits());
       checkDeadLetter(intent.topic(), intent.options(), draft);
       takeOverReader(id, intent, draft);
     }
@@ -41,7 +40,8 @@ final class GroupPlanner {
   static StoreException exists(String topic, String name) {
     return new StoreException(
         Code.GROUP_EXISTS,
-        "topic %s has a group %s. Use it, drop it, or take another name.".formatted(topic, name));
+        "Topic %s already has a group %s. Use it, drop it, or choose another name."
+            .formatted(topic, name));
   }
 
   private static void checkDeadLetter(String topic, GroupOptions options, Draft draft) {
@@ -52,7 +52,8 @@ final class GroupPlanner {
               if (target.equals(topic)) {
                 throw new StoreException(
                     Code.DEAD_LETTER_IS_THE_TOPIC,
-                    "topic %s cannot take the dead letters of its own group. Name another one."
+                    ("A group of topic %s cannot use the same topic for its dead letters. Choose"
+                            + " another topic.")
                         .formatted(topic));
               }
               draft.topics().require(target);
@@ -119,7 +120,7 @@ final class GroupPlanner {
       int id, String name, GroupImage group, long position, Draft draft) {
     draft.requireFree(
         Keys.inFlight(id, group.record().id(), position),
-        "the message at %d that group %s has handed out".formatted(position, name));
+        "the message at position %d, in flight in group %s".formatted(position, name));
   }
 
   /** Removes a group and all that it has in flight. */
@@ -156,7 +157,8 @@ final class GroupPlanner {
   private static StoreException lapsed(Intent.SettleDeliveries intent, long position) {
     return new StoreException(
         Code.DELIVERY_LAPSED,
-        "the message at %d of topic %s was settled, or group %s has handed it out again."
+        ("The delivery of position %d of topic %s is no longer valid: group %s has"
+                + " already settled or redelivered the message.")
             .formatted(position, intent.topic(), intent.group()));
   }
 

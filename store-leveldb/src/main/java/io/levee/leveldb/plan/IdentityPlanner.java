@@ -47,8 +47,7 @@ final class IdentityPlanner {
   }
 
   static void remember(Intent.Remember intent, Draft draft) {
-    DestinationPlanner.checkLength(
-        "the name of a producer", intent.identity().producer(), draft.limits());
+    DestinationPlanner.checkLength("producer name", intent.identity().producer(), draft.limits());
     advance(Optional.of(intent.identity()), draft);
     draft.outcome(Status.APPLIED, null);
   }

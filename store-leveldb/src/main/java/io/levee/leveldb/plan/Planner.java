@@ -134,7 +134,7 @@ public final class Planner {
     } else if (intent instanceof Intent.AbandonContent abandon) {
       ContentPlanner.abandon(abandon, draft);
     } else {
-      throw new IllegalStateException("no planner for " + intent);
+      throw new IllegalStateException("No planner for " + intent);
     }
   }
 }

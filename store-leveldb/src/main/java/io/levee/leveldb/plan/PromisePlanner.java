@@ -49,7 +49,7 @@ final class PromisePlanner {
     }
     if (intent instanceof Intent.Expect expect) {
       int id = CollectionPlanner.expect(expect, draft);
-      draft.requireUnwritten(Keys.item(id, expect.key()), "the item " + expect.key());
+      draft.requireUnwritten(Keys.item(id, expect.key()), "key " + expect.key());
       return Optional.of(PromiseRecord.item(Kind.EXPECT, id, expect.key()));
     }
     if (intent instanceof Intent.AdvanceReader read) {
@@ -126,7 +126,10 @@ final class PromisePlanner {
   private void requireNew(int id, String name) {
     if (!names.add(Bytes.wrap(Keys.topicIdentity(id, name)))) {
       throw new StoreException(
-          Code.IDENTITY_EXISTS, "the branch appends two messages called " + name + ".");
+          Code.IDENTITY_EXISTS,
+          "The XA branch appends two messages with identity "
+              + name
+              + ". Identities must be unique in a topic.");
     }
   }
 
@@ -149,7 +152,9 @@ final class PromisePlanner {
         draft.outcome(Status.APPLIED, null);
       }
       case CANCEL_DELAYED -> cancel(id, record, draft);
-      default -> throw new IllegalStateException("no promise of this kind: " + promised);
+      default ->
+          throw new IllegalStateException(
+              "Unsupported operation in a prepared XA branch: " + promised);
     }
   }
 

@@ -16,6 +16,7 @@ import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction.OnDuplicate;
+import java.time.Instant;
 import java.util.Optional;
 
 /** Messages in destinations: added at the end, removed, moved, counted, given another header. */
@@ -30,7 +31,7 @@ final class QueuePlanner {
     Optional<Position> stored = IdentityPlanner.stored(message.identity(), destination, draft);
     if (stored.isPresent()) {
       if (intent.onDuplicate() == OnDuplicate.REFUSE) {
-        throw duplicate(intent, stored.get());
+        throw duplicate(intent, "the message at " + stored.get());
       }
       ContentPlanner.abandon(message.body(), draft);
       draft.outcome(Status.DUPLICATE, stored.get());
@@ -55,11 +56,12 @@ final class QueuePlanner {
     draft.outcome(Status.APPLIED, position);
   }
 
-  static StoreException duplicate(Intent.Enqueue intent, Object place) {
+  static StoreException duplicate(Intent.Enqueue intent, String original) {
     return new StoreException(
         Code.DUPLICATE_ID,
-        "%s is stored in %s at %s. Give the message another identity, or keep the stored one."
-            .formatted(intent.message().identity().orElseThrow(), intent.destination(), place));
+        ("Duplicate message for %s: the identity %s is already used by %s. Use another identity,"
+                + " or enqueue with KEEP_STORED.")
+            .formatted(intent.destination(), intent.message().identity().orElseThrow(), original));
   }
 
   /** Refuses what {@code destination} does not take. */
@@ -67,41 +69,45 @@ final class QueuePlanner {
     if (destination.destination().kind() == Destination.Kind.DEAD_LETTER_CHANNEL) {
       throw new StoreException(
           Code.WRONG_KIND,
-          destination.destination()
-              + " takes messages that are given up on, not new ones. Use deadLetter.");
+          ("Cannot enqueue to %s: a dead-letter channel accepts only dead letters. Use"
+                  + " deadLetter() instead.")
+              .formatted(destination.destination()));
     }
     if (message.lane() >= destination.laneCount()) {
       throw new StoreException(
           Code.UNKNOWN_LANE,
-          "%s has %d lanes, and the message is for lane %d. Declare more lanes or use a lower one."
-              .formatted(destination.destination(), destination.laneCount(), message.lane()));
+          "Cannot enqueue to lane %d of %s: its highest lane is %d."
+              .formatted(message.lane(), destination.destination(), destination.laneCount() - 1));
     }
     Limits limits = draft.limits();
     if (message.header().size() > limits.maxHeaderBytes()
         || message.body().size() > limits.maxBodyBytes()) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
-          "a message for %s has a header of %d bytes and a body of %d; the limits are %d and %d."
+          ("The message for %s is too large: its header is %d bytes (limit %d) and its"
+                  + " body %d bytes (limit %d).")
               .formatted(
                   destination.destination(),
                   message.header().size(),
-                  message.body().size(),
                   limits.maxHeaderBytes(),
+                  message.body().size(),
                   limits.maxBodyBytes()));
     }
     message
         .identity()
         .ifPresent(
             identity ->
-                DestinationPlanner.checkLength(
-                    "the name of a producer", identity.producer(), limits));
+                DestinationPlanner.checkLength("producer name", identity.producer(), limits));
     if (destination.options().expiry() != Expiry.KEEP
         && message.expiresAtMillis() != 0
         && message.expiresAtMillis() <= draft.nowMillis()) {
       throw new StoreException(
           Code.ALREADY_EXPIRED,
-          "a message for %s expired at %d, and it is %d."
-              .formatted(destination.destination(), message.expiresAtMillis(), draft.nowMillis()));
+          "Cannot enqueue to %s: the message expired at %s, and the store's clock shows %s."
+              .formatted(
+                  destination.destination(),
+                  Instant.ofEpochMilli(message.expiresAtMillis()),
+                  Instant.ofEpochMilli(draft.nowMillis())));
     }
   }
 
@@ -123,7 +129,8 @@ final class QueuePlanner {
     if (intent.required()) {
       throw new StoreException(
           Code.MESSAGE_GONE,
-          "the message at %s is not there any more: it was taken before, and with it went its effects."
+          ("Cannot consume the message at %s: it was already consumed or removed. The"
+                  + " transaction was not applied.")
               .formatted(intent.position()));
     }
   }
@@ -143,7 +150,10 @@ final class QueuePlanner {
   static DestinationImage target(Intent.Move intent, Draft draft) {
     if (intent.target().kind() == Destination.Kind.DEAD_LETTER_CHANNEL) {
       throw new StoreException(
-          Code.WRONG_KIND, intent.target() + " takes messages with a reason. Use deadLetter.");
+          Code.WRONG_KIND,
+          ("Cannot move a message to %s: it is a dead-letter channel. Use deadLetter()"
+                  + " instead.")
+              .formatted(intent.target()));
     }
     return draft.require(intent.target());
   }
@@ -216,7 +226,7 @@ final class QueuePlanner {
     if (intent.header().size() > draft.limits().maxHeaderBytes()) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
-          "the new header of the message at %s has %d bytes; the limit is %d."
+          "The new header of the message at %s is %d bytes long: the limit is %d bytes."
               .formatted(position, intent.header().size(), draft.limits().maxHeaderBytes()));
     }
     long added = (long) intent.header().size() - entry.get().header().size();

@@ -29,11 +29,11 @@ final class ReaderPlanner {
     if (!now.equals(intent.from())) {
       throw new StoreException(
           Code.CONFLICT,
-          "reader %s of topic %s was moved by another transaction meanwhile. Read again."
+          ("Another transaction moved reader %s of topic %s after this one read from it."
+                  + " Retry the transaction.")
               .formatted(intent.name(), topic.name()));
     }
-    DestinationPlanner.checkLength(
-        "the name of a reader", Bytes.utf8(intent.name()), draft.limits());
+    DestinationPlanner.checkLength("reader name", Bytes.utf8(intent.name()), draft.limits());
     requireFree(intent.topicId(), intent.name(), topic, draft);
   }
 
@@ -46,8 +46,7 @@ final class ReaderPlanner {
     TopicRecord topic = draft.topics().require(intent.topicId());
     requireNoGroup(intent.topicId(), intent.name(), topic, draft);
     topic.requireInside(intent.to().orElse(0));
-    DestinationPlanner.checkLength(
-        "the name of a reader", Bytes.utf8(intent.name()), draft.limits());
+    DestinationPlanner.checkLength("reader name", Bytes.utf8(intent.name()), draft.limits());
     requireFree(intent.topicId(), intent.name(), topic, draft);
     boolean there = draft.topics().reader(intent.topicId(), intent.name()).isPresent();
     if (there || intent.to().isPresent()) {

@@ -24,8 +24,9 @@ final class RetainedPlanner {
     if (message.body() instanceof Content || size > draft.limits().maxRetainedBytes()) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
-          "the retained value for %s has %d bytes; the limit is %d, all in memory."
-              .formatted(intent.destination(), size, draft.limits().maxRetainedBytes()));
+          ("Cannot retain a value of %d bytes for %s: a retained value must be at most"
+                  + " %d bytes and must not be streamed.")
+              .formatted(size, intent.destination(), draft.limits().maxRetainedBytes()));
     }
     draft.add(new RetainedReplaced(destination.id(), Optional.of(new RetainedRecord(message))));
     draft.outcome(Status.APPLIED, null);

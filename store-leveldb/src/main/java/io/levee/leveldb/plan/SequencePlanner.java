@@ -28,8 +28,7 @@ final class SequencePlanner {
       return Optional.of(messages);
     }
     ProducerSequence first = messages.firstSequence().get();
-    DestinationPlanner.checkLength(
-        "the name of a producer", Bytes.utf8(first.producer()), draft.limits());
+    DestinationPlanner.checkLength("producer name", Bytes.utf8(first.producer()), draft.limits());
     draft.requireFree(Keys.topicProducer(id, first.producer()), "producer " + first.producer());
     Optional<TopicProducerRecord> known = draft.topics().producer(id, first.producer());
     if (known.isEmpty()) {
@@ -51,10 +50,10 @@ final class SequencePlanner {
     if (first.sequence() > last + 1) {
       throw new StoreException(
           Code.OUT_OF_ORDER_SEQUENCE,
-          "producer %s has appended up to sequence %d to topic %s, and comes with %d."
-                  .formatted(
-                      first.producer(), last, draft.topics().require(id).name(), first.sequence())
-              + " Append what is missing first.");
+          ("Producer %s sent sequence %d to topic %s, but the next expected sequence is"
+                  + " %d. Append the missing messages first.")
+              .formatted(
+                  first.producer(), first.sequence(), draft.topics().require(id).name(), last + 1));
     }
   }
 

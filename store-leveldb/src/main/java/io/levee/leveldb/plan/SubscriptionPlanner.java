@@ -32,11 +32,11 @@ final class SubscriptionPlanner {
 
   static void subscribe(Intent.Subscribe intent, Draft draft) {
     DestinationImage topic = requireTopic(intent.topic(), draft);
-    DestinationPlanner.checkLength("the name of a subscription", intent.name(), draft.limits());
+    DestinationPlanner.checkLength("subscription name", intent.name(), draft.limits());
     if (intent.data().size() > draft.limits().maxHeaderBytes()) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
-          "the data of the subscription %s of %s has %d bytes; the limit is %d."
+          "The data of subscription %s on %s is %d bytes long: the limit is %d bytes."
               .formatted(
                   intent.name().toUtf8(),
                   intent.topic(),
@@ -47,7 +47,7 @@ final class SubscriptionPlanner {
     if (former.isPresent() && !intent.replaces()) {
       throw new StoreException(
           Code.SUBSCRIPTION_EXISTS,
-          "%s has a subscription %s. Use it, or resubscribe to replace it."
+          "JMS topic %s already has a subscription %s. Use it, or resubscribe to replace it."
               .formatted(intent.topic(), intent.name().toUtf8()));
     }
     former.ifPresent(replaced -> requireNotNeeded(replaced, draft));
@@ -105,7 +105,8 @@ final class SubscriptionPlanner {
             branch -> {
               throw new StoreException(
                   Code.BRANCH_IN_DOUBT,
-                  "the prepared branch %s settles messages for the subscription %s of %s. End it first."
+                  ("The prepared XA branch %s settles messages for subscription %s on %s. Commit"
+                          + " it or roll it back first.")
                       .formatted(
                           branch.record().id(),
                           subscription.name().toUtf8(),
@@ -144,8 +145,7 @@ final class SubscriptionPlanner {
     draft.requireFree(position);
     if (subscription.isHeld(position.sequence())) {
       throw Draft.held(
-          "the message at %s of the subscription %s"
-              .formatted(position, subscription.name().toUtf8()),
+          "the message at %s for subscription %s".formatted(position, subscription.name().toUtf8()),
           draft.image().branches().holderOf(subscription, position.sequence()).orElseThrow());
     }
   }
@@ -201,7 +201,8 @@ final class SubscriptionPlanner {
   static DestinationImage requireTopic(Destination topic, Draft draft) {
     if (topic.kind() != Destination.Kind.TOPIC) {
       throw new StoreException(
-          Code.WRONG_KIND, topic + " is not a topic; only topics have subscriptions.");
+          Code.WRONG_KIND,
+          "Destination " + topic + " is not a JMS topic, so it cannot have subscriptions.");
     }
     return draft.require(topic);
   }

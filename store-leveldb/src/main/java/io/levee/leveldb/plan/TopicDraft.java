@@ -36,7 +36,7 @@ final class TopicDraft {
 
   /** The number of the topic of that name, or a refusal that says it. */
   int require(String name) {
-    return topics.find(name).orElseThrow(() -> notThere("no topic " + name + " exists."));
+    return topics.find(name).orElseThrow(() -> notThere("Topic " + name + " does not exist."));
   }
 
   private static StoreException notThere(String what) {
@@ -49,7 +49,7 @@ final class TopicDraft {
         .find(id)
         .filter(record -> !record.removed())
         .map(record -> changed.getOrDefault(id, record))
-        .orElseThrow(() -> notThere("the topic was dropped meanwhile."));
+        .orElseThrow(() -> notThere("The topic was dropped."));
   }
 
   /** The group of that name as it was before this transaction, or a refusal that says it. */
@@ -60,7 +60,7 @@ final class TopicDraft {
             () ->
                 new StoreException(
                     Code.NOT_A_GROUP,
-                    "topic %s has no group %s. Create it first."
+                    "Topic %s has no group %s. Create it first."
                         .formatted(require(topicId).name(), name)));
   }
 

@@ -44,10 +44,11 @@ final class TopicPlanner {
     boolean exists = topics.find(intent.name()).isPresent();
     if (exists && intent.absent()) {
       throw new StoreException(
-          Code.TOPIC_EXISTS, "there is a topic " + intent.name() + ". Drop it, or use it.");
+          Code.TOPIC_EXISTS,
+          "Topic " + intent.name() + " already exists. Use it, drop it, or choose another name.");
     }
     if (!exists) {
-      checkName("the name of a topic", intent.name(), draft);
+      checkName("topic name", intent.name(), draft);
       TopicRecord record = TopicRecord.empty(intent.name(), intent.options(), draft.nowMillis());
       draft.add(new TopicCreated(topics.nextId(), record));
     }
@@ -166,7 +167,7 @@ final class TopicPlanner {
       return OptionalLong.empty();
     }
     Bytes repeats = messages.deduplicationKey().get();
-    DestinationPlanner.checkLength("a deduplication key", repeats, draft.limits());
+    DestinationPlanner.checkLength("deduplication key", repeats, draft.limits());
     draft.requireFree(Keys.repetition(id, repeats), "the deduplication key " + repeats);
     Optional<RepetitionRecord> standing =
         standing(id, repeats, draft)
@@ -204,7 +205,8 @@ final class TopicPlanner {
     if (topic.last() != intent.position()) {
       throw new StoreException(
           Code.CONFLICT,
-          "topic %s ends with position %d, not with %d as was expected. Read what was added."
+          ("The last position of topic %s is %d, not the expected %d. Read the new"
+                  + " messages and retry the transaction.")
               .formatted(topic.name(), topic.last(), intent.position()));
     }
   }
@@ -217,8 +219,9 @@ final class TopicPlanner {
     if (size > max) {
       throw new StoreException(
           Code.TOPIC_MESSAGE_TOO_LARGE,
-          "a message for topic %s has %d bytes; it takes up to %d."
-              .formatted(topic.name(), size, max));
+          ("Cannot append a message of %d bytes to topic %s: its maximum message size is"
+                  + " %d bytes.")
+              .formatted(size, topic.name(), max));
     }
   }
 
@@ -227,27 +230,27 @@ final class TopicPlanner {
     TopicOptions options = after.options();
     long bytes = after.bytesEver() - before.bytesEver();
     long messages = after.last() - before.last();
-    if ((options.retainBytes() > 0 && bytes > options.retainBytes())
-        || (options.retainMessages() > 0 && messages > options.retainMessages())) {
-      throw new StoreException(
-          Code.TOPIC_RETAIN_EXCEEDED,
-          "the transaction appends %d messages of %d bytes to topic %s, which keeps %s. Commit in"
-                  .formatted(messages, bytes, after.name(), kept(options))
-              + " parts.");
-    }
+    checkRetention(after, bytes, options.retainBytes(), "byte");
+    checkRetention(after, messages, options.retainMessages(), "message");
   }
 
-  private static String kept(TopicOptions options) {
-    return (options.retainMessages() > 0 ? options.retainMessages() + " messages" : "any number")
-        + (options.retainBytes() > 0 ? " of " + options.retainBytes() + " bytes" : "");
+  private static void checkRetention(TopicRecord topic, long appended, long limit, String unit) {
+    if (limit > 0 && appended > limit) {
+      throw new StoreException(
+          Code.TOPIC_RETAIN_EXCEEDED,
+          ("Cannot append %d %ss to topic %s: its retention limit is %d %s."
+                  + " Append less in one transaction, or raise the limit.")
+              .formatted(appended, unit, topic.name(), limit, limit == 1 ? unit : unit + "s"));
+    }
   }
 
   private static void checkIdentities(
       int id, TopicRecord topic, List<Identified> identities, Draft draft) {
     Set<String> own = new HashSet<>();
     for (Identified identified : identities) {
-      checkName("the identity of a message", identified.name(), draft);
-      draft.requireFree(Keys.topicIdentity(id, identified.name()), "the name " + identified.name());
+      checkName("message identity", identified.name(), draft);
+      draft.requireFree(
+          Keys.topicIdentity(id, identified.name()), "the message identity " + identified.name());
       OptionalLong stored = identity(id, identified.name(), draft);
       boolean held = stored.isPresent() && stored.getAsLong() >= topic.first();
       if (held || !own.add(identified.name())) {
@@ -255,9 +258,10 @@ final class TopicPlanner {
         throw new StoreException(
             Code.IDENTITY_EXISTS,
             position == DelayedIdentityRecord.POSITION
-                ? "topic %s will have a message %s, which is delayed."
+                ? "Topic %s already has a delayed message with identity %s. Use another identity."
                     .formatted(topic.name(), identified.name())
-                : "topic %s holds a message %s at position %d."
+                : ("Topic %s already has a message with identity %s, at position %d. Use another"
+                        + " identity.")
                     .formatted(topic.name(), identified.name(), position));
       }
     }

@@ -22,7 +22,8 @@ final class ModelAppend implements Appended {
 
   private void requireCommitted() {
     if (positions.isEmpty() && repeated.isEmpty()) {
-      throw new IllegalStateException("not committed");
+      throw new IllegalStateException(
+          "The append has no position until its transaction is committed");
     }
   }
 

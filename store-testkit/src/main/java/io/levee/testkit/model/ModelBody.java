@@ -30,7 +30,12 @@ final class ModelBody extends InputStream {
             .state()
             .find(position)
             .map(ModelMessage::body)
-            .orElseThrow(() -> new IOException("the message at " + position + " is gone"));
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "The message at "
+                            + position
+                            + " was removed while its body was being read"));
     if (offset == body.size()) {
       return -1;
     }

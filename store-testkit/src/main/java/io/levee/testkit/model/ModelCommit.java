@@ -553,7 +553,10 @@ final class ModelCommit {
     return message
         .origin()
         .flatMap(origin -> state.find(origin.destination()))
-        .orElseThrow(() -> new StoreException(NO_ORIGIN, message.position().toString()));
+        .orElseThrow(
+            () ->
+                new StoreException(
+                    NO_ORIGIN, "The message at " + message.position() + " has no origin"));
   }
 
   private boolean isTooLate(ModelDestination destination, Message message) {
@@ -572,7 +575,7 @@ final class ModelCommit {
 
   static void refuseUnless(boolean granted, StoreException.Code code, Object subject) {
     if (!granted) {
-      throw new StoreException(code, String.valueOf(subject));
+      throw new StoreException(code, "The model refused the operation on " + subject);
     }
   }
 }

@@ -21,7 +21,9 @@ final class ModelContentWriter implements ContentWriter {
   public void write(byte[] more, int offset, int length) {
     model.state();
     if (bytes.size() + length > model.limits().maxBodyBytes()) {
-      throw new StoreException(MESSAGE_TOO_LARGE, bytes.size() + length + " bytes");
+      throw new StoreException(
+          MESSAGE_TOO_LARGE,
+          "Cannot stream a body of at least " + (bytes.size() + length) + " bytes");
     }
     bytes.write(more, offset, length);
   }

@@ -39,7 +39,7 @@ final class ModelDeadLetters implements DeadLetters {
 
   private static Page<DeadLetter> page(Stream<DeadLetter> letters, long after, int limit) {
     if (limit < 1 || limit > 100_000) {
-      throw new IllegalArgumentException("limit " + limit);
+      throw new IllegalArgumentException("limit must be 1 to 100,000, not " + limit);
     }
     return ModelPages.page(letters, l -> l.message().position().sequence(), after, limit);
   }

@@ -44,7 +44,7 @@ final class ModelDtx implements DtxStore {
   private Vote prepare(
       ModelState next, BranchId branch, List<ModelTransaction.Operation> operations) {
     if (next.find(branch).isPresent()) {
-      throw new StoreException(BRANCH_EXISTS, branch.toString());
+      throw new StoreException(BRANCH_EXISTS, "XA branch " + branch + " already exists");
     }
     ModelPrepare prepare = new ModelPrepare(next, model);
     for (ModelTransaction.Operation operation : operations) {
@@ -126,7 +126,9 @@ final class ModelDtx implements DtxStore {
   private ModelBranch end(ModelState next, BranchId id, Optional<State> remembered) {
     ModelBranch branch = require(next, id);
     if (branch.state() != State.PREPARED) {
-      throw new StoreException(BRANCH_FORCED, id + " is " + branch.state());
+      throw new StoreException(
+          BRANCH_FORCED,
+          "XA branch " + id + " was already completed heuristically: " + branch.state());
     }
     next.branches.remove(branch.number());
     remembered.ifPresent(
@@ -135,7 +137,9 @@ final class ModelDtx implements DtxStore {
   }
 
   private static ModelBranch require(ModelState state, BranchId id) {
-    return state.find(id).orElseThrow(() -> new StoreException(UNKNOWN_BRANCH, id.toString()));
+    return state
+        .find(id)
+        .orElseThrow(() -> new StoreException(UNKNOWN_BRANCH, "Unknown XA branch " + id));
   }
 
   @Override
@@ -144,7 +148,7 @@ final class ModelDtx implements DtxStore {
         next -> {
           ModelBranch branch = require(next, id);
           if (branch.state() == State.PREPARED) {
-            throw new StoreException(BRANCH_IN_DOUBT, id.toString());
+            throw new StoreException(BRANCH_IN_DOUBT, "XA branch " + id + " is still in doubt");
           }
           return next.branches.remove(branch.number());
         });
@@ -191,7 +195,7 @@ final class ModelDtx implements DtxStore {
 
   private static <T> Page<T> page(Stream<T> all, Function<T, Long> place, long after, int limit) {
     if (limit < 1 || limit > 100_000) {
-      throw new IllegalArgumentException("limit " + limit);
+      throw new IllegalArgumentException("limit must be 1 to 100,000, not " + limit);
     }
     return ModelPages.page(all, place::apply, after, limit);
   }

@@ -44,7 +44,7 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
   @Override
   public Deliveries poll(int limit, long timeoutMillis) {
     if (limit < 1 || limit > GroupOptions.MAX_IN_FLIGHT) {
-      throw new IllegalArgumentException("limit " + limit);
+      throw new IllegalArgumentException("limit must be 1 to 10,000, not " + limit);
     }
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     while (true) {

@@ -14,6 +14,7 @@ import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Outcome;
+import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import io.levee.store.topic.DelayedAppend;
 import io.levee.store.topic.DelayedMessage;
@@ -182,7 +183,7 @@ final class ModelPrepare {
   }
 
   void refuse(String operation) {
-    ModelCommit.refuseUnless(false, NOT_IN_BRANCH, operation);
+    throw new StoreException(NOT_IN_BRANCH, operation + " is not supported in an XA branch");
   }
 
   private void promise(BranchOperation operation, Function<ModelCommit, Outcome> keeping) {

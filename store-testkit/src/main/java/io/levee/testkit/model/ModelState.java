@@ -70,7 +70,10 @@ final class ModelState {
 
   ModelDestination require(Destination destination) {
     return find(destination)
-        .orElseThrow(() -> new StoreException(UNKNOWN_DESTINATION, destination.toString()));
+        .orElseThrow(
+            () ->
+                new StoreException(
+                    UNKNOWN_DESTINATION, "Destination " + destination + " does not exist"));
   }
 
   NavigableMap<Bytes, Bytes> collection(String name) {
@@ -122,20 +125,22 @@ final class ModelState {
 
   void requireFree(Position position) {
     if (isHeld(position)) {
-      throw new StoreException(MESSAGE_HELD, position.toString());
+      throw new StoreException(
+          MESSAGE_HELD, "A prepared XA branch holds the message at " + position);
     }
   }
 
   void requireFree(Destination topic, Bytes subscription, long sequence) {
     if (isHeld(topic, subscription, sequence)) {
-      throw new StoreException(MESSAGE_HELD, topic + " " + sequence);
+      throw new StoreException(
+          MESSAGE_HELD, "A prepared XA branch holds message " + sequence + " of " + topic);
     }
   }
 
   /** Refuses to let a destination go that a branch needs. */
   void requireNoBranch(Destination destination) {
     if (promises().anyMatch(promise -> promise.needs(destination))) {
-      throw new StoreException(BRANCH_IN_DOUBT, destination.toString());
+      throw new StoreException(BRANCH_IN_DOUBT, "A prepared XA branch uses " + destination);
     }
   }
 
@@ -144,7 +149,7 @@ final class ModelState {
    */
   void requireFree(Object... key) {
     if (isHeld(List.of(key))) {
-      throw new StoreException(MESSAGE_HELD, List.of(key).toString());
+      throw new StoreException(MESSAGE_HELD, "A prepared XA branch holds " + List.of(key));
     }
   }
 
@@ -153,7 +158,7 @@ final class ModelState {
     if (promises()
         .filter(promise -> promise.operation().kind() != BranchOperation.Kind.EXPECT)
         .anyMatch(promise -> promise.keys().contains(List.of(key)))) {
-      throw new StoreException(MESSAGE_HELD, List.of(key).toString());
+      throw new StoreException(MESSAGE_HELD, "A prepared XA branch holds " + List.of(key));
     }
   }
 
@@ -164,7 +169,7 @@ final class ModelState {
   /** Refuses to let a collection go, or a topic that keeps its messages, that a branch needs. */
   void requireUnneeded(boolean collection, String name) {
     if (promises().anyMatch(promise -> promise.needs(collection, name))) {
-      throw new StoreException(BRANCH_IN_DOUBT, name);
+      throw new StoreException(BRANCH_IN_DOUBT, "A prepared XA branch uses " + name);
     }
   }
 

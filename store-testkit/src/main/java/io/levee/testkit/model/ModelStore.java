@@ -100,7 +100,7 @@ public final class ModelStore implements MessageStore {
   public DestinationInfo declare(
       Destination destination, DestinationOptions options, CommitDurability durability) {
     if (Bytes.utf8(destination.name()).size() > limits.maxNameBytes()) {
-      throw new StoreException(NAME_TOO_LONG, destination.toString());
+      throw new StoreException(NAME_TOO_LONG, "The name of " + destination + " is too long");
     }
     return change(next -> declare(next, destination, options));
   }
@@ -110,13 +110,15 @@ public final class ModelStore implements MessageStore {
     ModelDestination found = next.destinations.get(destination);
     if (found == null) {
       if (destination.kind() != Destination.Kind.QUEUE && options.lanes() > 1) {
-        throw new StoreException(WRONG_KIND, destination + " with " + options);
+        throw new StoreException(
+            WRONG_KIND, "Cannot declare " + destination + " with " + options.lanes() + " lanes");
       }
       next.lastDestinationId++;
       found = new ModelDestination(destination, next.lastDestinationId, options);
       next.destinations.put(destination, found);
     } else if (!found.options.equals(options)) {
-      throw new StoreException(OPTIONS_DIFFER, destination + " has " + found.options);
+      throw new StoreException(
+          OPTIONS_DIFFER, "Destination " + destination + " already exists with " + found.options);
     }
     return found.info(next);
   }
@@ -176,7 +178,8 @@ public final class ModelStore implements MessageStore {
     ModelState now = state();
     ModelDestination browsed = now.require(destination);
     if (request.lane() >= browsed.options.lanes()) {
-      throw new StoreException(UNKNOWN_LANE, destination + " lane " + request.lane());
+      throw new StoreException(
+          UNKNOWN_LANE, "Destination " + destination + " has no lane " + request.lane());
     }
     return ModelPages.page(
         browsed.messages.values().stream()
@@ -194,7 +197,7 @@ public final class ModelStore implements MessageStore {
   @Override
   public Optional<Bytes> readChunk(Position position, long offset) {
     if (offset < 0) {
-      throw new IllegalArgumentException("offset " + offset);
+      throw new IllegalArgumentException("offset must not be negative: " + offset);
     }
     return state()
         .find(position)
@@ -329,7 +332,7 @@ public final class ModelStore implements MessageStore {
     committer.shutdown();
     try {
       if (!committer.awaitTermination(1, TimeUnit.MINUTES)) {
-        throw new IllegalStateException("a commit of the model does not end");
+        throw new IllegalStateException("A commit of the model did not finish within one minute");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -393,7 +396,7 @@ public final class ModelStore implements MessageStore {
     try {
       return new Begun<T>().completeAsync(() -> apply(work), committer);
     } catch (RejectedExecutionException e) {
-      throw new StoreException(STORE_CLOSED, "the model was closed meanwhile", e);
+      throw new StoreException(STORE_CLOSED, "The model is closed", e);
     }
   }
 
@@ -433,12 +436,12 @@ public final class ModelStore implements MessageStore {
       return future.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StoreException(INTERRUPTED, "while waiting for the model", e);
+      throw new StoreException(INTERRUPTED, "Interrupted while waiting for the model", e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof StoreException refusal) {
         throw refusal;
       }
-      throw new IllegalStateException("the model is broken", e);
+      throw new IllegalStateException("A commit of the model failed unexpectedly", e);
     }
   }
 
@@ -465,6 +468,6 @@ public final class ModelStore implements MessageStore {
   }
 
   private static StoreException closedStore() {
-    return new StoreException(STORE_CLOSED, "the model was closed");
+    return new StoreException(STORE_CLOSED, "The model is closed");
   }
 }

@@ -47,12 +47,13 @@ final class ModelSubscriptions implements Subscriptions {
         next -> {
           ModelDestination found = next.require(topic);
           if (!found.isTopic()) {
-            throw new StoreException(WRONG_KIND, topic.toString());
+            throw new StoreException(WRONG_KIND, "Destination " + topic + " is not a JMS topic");
           }
           ModelCommit.refuseUnless(name.size() <= limits.maxNameBytes(), NAME_TOO_LONG, name);
           ModelCommit.refuseUnless(data.size() <= limits.maxHeaderBytes(), MESSAGE_TOO_LARGE, name);
           if (!replaces && found.subscriptions.containsKey(name)) {
-            throw new StoreException(SUBSCRIPTION_EXISTS, name + " on " + topic);
+            throw new StoreException(
+                SUBSCRIPTION_EXISTS, "JMS topic " + topic + " already has a subscription " + name);
           }
           if (found.subscriptions.containsKey(name)) {
             requireNotNeeded(next, found, name);
@@ -77,7 +78,9 @@ final class ModelSubscriptions implements Subscriptions {
 
   private static void requireNotNeeded(ModelState state, ModelDestination topic, Bytes name) {
     if (state.needing(topic.destination, name).isPresent()) {
-      throw new StoreException(BRANCH_IN_DOUBT, name + " on " + topic.destination);
+      throw new StoreException(
+          BRANCH_IN_DOUBT,
+          "A prepared XA branch uses subscription " + name + " on " + topic.destination);
     }
   }
 

@@ -259,7 +259,7 @@ final class ModelTopic {
 
   private static List<StoredTopicMessage> page(List<StoredTopicMessage> wanted, int limit) {
     if (limit < 1 || limit > 100_000) {
-      throw new IllegalArgumentException("limit " + limit);
+      throw new IllegalArgumentException("limit must be 1 to 100,000, not " + limit);
     }
     List<StoredTopicMessage> page = new ArrayList<>();
     for (StoredTopicMessage message : wanted) {

@@ -68,7 +68,7 @@ record ModelTopicView(ModelStore model, String name) implements Topic {
   @Override
   public boolean cancel(DelayedAppend delayed) {
     if (!delayed.topic().equals(name)) {
-      throw new IllegalArgumentException(delayed + " and topic " + name);
+      throw new IllegalArgumentException(delayed + " does not belong to topic " + name);
     }
     StoreTransaction transaction = model.begin();
     transaction.cancel(delayed);
@@ -135,7 +135,7 @@ record ModelTopicView(ModelStore model, String name) implements Topic {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     while ((visibility == Visibility.DURABLE ? topic().durable : topic().last) <= position) {
       if (Thread.interrupted()) {
-        throw new StoreException(INTERRUPTED, "while waiting for the model");
+        throw new StoreException(INTERRUPTED, "Interrupted while waiting for the model");
       }
       if (System.nanoTime() >= deadline) {
         return false;

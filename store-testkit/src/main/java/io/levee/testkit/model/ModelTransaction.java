@@ -93,7 +93,9 @@ final class ModelTransaction implements StoreTransaction {
   @Override
   public void deadLetter(Position position, String channel, String reason) {
     if (reason.length() > MAX_REASON_CHARACTERS) {
-      throw new IllegalArgumentException("a reason of " + reason.length() + " characters");
+      throw new IllegalArgumentException(
+          "The reason must be at most %d characters long, not %d"
+              .formatted(MAX_REASON_CHARACTERS, reason.length()));
     }
     Destination target = Destination.deadLetterChannel(channel);
     add(
@@ -172,7 +174,7 @@ final class ModelTransaction implements StoreTransaction {
   @Override
   public Appended append(String topic, List<TopicMessage> messages) {
     if (messages.isEmpty()) {
-      throw new IllegalArgumentException("nothing to append");
+      throw new IllegalArgumentException("messages must not be empty");
     }
     count(messages.stream().mapToLong(TopicMessage::size).sum());
     ModelAppend appended = new ModelAppend();
@@ -291,7 +293,7 @@ final class ModelTransaction implements StoreTransaction {
   /** Ends the transaction; answers what is to be promised. */
   List<Operation> endForPrepare(ModelStore owner) {
     if (owner != model) {
-      throw new IllegalArgumentException("a transaction of another model");
+      throw new IllegalArgumentException("The transaction belongs to another model");
     }
     checkOpen();
     committed = true;
@@ -304,7 +306,10 @@ final class ModelTransaction implements StoreTransaction {
   private void count(long moreBytes) {
     bytes += moreBytes;
     if (bytes > model.limits().maxTransactionBytes()) {
-      throw new StoreException(StoreException.Code.TRANSACTION_TOO_LARGE, bytes + " bytes");
+      throw new StoreException(
+          StoreException.Code.TRANSACTION_TOO_LARGE,
+          "The transaction of %d bytes exceeds the limit of %d bytes"
+              .formatted(bytes, model.limits().maxTransactionBytes()));
     }
   }
 
@@ -316,7 +321,10 @@ final class ModelTransaction implements StoreTransaction {
   private void checkOpen() {
     if (committed || rolledBack) {
       throw new StoreException(
-          StoreException.Code.TRANSACTION_ENDED, committed ? "committed" : "rolled back");
+          StoreException.Code.TRANSACTION_ENDED,
+          committed
+              ? "The transaction was already committed"
+              : "The transaction was already rolled back");
     }
   }
 }

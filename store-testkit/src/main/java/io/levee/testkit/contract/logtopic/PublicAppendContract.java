@@ -52,7 +52,8 @@ public abstract class PublicAppendContract extends LogContractCase {
     comes("1", "2", "3");
     assertThat(refused("x").retryAfterMillis()).hasValue(20_000);
     assertThat(refused("x", "x").retryAfterMillis()).hasValue(40_000);
-    assertThat(refused("x")).hasMessageContaining("signups takes 3 messages in 60000 ms");
+    assertThat(refused("x"))
+        .hasMessageContaining("topic signups: anonymous clients may append 3 messages per minute");
 
     clock.advance(Duration.ofMillis(19_999));
     assertThat(refused("x").retryAfterMillis()).hasValue(1);
