@@ -4,23 +4,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * The kind and name of a place that messages are kept in.
+ * Identifies a queue, a JMS topic or a dead-letter channel by kind and name. Log topics are not
+ * destinations; see {@link MessageStore#topics}.
  *
- * <p>Names are any text of at least one character, up to the store's limit; no character has a
- * meaning. A queue and a topic may bear the same name.
+ * <p>A name is any non-empty text up to the store's length limit, and no character has a special
+ * meaning. A queue and a topic may have the same name.
  *
- * @param kind what it is
- * @param name what it is called
+ * @param kind the kind of destination
+ * @param name its name
  */
 public record Destination(Kind kind, String name) implements Comparable<Destination> {
 
-  /** What a destination is. */
+  /** The kinds of destination. */
   public enum Kind {
-    /** Each message is taken by one acknowledgement. */
+    /** A queue: one acknowledgement removes a message. */
     QUEUE,
-    /** Each message is kept until every subscription has settled it. */
+    /** A JMS topic: a message is kept until every subscription has settled it. */
     TOPIC,
-    /** A queue of messages that were given up on, each with its origin and the reason. */
+    /** A queue of dead letters, each stored with its origin and the reason. */
     DEAD_LETTER_CHANNEL
   }
 
@@ -36,17 +37,17 @@ public record Destination(Kind kind, String name) implements Comparable<Destinat
     }
   }
 
-  /** The queue called {@code name}. */
+  /** Returns the queue with this name. */
   public static Destination queue(String name) {
     return new Destination(Kind.QUEUE, name);
   }
 
-  /** The topic called {@code name}. */
+  /** Returns the JMS topic with this name. */
   public static Destination topic(String name) {
     return new Destination(Kind.TOPIC, name);
   }
 
-  /** The dead-letter channel called {@code name}. */
+  /** Returns the dead-letter channel with this name. */
   public static Destination deadLetterChannel(String name) {
     return new Destination(Kind.DEAD_LETTER_CHANNEL, name);
   }

@@ -4,20 +4,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A message as it is given to the store: bytes that the store keeps and does not read.
+ * A message to be stored. The store treats its header and body as opaque bytes.
  *
- * @param header what a reader needs before the body; always read together with the position
- * @param body the payload, in memory or streamed into the store before
- * @param identity the producer's name for it, if it has one
- * @param expiresAtMillis when it expires, in milliseconds since the epoch; 0 for never
- * @param lane the priority lane, 0 to the destination's lanes less one
+ * @param header the data a reader needs before the body; always read together with the position
+ * @param body the payload, either in memory or already streamed into the store
+ * @param identity the producer's id for the message, if any
+ * @param expiresAtMillis the expiry time in milliseconds since the epoch, or 0 for never
+ * @param lane the priority lane, from 0 to the destination's lane count minus one
  */
 public record Message(
     Bytes header, Body body, Optional<MessageIdentity> identity, long expiresAtMillis, int lane) {
 
   /** The payload of a message. */
   public sealed interface Body permits Inline, Content {
-    /** How many bytes. */
+    /** Returns the size in bytes. */
     long size();
   }
 
@@ -51,27 +51,27 @@ public record Message(
     }
   }
 
-  /** A message that never expires, in lane 0, without an identity. */
+  /** Creates a message in lane 0 with no expiry and no identity. */
   public static Message of(Bytes header, Bytes body) {
     return new Message(header, new Inline(body), Optional.empty(), 0, 0);
   }
 
-  /** The same for a payload that was streamed into the store. */
+  /** Like {@link #of(Bytes, Bytes)}, for a payload that was streamed into the store. */
   public static Message of(Bytes header, Content content) {
     return new Message(header, content, Optional.empty(), 0, 0);
   }
 
-  /** The same under the producer's name for it. */
+  /** Returns a copy with the given identity. */
   public Message withIdentity(MessageIdentity identity) {
     return new Message(header, body, Optional.of(identity), expiresAtMillis, lane);
   }
 
-  /** The same with an expiry in milliseconds since the epoch; 0 for never. */
+  /** Returns a copy with the given expiry time in milliseconds since the epoch, or 0 for never. */
   public Message expiringAt(long expiresAtMillis) {
     return new Message(header, body, identity, expiresAtMillis, lane);
   }
 
-  /** The same in another lane. */
+  /** Returns a copy in the given lane. */
   public Message inLane(int lane) {
     return new Message(header, body, identity, expiresAtMillis, lane);
   }

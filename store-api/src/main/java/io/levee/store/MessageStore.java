@@ -9,34 +9,37 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * A durable store of messages in destinations.
+ * A durable, transactional message store. Declare a {@link Destination}, write to it in a
+ * {@linkplain #begin transaction}, and read it with {@link #browse}.
  *
- * <p>All methods may be called from any thread. What a call reads is a committed state; a message
- * is seen by readers only after its commit has the durability that was asked for. After a write
- * with an unknown outcome every call but {@link #status}, {@link #metrics} and {@link #close} is
- * refused with {@code STORE_FAILED}, after {@link #close} with {@code STORE_CLOSED}.
+ * <p>All methods are thread-safe. Reads return committed state, and a message becomes visible only
+ * once its commit has reached the requested durability.
+ *
+ * <p>After a write with an unknown outcome, every call except {@link #status}, {@link #metrics} and
+ * {@link #close} throws {@code STORE_FAILED}. After {@link #close}, calls throw {@code
+ * STORE_CLOSED}.
  */
 public interface MessageStore extends AutoCloseable {
 
   /**
-   * Declares a destination, durably. Declaring it again with the same options does nothing.
+   * Declares a destination durably. Declaring it again with the same options has no effect.
    *
-   * <p>A channel that {@code options} name for what expires need not be declared: it is, with the
-   * default options, when the first message goes there.
+   * <p>If {@code options} name a dead-letter channel for expired messages, that channel need not
+   * exist yet. It is declared with the default options when the first message is moved there.
    *
-   * @throws StoreException {@code OPTIONS_DIFFER} when it exists with other options, {@code
-   *     NAME_TOO_LONG}, {@code WRONG_KIND} for more than one lane of what is not a queue, {@code
-   *     DISK_RESERVE}
+   * @throws StoreException {@code OPTIONS_DIFFER} if it exists with other options, {@code
+   *     NAME_TOO_LONG}, {@code WRONG_KIND} if a destination other than a queue has more than one
+   *     lane, {@code DISK_RESERVE}
    */
   default DestinationInfo declare(Destination destination, DestinationOptions options) {
     return declare(destination, options, CommitDurability.SYNC);
   }
 
   /**
-   * Declares a destination as {@link #declare(Destination, DestinationOptions)} does, as durably as
-   * is asked for. After a buffered declaration a power cut may take the destination as long as
-   * nothing synced was committed since; what is stored in it comes later, and so never without it.
-   * Declaring it again makes it no more durable; {@link #flush} does.
+   * Like {@link #declare(Destination, DestinationOptions)}, with the given durability. A power
+   * failure can lose a buffered declaration until the next synced commit. Messages are written
+   * after the declaration, so they never survive without it. Declaring the destination again does
+   * not sync it; {@link #flush} does.
    */
   DestinationInfo declare(
       Destination destination, DestinationOptions options, CommitDurability durability);
@@ -47,40 +50,41 @@ public interface MessageStore extends AutoCloseable {
   }
 
   /**
-   * Removes a destination with its messages, subscriptions and retained value, durably and at once;
-   * disk space is given back in the background. Dead letters that came from it stay.
+   * Removes a destination with its messages, subscriptions and retained value, durably and
+   * immediately. Disk space is reclaimed in the background. Dead letters that came from it are
+   * kept.
    *
-   * @return whether there was one
-   * @throws StoreException {@code BRANCH_IN_DOUBT} while a prepared branch holds a message of it,
-   *     or will store one in it
+   * @return whether the destination existed
+   * @throws StoreException {@code BRANCH_IN_DOUBT} while a prepared XA branch holds one of its
+   *     messages or will add one
    */
   boolean remove(Destination destination);
 
-  /** The destination, or empty when it is not declared. Costs no disk access. */
+  /** Returns the destination, or empty if it is not declared. Does not access the disk. */
   Optional<DestinationInfo> find(Destination destination);
 
-  /** All destinations, in their order. Costs no disk access. */
+  /** Returns all destinations, sorted. Does not access the disk. */
   List<DestinationInfo> destinations();
 
   /**
-   * Removes all messages of a destination, durably and at once whatever their number; disk space is
-   * given back in the background. On a topic they go for every subscription. Dead letters that came
-   * from it stay, and so does the retained last value.
+   * Removes all messages of a destination, durably and immediately, however many there are. Disk
+   * space is reclaimed in the background. On a JMS topic they are removed for every subscription.
+   * The retained value and dead letters that came from the destination are kept.
    *
-   * @return how many there were
-   * @throws StoreException {@code UNKNOWN_DESTINATION}, {@code BRANCH_IN_DOUBT} while a prepared
-   *     branch holds a message of it, or will store one in it
+   * @return the number of messages removed
+   * @throws StoreException {@code UNKNOWN_DESTINATION}; {@code BRANCH_IN_DOUBT} while a prepared XA
+   *     branch holds one of its messages or will add one
    */
   long purge(Destination destination);
 
-  /** A new transaction. It holds no resource of the store. */
+  /** Starts a transaction. An open transaction holds no store resources. */
   StoreTransaction begin();
 
   /**
-   * Does {@code work} in a transaction, commits it durably, and answers what {@code work} answered.
-   * When another transaction was faster with something that this one has read ({@code CONFLICT}),
-   * everything is done again: what {@code work} does outside of its transaction may happen more
-   * than once. It leaves the end of the transaction to this method.
+   * Runs {@code work} in a transaction, commits it durably and returns the result of {@code work}.
+   * If another transaction changed something that this one read ({@code CONFLICT}), {@code work}
+   * runs again, so its side effects outside the transaction may happen more than once. {@code work}
+   * must not commit or roll back.
    *
    * @throws StoreException as {@link StoreTransaction#commit()}; {@code CONFLICT} after 1,000
    *     attempts
@@ -89,22 +93,22 @@ public interface MessageStore extends AutoCloseable {
     return new Attempts(this).transact(work);
   }
 
-  /** The branches of distributed transactions. */
+  /** Returns the operations on distributed (XA) transaction branches. */
   DtxStore dtx();
 
-  /** A writer for one payload that is too large to be held in memory. */
+  /** Returns a writer that streams one payload too large to hold in memory. */
   ContentWriter newContent();
 
   /**
-   * Gives up a finished payload that no message will take. One that a message took, or that was
-   * given up before, stays as it is.
+   * Discards a finished payload that no message will use. Has no effect if a message already uses
+   * it or it was already discarded.
    */
   void discard(Content content);
 
   /**
    * Writes several payloads, each as {@link #newContent} would. Use it to write the bodies of a
    * large transaction ahead of its commit, a few MiB per call. They become durable with the commit
-   * that takes them. If the call is refused, none of them is kept.
+   * that uses them. If the call is refused, none of them is kept.
    *
    * @return one content per payload, in the same order
    * @throws StoreException {@code MESSAGE_TOO_LARGE}, {@code TRANSACTION_TOO_LARGE}, {@code
@@ -132,107 +136,110 @@ public interface MessageStore extends AutoCloseable {
   }
 
   /**
-   * A page of a destination's messages, in the order of their sequences.
+   * Returns a page of a destination's messages in sequence order, without removing them.
    *
    * @throws StoreException {@code UNKNOWN_DESTINATION}, {@code UNKNOWN_LANE}
    */
   Page<StoredMessage> browse(Destination destination, PageRequest request);
 
-  /** The message at {@code position}, or empty when it is not there any more. */
+  /** Returns the message at {@code position}, or empty if it no longer exists. */
   Optional<StoredMessage> read(Position position);
 
   /**
-   * One chunk of the payload of a message.
+   * Reads one chunk of a message's payload.
    *
-   * @param offset a byte of the payload; the chunk that holds it is answered from there on
-   * @return the bytes, or empty when the message is not there any more or the offset is its end
+   * @param offset a byte offset in the payload
+   * @return the bytes from {@code offset} to the end of its chunk, or empty if the message no
+   *     longer exists or {@code offset} is the end of the payload
    */
   Optional<Bytes> readChunk(Position position, long offset);
 
   /**
-   * The whole payload as a stream that reads a chunk at a time and holds nothing of the store. A
-   * read fails with an {@link java.io.IOException} when the message was removed meanwhile.
+   * Opens the whole payload as a stream that reads one chunk at a time and holds no store
+   * resources. A read throws {@link java.io.IOException} if the message has been removed in the
+   * meantime.
    *
-   * @return empty when the message is not there any more
+   * @return empty if the message no longer exists
    */
   Optional<InputStream> openBody(Position position);
 
-  /** Where messages of that identity lie: at most one position in each destination. */
+  /** Returns the positions of the messages with this identity, at most one per destination. */
   List<Position> locate(MessageIdentity identity);
 
-  /** The position of that identity in one destination, or empty. */
+  /** Returns the position of the message with this identity in one destination, or empty. */
   Optional<Position> locate(Destination destination, MessageIdentity identity);
 
   /**
-   * The highest sequence that was ever stored for a producer, also if its message is gone. The
-   * store remembers a bounded number of producers, those that stored last.
+   * Returns the highest sequence ever stored for a producer, even if that message has been removed.
+   * The store tracks a bounded number of producers: those that stored a message most recently.
    */
   OptionalLong lastProducerSequence(Bytes producer);
 
   /**
-   * The retained last value of a destination, with its whole body; or empty. One that is just being
-   * committed may be seen a moment before it is durable.
+   * Returns the retained value of a destination with its whole body, or empty. A value that is
+   * being committed may be visible just before it is durable.
    */
   Optional<Message> retained(Destination destination);
 
-  /** The destinations that have a retained last value, in their order. */
+  /** Returns the destinations that have a retained value, sorted. */
   List<Destination> retainedDestinations();
 
   /**
-   * Positions of messages whose expiry is at or before {@code nowMillis}, the longest expired
-   * first. Costs what it answers, whatever else is stored. Messages of destinations that
-   * {@linkplain DestinationOptions.Expiry#KEEP keep} what expired are not among them.
+   * Returns the positions of messages that expire at or before {@code nowMillis}, earliest expiry
+   * first. The cost depends on the size of the result, not of the store. Destinations that
+   * {@linkplain DestinationOptions.Expiry#KEEP keep} expired messages are skipped.
    */
   List<Position> expired(long nowMillis, int limit);
 
   /**
-   * Discards or dead-letters, as their destinations were declared, messages whose expiry is at or
-   * before {@code nowMillis}; those of a destination that keeps them stay. The store also does this
-   * by itself while it is open.
+   * Discards or dead-letters messages that expire at or before {@code nowMillis}, according to the
+   * options of their destination. Destinations that keep expired messages are skipped. An open
+   * store also does this in the background.
    *
-   * @param limit the most to remove in this call
-   * @return how many were removed
+   * @param limit the maximum number to remove in this call
+   * @return the number removed
    */
   int expire(long nowMillis, int limit);
 
-  /** Dead-letter channels. */
+  /** Returns the operations on dead-letter channels. */
   DeadLetters deadLetters();
 
-  /** Durable subscriptions. */
+  /** Returns the durable subscriptions of JMS topics. */
   Subscriptions subscriptions();
 
-  /** Collections of a program's own keys and values. */
+  /** Returns the key-value collections, which hold application data. */
   Collections collections();
 
-  /** Topics that keep every message for every reader. */
+  /** Returns the log topics, which keep their messages for any number of readers. */
   Topics topics();
 
-  /** Makes everything that was committed durable, whatever durability it asked for. */
+  /** Syncs all committed transactions to disk, whatever durability they requested. */
   void flush();
 
-  /** Figures of this store. Costs no disk walk. */
+  /** Returns the current state of the store, without scanning the disk. */
   StoreStatus status();
 
   /**
-   * What this store has measured of itself. Costs no disk access but that of {@link #status}; like
-   * it, answered by a store that has failed.
+   * Returns the store's metrics. Needs no more disk access than {@link #status} and, like it, works
+   * on a failed store.
    */
   StoreMetrics metrics();
 
   /**
-   * What holds the disk. Looks at every destination, subscription, collection and branch in doubt,
-   * and reads what such branches will store: for an operator, not for every send.
+   * Reports what uses the disk space. Inspects every destination, subscription, collection and
+   * in-doubt XA branch, and reads what those branches will store, so it is meant for operators and
+   * is too slow to call on every send.
    *
-   * @param limit the most holders to answer, 1 to 100,000
+   * @param limit the maximum number of holders to return, 1 to 100,000
    */
   DiskUse diskUse(int limit);
 
   /**
-   * Answers the commits that were asked for, makes everything durable, then releases everything.
-   * Closing again does nothing. Never called on the committing thread ({@link
+   * Completes pending commits, syncs everything to disk and releases all resources. Closing again
+   * has no effect. Must not be called on the committing thread (see {@link
    * StoreTransaction#beforeVisible}).
    *
-   * @throws StoreException when its files cannot be left in order; it is closed all the same
+   * @throws StoreException if the files cannot be left in a clean state; the store is closed anyway
    */
   @Override
   void close();

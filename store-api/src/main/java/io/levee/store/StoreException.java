@@ -4,130 +4,130 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * The one exception of the store. Its {@link Category} says what the caller can do, its {@link
- * Code} names the cause, its message says what, where, which values and what to do.
+ * The exception for all store errors. The {@link Code} names the cause and the {@link Category}
+ * tells the caller how to react. The message gives the values involved and what to do.
  *
- * <p>Absence is never an exception: it is an empty answer. A {@code null} or a value outside its
- * documented range is an {@link IllegalArgumentException} or {@link NullPointerException} of the
- * record that carries it.
+ * <p>A lookup that finds nothing returns an empty result and does not throw. A {@code null} or
+ * out-of-range value causes a {@link NullPointerException} or {@link IllegalArgumentException} in
+ * the record that carries it.
  */
 public final class StoreException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
-  /** What the caller can do. */
+  /** How the caller can react to an error. */
   public enum Category {
-    /** The request cannot be granted as it is; nothing was changed. Asking again gives the same. */
+    /** The request is invalid as it stands. Nothing changed, and a retry fails the same way. */
     REFUSED,
-    /** Nothing was changed; the same request may succeed later. */
+    /** Nothing changed, and the same request may succeed later. */
     RETRY,
-    /** What was asked for may have happened or still happen; the store goes on. */
+    /** The request may have taken effect or may still do so. The store keeps running. */
     UNKNOWN,
     /**
-     * The store answers nothing more until it is opened again. What the failed call asked for may
-     * or may not have happened; opening decides from disk.
+     * The store is unusable until it is reopened. The failed call may or may not have taken effect;
+     * recovery decides from what is on disk.
      */
     FATAL
   }
 
-  /** The named causes. */
+  /** The causes of errors. */
   public enum Code {
     /** No destination of that kind and name is declared. */
     UNKNOWN_DESTINATION(Category.REFUSED),
-    /** The destination is declared with other options. */
+    /** The destination is already declared with different options. */
     OPTIONS_DIFFER(Category.REFUSED),
-    /** The operation does not fit the kind of the destination. */
+    /** The operation does not apply to this kind of destination. */
     WRONG_KIND(Category.REFUSED),
-    /** A message of that identity is stored in that destination. */
+    /** The destination already holds a message with that identity. */
     DUPLICATE_ID(Category.REFUSED),
-    /** Header or body is larger than the store's limit. */
+    /** The header or body exceeds the store's limit. */
     MESSAGE_TOO_LARGE(Category.REFUSED),
-    /** The name is larger than the store's limit. */
+    /** The name exceeds the store's length limit. */
     NAME_TOO_LONG(Category.REFUSED),
-    /** The lane is not one of the destination's lanes. */
+    /** The destination has no such lane. */
     UNKNOWN_LANE(Category.REFUSED),
-    /** The expiry had already passed when the message was given to the store. */
+    /** The message had already expired when it reached the store. */
     ALREADY_EXPIRED(Category.REFUSED),
-    /** The message was taken before, or its time has passed: its effects belong to another. */
+    /** The message to consume was already consumed or has expired. */
     MESSAGE_GONE(Category.REFUSED),
-    /** The message has no origin to return to: it was not dead-lettered, or its origin is gone. */
+    /** The message cannot return to its origin: it was not dead-lettered, or the origin is gone. */
     NO_ORIGIN(Category.REFUSED),
-    /** The topic has a subscription of that name. */
+    /** The JMS topic already has a subscription of that name. */
     SUBSCRIPTION_EXISTS(Category.REFUSED),
     /** No collection of that name is declared. */
     UNKNOWN_COLLECTION(Category.REFUSED),
-    /** The value for a collection is larger than the store's limit. */
+    /** The value for a collection exceeds the store's limit. */
     VALUE_TOO_LARGE(Category.REFUSED),
-    /** There is no topic of that name. */
+    /** No log topic of that name exists. */
     NOT_A_TOPIC(Category.REFUSED),
-    /** There is a topic of that name. */
+    /** A log topic of that name already exists. */
     TOPIC_EXISTS(Category.REFUSED),
-    /** The message is larger than its topic takes. */
+    /** The message exceeds the log topic's maximum message size. */
     TOPIC_MESSAGE_TOO_LARGE(Category.REFUSED),
-    /** One transaction appends more to a topic than the topic keeps. */
+    /** One transaction appends more than the log topic's retention limit. */
     TOPIC_RETAIN_EXCEEDED(Category.REFUSED),
-    /** The topic has no public rate: only those append to it whom the program knows. */
+    /** The log topic has no public rate, so anonymous clients cannot append to it. */
     TOPIC_NOT_PUBLIC(Category.REFUSED),
-    /** Those whom nobody knows append more to the topic than its public rate allows. */
+    /** Anonymous clients have exceeded the log topic's public rate. */
     TOPIC_RATE_EXCEEDED(Category.RETRY),
-    /** The topic holds a message of that identity. */
+    /** The log topic already holds a message with that identity. */
     IDENTITY_EXISTS(Category.REFUSED),
-    /** Messages of that producer are missing before this one: it appends them first. */
+    /** The producer's sequence has a gap. Append the missing messages first. */
     OUT_OF_ORDER_SEQUENCE(Category.REFUSED),
-    /** The topic has no such position, or not any more. */
+    /** The position does not exist in the log topic, or no longer does. */
     POSITION_OUT_OF_RANGE(Category.REFUSED),
-    /** The topic has a group of that name. */
+    /** The log topic already has a consumer group of that name. */
     GROUP_EXISTS(Category.REFUSED),
-    /** The topic has no group of that name. */
+    /** The log topic has no consumer group of that name. */
     NOT_A_GROUP(Category.REFUSED),
-    /** A topic cannot take the dead letters of its own group. */
+    /** A group cannot use its own topic as its dead-letter topic. */
     DEAD_LETTER_IS_THE_TOPIC(Category.REFUSED),
-    /** The message was settled, or handed out again: this delivery does not hold it any more. */
+    /** The delivery is no longer valid: the message was settled or redelivered. */
     DELIVERY_LAPSED(Category.REFUSED),
-    /** What the transaction has read was changed before it was committed. Do it again. */
+    /** Data that the transaction read was changed before it committed. Retry the transaction. */
     CONFLICT(Category.RETRY),
-    /** The content was not finished, was used before, or belongs to another store. */
+    /** The streamed content is unfinished, was already used, or belongs to another store. */
     CONTENT_NOT_READY(Category.REFUSED),
-    /** The transaction was committed or rolled back before. */
+    /** The transaction was already committed or rolled back. */
     TRANSACTION_ENDED(Category.REFUSED),
-    /** The transaction is larger than the store's limit. */
+    /** The transaction exceeds the store's size limit. */
     TRANSACTION_TOO_LARGE(Category.REFUSED),
-    /** No branch of that name is prepared, or not any more. */
+    /** The XA branch was never prepared, or is already completed. */
     UNKNOWN_BRANCH(Category.REFUSED),
-    /** A branch of that name was prepared and not ended, or ended by an operator. */
+    /** An XA branch with that id is already prepared, or was completed by an operator. */
     BRANCH_EXISTS(Category.REFUSED),
-    /** An operator ended the branch with an outcome of his own; it waits to be forgotten. */
+    /** An operator completed the XA branch heuristically, and it has not been forgotten yet. */
     BRANCH_FORCED(Category.REFUSED),
-    /** A branch has promised something here, and its outcome is not known yet. */
+    /** The operation has to wait for the outcome of an in-doubt XA branch. */
     BRANCH_IN_DOUBT(Category.RETRY),
-    /** A prepared branch holds the message, the key or the reader until its outcome is known. */
+    /** A prepared XA branch holds the message, key or reader until the branch completes. */
     MESSAGE_HELD(Category.RETRY),
-    /** The operation cannot be promised; only committed at once. */
+    /** The operation is not supported in an XA branch, only in a local transaction. */
     NOT_IN_BRANCH(Category.REFUSED),
-    /** The write would leave less free disk than the reserve. Acknowledging still works. */
+    /** The write would leave less free disk space than the reserve. Acknowledging still works. */
     DISK_RESERVE(Category.RETRY),
-    /** So little disk is free that not even an acknowledgement is safe. */
+    /** So little disk space is free that not even an acknowledgement is safe. */
     DISK_FULL(Category.RETRY),
-    /** Another store, in this process or another, has the directory. */
+    /** Another store, in this or another process, has locked the directory. */
     DIRECTORY_LOCKED(Category.RETRY),
-    /** The directory is a file, cannot be written, or holds something else. */
+    /** The directory is a file, is not writable, or contains something other than a store. */
     DIRECTORY_UNUSABLE(Category.REFUSED),
     /** The store was written by a newer version. Nothing was changed. */
     NEWER_FORMAT(Category.REFUSED),
-    /** Stored bytes are damaged or of an unknown family. Nothing was changed. */
+    /** Stored data is damaged or belongs to an unknown key family. Nothing was changed. */
     CORRUPT(Category.REFUSED),
     /** The native library cannot be loaded on this machine. */
     NATIVE_LIBRARY(Category.REFUSED),
     /** The store was closed. */
     STORE_CLOSED(Category.FATAL),
-    /** A write failed with an unknown outcome, now or before. Close the store and open it again. */
+    /** This or an earlier write failed with an unknown outcome. Close and reopen the store. */
     STORE_FAILED(Category.FATAL),
     /**
-     * Another process has opened the store and goes on with it, while this one was paused or after
-     * it had lost its lock. What was not answered may have happened. Close the store.
+     * Another process took over the store while this one was paused or had lost its lock. Commits
+     * that did not return may have taken effect. Close the store.
      */
     TAKEN_OVER(Category.FATAL),
-    /** The calling thread was interrupted while it waited; the commit may go on without it. */
+    /** The calling thread was interrupted while waiting. The commit may still complete. */
     INTERRUPTED(Category.UNKNOWN),
     /** The store was opened read-only; nothing was written. */
     READ_ONLY(Category.REFUSED);
@@ -138,7 +138,7 @@ public final class StoreException extends RuntimeException {
       this.category = category;
     }
 
-    /** What the caller can do about this cause. */
+    /** Returns how the caller can react to this cause. */
     public Category category() {
       return category;
     }
@@ -150,12 +150,12 @@ public final class StoreException extends RuntimeException {
   private final String detail;
   private final long retryAfterMillis;
 
-  /** An error with its cause's name and a message that says what, where and what to do. */
+  /** Creates an exception. The message should say what happened and what to do. */
   public StoreException(Code code, String message) {
     this(code, message, null);
   }
 
-  /** An error that another failure caused. */
+  /** Creates an exception caused by another failure. */
   public StoreException(Code code, String message, Throwable cause) {
     this(code, message, cause, UNKNOWN);
   }
@@ -167,31 +167,32 @@ public final class StoreException extends RuntimeException {
     this.retryAfterMillis = retryAfterMillis;
   }
 
-  /** An error that will be over in so many milliseconds. */
+  /** Creates an exception for a request that may succeed after {@code millis} milliseconds. */
   public static StoreException retryAfter(long millis, Code code, String message) {
     return new StoreException(code, message, null, millis);
   }
 
   /**
-   * The same error as thrown by the calling thread, with this one as its cause: for an error that
-   * came about in another thread.
+   * Returns a copy with the calling thread's stack trace and this exception as its cause. Use it to
+   * rethrow an error that occurred in another thread.
    */
   public StoreException thrownHere() {
     return new StoreException(code, detail, this, retryAfterMillis);
   }
 
-  /** The named cause. */
+  /** Returns the cause of the error. */
   public Code code() {
     return code;
   }
 
-  /** What the caller can do. */
+  /** Returns how the caller can react. */
   public Category category() {
     return code.category();
   }
 
   /**
-   * After how long the same request may succeed; empty when nobody knows, or when it never does.
+   * Returns the time after which the same request may succeed, or empty if that is unknown or it
+   * never will.
    */
   public OptionalLong retryAfterMillis() {
     return retryAfterMillis == UNKNOWN ? OptionalLong.empty() : OptionalLong.of(retryAfterMillis);

@@ -12,263 +12,284 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Operations on any number of destinations that happen together or not at all. Nothing is decided,
- * and nothing touches the disk, before the commit. Not thread-safe; made by {@link
- * MessageStore#begin}, ended by one commit or rollback, after which every call is refused with
- * {@code TRANSACTION_ENDED}.
+ * An atomic set of operations on any number of destinations. Nothing is decided or written to disk
+ * before the commit. A transaction is created by {@link MessageStore#begin} and ended by one commit
+ * or rollback, after which every call throws {@code TRANSACTION_ENDED}. It is not thread-safe.
  *
- * <p>Operations see those before them in the same transaction. Sequences are given at commit, in
- * the order of the commits. What one operation is refused with refuses them all.
+ * <p>Each operation sees the earlier operations of the same transaction. Sequences are assigned at
+ * commit, in commit order. If one operation is refused, the whole transaction is refused.
  *
- * <p>A transaction is held in memory until its commit. The operation with which it would exceed the
- * store's limit is refused at once with {@code TRANSACTION_TOO_LARGE}; those before it can still be
- * committed. Large bodies are {@linkplain MessageStore#newContent streamed} and do not count.
+ * <p>A transaction is held in memory until it commits. An operation that would take it over the
+ * store's size limit throws {@code TRANSACTION_TOO_LARGE} immediately; the earlier operations can
+ * still be committed. {@linkplain MessageStore#newContent Streamed} bodies do not count towards the
+ * limit.
  *
- * <p>On a disk that is nearly full, operations that need space for good are refused with {@code
- * DISK_RESERVE} while all others pass; when not even those can be written safely, everything is
- * refused with {@code DISK_FULL}. Either passes when there is space again.
+ * <p>When the disk is nearly full, operations that take up space permanently are refused with
+ * {@code DISK_RESERVE} and all others succeed. When even those cannot be written safely, everything
+ * is refused with {@code DISK_FULL}. Both conditions clear once space is available.
  */
 public interface StoreTransaction {
 
-  /** What to do with a message whose identity is stored in the destination. */
+  /** What to do if the destination already holds a message with the same identity. */
   enum OnDuplicate {
     /** The whole transaction is refused with {@code DUPLICATE_ID}. */
     REFUSE,
     /**
-     * The stored one is kept, the outcome is {@link Receipt.Status#DUPLICATE}, and a streamed body
-     * of the other is given up.
+     * The stored message is kept and the outcome is {@link Receipt.Status#DUPLICATE}. If the
+     * duplicate has a streamed body, that body is discarded.
      */
     KEEP_STORED
   }
 
-  /** Stores {@code message} at the end of its lane; a stored message of its identity refuses it. */
+  /** Adds {@code message} to the end of its lane, with {@link OnDuplicate#REFUSE}. */
   default void enqueue(Destination destination, Message message) {
     enqueue(destination, message, OnDuplicate.REFUSE);
   }
 
   /**
-   * Stores {@code message} at the end of its lane of {@code destination}.
+   * Adds {@code message} to the end of its lane in {@code destination}.
    *
-   * <p>At commit refused with {@code UNKNOWN_DESTINATION}, {@code WRONG_KIND} (a dead-letter
-   * channel takes only what is given up), {@code UNKNOWN_LANE}, {@code MESSAGE_TOO_LARGE}, {@code
-   * NAME_TOO_LONG} for its producer's, {@code ALREADY_EXPIRED} (not where what expired {@linkplain
-   * DestinationOptions.Expiry#KEEP stays}), {@code DUPLICATE_ID}, {@code CONTENT_NOT_READY}, {@code
-   * DISK_RESERVE}.
+   * <p>The commit can fail with {@code UNKNOWN_DESTINATION}, {@code WRONG_KIND} (a dead-letter
+   * channel accepts only dead letters), {@code UNKNOWN_LANE}, {@code MESSAGE_TOO_LARGE}, {@code
+   * NAME_TOO_LONG} (producer name), {@code ALREADY_EXPIRED} (unless the destination {@linkplain
+   * DestinationOptions.Expiry#KEEP keeps} expired messages), {@code DUPLICATE_ID}, {@code
+   * CONTENT_NOT_READY} or {@code DISK_RESERVE}.
    */
   void enqueue(Destination destination, Message message, OnDuplicate onDuplicate);
 
   /**
-   * Remembers that a message of {@code identity} was here, and stores none: its sequence counts for
-   * {@link MessageStore#lastProducerSequence} as if it had been stored and taken. For who hands a
-   * message on before it is stored. At commit refused with {@code NAME_TOO_LONG} for its
-   * producer's; a branch cannot promise it ({@code NOT_IN_BRANCH}).
+   * Records {@code identity} without storing a message. Its sequence counts for {@link
+   * MessageStore#lastProducerSequence} as if the message had been stored and consumed. Use it when
+   * a message is dispatched before it is stored.
+   *
+   * <p>The commit can fail with {@code NAME_TOO_LONG} (producer name). Not supported in an XA
+   * branch ({@code NOT_IN_BRANCH}).
    */
   void remember(MessageIdentity identity);
 
   /**
-   * Removes the message at {@code position} for good. Not there, or removed before, also in this
-   * transaction: {@link Receipt.Status#ABSENT}. On a topic it removes the message for every
-   * subscription.
+   * Permanently removes the message at {@code position}; on a JMS topic, for every subscription. If
+   * the message does not exist or was already removed, even by this transaction, the outcome is
+   * {@link Receipt.Status#ABSENT}.
    */
   void acknowledge(Position position);
 
   /**
-   * Removes the message at {@code position} for good, as {@link #acknowledge}, or does nothing at
-   * all: not there any more, the commit is refused with {@code MESSAGE_GONE}. So the effects that
-   * this transaction has happen exactly once, however many take the same message.
+   * Like {@link #acknowledge(Position)}, but the commit fails with {@code MESSAGE_GONE} if the
+   * message no longer exists. The effects of the transaction therefore happen exactly once, however
+   * many consumers compete for the message.
    */
   void consume(Position position);
 
   /**
-   * Moves a message to the end of another destination, in lane 0 when its lane does not exist
-   * there, with its expiry and count of redeliveries, and with its identity unless another message
-   * of that identity lies there. Absent: as {@link #acknowledge}. At commit refused with {@code
-   * UNKNOWN_DESTINATION} and {@code WRONG_KIND} (use {@link #deadLetter} for a channel).
+   * Moves a message to the end of another destination, into lane 0 if the target lacks the
+   * message's lane. It keeps its expiry and redelivery count, and its identity unless the target
+   * already holds a message with that identity. A missing message is handled as in {@link
+   * #acknowledge(Position)}.
+   *
+   * <p>The commit can fail with {@code UNKNOWN_DESTINATION} or {@code WRONG_KIND} (use {@link
+   * #deadLetter} for a dead-letter channel).
    */
   void move(Position position, Destination target);
 
   /**
-   * Moves a message to the dead-letter channel called {@code channel} and records where it came
-   * from, why, and when. The message keeps its bytes; it no longer expires. A message that lies in
-   * a channel keeps its first origin. Absent: as {@link #acknowledge}. At commit refused with
-   * {@code UNKNOWN_DESTINATION} when the channel is not declared.
+   * Moves a message to a dead-letter channel and records its origin, the reason and the time. The
+   * message keeps its bytes and no longer expires. A message that is already in a channel keeps its
+   * first origin. A missing message is handled as in {@link #acknowledge(Position)}.
    *
-   * @param reason why, for people and for filters; at most 1,024 characters
+   * <p>The commit fails with {@code UNKNOWN_DESTINATION} if the channel is not declared.
+   *
+   * @param reason free text for operators and filters, at most 1,024 characters
    */
   void deadLetter(Position position, String channel, String reason);
 
   /**
-   * Moves a dead letter back: to {@code target}, or to its origin when that is empty, in lane 0. It
-   * does not expire any more and its redeliveries start again at 0. Absent: as {@link
-   * #acknowledge}; refused with {@code NO_ORIGIN} when there is neither a target nor an origin,
-   * {@code UNKNOWN_DESTINATION} and {@code WRONG_KIND} as {@link #move}.
+   * Moves a dead letter to lane 0 of {@code target}, or of its origin if {@code target} is empty.
+   * The message no longer expires and its redelivery count is reset to 0. A missing message is
+   * handled as in {@link #acknowledge(Position)}.
+   *
+   * <p>The commit fails with {@code NO_ORIGIN} if there is neither a target nor an origin, and with
+   * {@code UNKNOWN_DESTINATION} or {@code WRONG_KIND} as for {@link #move}.
    */
   void restore(Position position, Optional<Destination> target);
 
-  /** Counts one more failed delivery of a message. Absent: as {@link #acknowledge}. */
+  /**
+   * Increments the redelivery count of a message after a failed delivery. A missing message is
+   * handled as in {@link #acknowledge(Position)}.
+   */
   void recordRedelivery(Position position);
 
   /**
-   * Replaces the header of a stored message; position, body, identity and expiry stay. Absent: as
-   * {@link #acknowledge}. At commit refused with {@code MESSAGE_TOO_LARGE}, {@code MESSAGE_HELD}.
+   * Replaces the header of a stored message. Its position, body, identity and expiry do not change.
+   * A missing message is handled as in {@link #acknowledge(Position)}.
+   *
+   * <p>The commit can fail with {@code MESSAGE_TOO_LARGE} or {@code MESSAGE_HELD}.
    */
   void updateHeader(Position position, Bytes header);
 
   /**
-   * Makes {@code message} the retained last value of {@code destination}, in place of any before.
-   * It is read as a whole: its body must be in memory and fit the store's limit for retained values
-   * ({@code MESSAGE_TOO_LARGE}). At commit refused with {@code UNKNOWN_DESTINATION}, {@code
-   * DISK_RESERVE}.
+   * Sets or replaces the retained (last) value of {@code destination}. A retained value is read as
+   * a whole, so its body must be in memory and within the store's limit for retained values ({@code
+   * MESSAGE_TOO_LARGE}).
+   *
+   * <p>The commit can also fail with {@code UNKNOWN_DESTINATION} or {@code DISK_RESERVE}.
    */
   void retain(Destination destination, Message message);
 
   /**
-   * Forgets the retained last value of {@code destination}, if it has one. At commit refused with
+   * Removes the retained value of {@code destination}, if it has one. The commit can fail with
    * {@code UNKNOWN_DESTINATION}.
    */
   void clearRetained(Destination destination);
 
   /**
-   * Settles a message of a topic for one subscription: it is not given to that subscription again,
-   * and goes when every subscription has settled it. Settled before, or gone: {@link
-   * Receipt.Status#ABSENT}; also when there is no such subscription, or not any more. At commit
-   * refused with {@code UNKNOWN_DESTINATION}, {@code WRONG_KIND}.
+   * Acknowledges a message of a JMS topic for one subscription, which will not receive it again.
+   * The message is removed once every subscription has settled it. The outcome is {@link
+   * Receipt.Status#ABSENT} if it was already settled, or if the message or the subscription does
+   * not exist.
+   *
+   * <p>The commit can fail with {@code UNKNOWN_DESTINATION} or {@code WRONG_KIND}.
    */
   void settle(Destination topic, Bytes subscription, long sequence);
 
   /**
-   * Sets the value of a key in a collection, in place of any before. At commit refused with {@code
-   * UNKNOWN_COLLECTION}, {@code NAME_TOO_LONG} for a key beyond the limit of names, {@code
-   * VALUE_TOO_LARGE}, {@code DISK_RESERVE}.
+   * Sets or replaces the value of a key in a collection.
+   *
+   * <p>The commit can fail with {@code UNKNOWN_COLLECTION}, {@code NAME_TOO_LONG} (keys share the
+   * limit for names), {@code VALUE_TOO_LARGE} or {@code DISK_RESERVE}.
    *
    * @param key at least one byte
    */
   void put(String collection, Bytes key, Bytes value);
 
   /**
-   * Deletes a key of a collection and its value. Not there: {@link Receipt.Status#ABSENT}. At
-   * commit refused with {@code UNKNOWN_COLLECTION}.
+   * Deletes a key and its value from a collection. The outcome is {@link Receipt.Status#ABSENT} if
+   * the key does not exist. The commit can fail with {@code UNKNOWN_COLLECTION}.
    *
    * @param key at least one byte
    */
   void delete(String collection, Bytes key);
 
   /**
-   * The value of a key as this transaction leaves it so far; empty when there is none. The commit
-   * is refused with {@code CONFLICT} when another transaction has changed it meanwhile: what was
-   * decided from it still holds, or nothing happens.
+   * Returns the value of a key, including this transaction's own changes, or empty if it has none.
+   * The commit fails with {@code CONFLICT} if another transaction has changed the value in the
+   * meantime, so nothing is committed on the basis of a stale read.
    *
    * @param key at least one byte
    */
   Optional<Bytes> get(String collection, Bytes key);
 
   /**
-   * Appends messages to a topic, under consecutive positions.
+   * Appends messages to a log topic at consecutive positions.
    *
-   * <p>At commit refused with {@code NOT_A_TOPIC}, {@code IDENTITY_EXISTS}, {@code NAME_TOO_LONG}
-   * for an identity or a producer, {@code OUT_OF_ORDER_SEQUENCE} when messages of its producer are
-   * missing before one, {@code TOPIC_MESSAGE_TOO_LARGE}, {@code TOPIC_RETAIN_EXCEEDED} when the
-   * messages of this transaction alone are more than the topic keeps, {@code DISK_RESERVE}.
+   * <p>The commit can fail with {@code NOT_A_TOPIC}, {@code IDENTITY_EXISTS}, {@code NAME_TOO_LONG}
+   * (identity or producer name), {@code OUT_OF_ORDER_SEQUENCE} (a gap in the producer's sequence),
+   * {@code TOPIC_MESSAGE_TOO_LARGE}, {@code TOPIC_RETAIN_EXCEEDED} (this transaction's messages
+   * alone exceed the retention limit) or {@code DISK_RESERVE}.
    *
    * @param messages at least one
-   * @return where they came to lie, once the commit was answered
+   * @return the assigned positions, available once the commit has completed
    */
   Appended append(String topic, List<TopicMessage> messages);
 
-  /** Appends a message to a topic, as {@link #append(String, List)}. */
+  /** Appends one message to a log topic; see {@link #append(String, List)}. */
   default Appended append(String topic, TopicMessage message) {
     return append(topic, List.of(message));
   }
 
   /**
-   * Appends a message to a topic later: it gets its position when it is due, behind all that the
-   * topic has then, and in the order of the due times. Whoever reads is given it from that instant
-   * on; one that has passed is as good as now. A restart changes nothing of that. Until then the
-   * message is counted as {@linkplain io.levee.store.topic.TopicInfo#delayed delayed}, goes with
-   * its topic, and can be {@linkplain #cancel cancelled}.
+   * Schedules a message to be appended to a log topic. It gets its position when it is due: after
+   * all messages that the topic has by then, in order of due time. Readers receive it from that
+   * instant on, and a due time in the past means now. The schedule survives a restart. Until it is
+   * due, the message counts as {@linkplain io.levee.store.topic.TopicInfo#delayed delayed}, is
+   * dropped with its topic, and can be {@linkplain #cancel cancelled}.
    *
-   * <p>At commit refused with {@code NOT_A_TOPIC}, {@code TOPIC_MESSAGE_TOO_LARGE}, {@code
-   * NAME_TOO_LONG}, {@code DISK_RESERVE}, and with {@code IDENTITY_EXISTS} when the topic has a
-   * message of its identity, or will have. When it is due nothing refuses it any more; what exceeds
-   * the limits of the topic then lapses, and what {@linkplain
-   * io.levee.store.topic.TopicMessage#deduplicationKey repeats} a message of the topic then is left
-   * out.
+   * <p>The commit can fail with {@code NOT_A_TOPIC}, {@code TOPIC_MESSAGE_TOO_LARGE}, {@code
+   * NAME_TOO_LONG}, {@code DISK_RESERVE}, or {@code IDENTITY_EXISTS} if a stored or delayed message
+   * of the topic has the same identity. Once due, the message is never refused: retention removes
+   * whatever then exceeds the topic's limits, and the message is skipped if it then {@linkplain
+   * io.levee.store.topic.TopicMessage#deduplicationKey duplicates} another.
    *
-   * @param message one without a number of its producer
-   * @param dueAtMillis when, not negative
-   * @return what it is cancelled by, once this is committed
+   * @param message a message without a producer sequence
+   * @param dueAtMillis the due time in milliseconds since the epoch, not negative
+   * @return a handle for cancelling the message after this transaction has committed
    */
   DelayedAppend appendAt(String topic, TopicMessage message, long dueAtMillis);
 
   /**
-   * Takes back a delayed message. Appended meanwhile, or cancelled before: {@link
-   * Receipt.Status#ABSENT}. At commit refused with {@code NOT_A_TOPIC}, and with {@code
-   * MESSAGE_HELD} when a branch has promised to take it back.
+   * Cancels a delayed message. The outcome is {@link Receipt.Status#ABSENT} if it was already
+   * appended or cancelled.
+   *
+   * <p>The commit can fail with {@code NOT_A_TOPIC}, or with {@code MESSAGE_HELD} if a prepared XA
+   * branch cancels the same message.
    */
   void cancel(DelayedAppend delayed);
 
   /**
-   * Goes on only if {@code position} is still the last one of a topic when this is committed, and
-   * is refused with {@code CONFLICT} otherwise: for those who decide from all that was said so far.
-   * What this transaction appends itself comes after that.
+   * Makes the commit fail with {@code CONFLICT} unless {@code position} is still the last position
+   * of the log topic. Use it when the transaction depends on having read the whole topic. This
+   * transaction's own appends come after the check.
    */
   void expectLast(String topic, long position);
 
   /**
-   * The messages behind the place of a named reader; the commit stores the place behind them. So
-   * the effects of this transaction happen exactly once for each message. Reading again in the same
-   * transaction goes on behind.
+   * Reads the messages after a named reader's position. The commit advances the reader past them,
+   * so the effects of this transaction happen exactly once for each message. A second read in the
+   * same transaction continues where the first ended.
    *
-   * <p>The commit is refused with {@code CONFLICT} when another one has moved the reader meanwhile;
-   * {@link MessageStore#transact} then does everything again. Rolled back, the next read is given
-   * the same messages. What this transaction appends is not among them: it has no position yet.
+   * <p>The commit fails with {@code CONFLICT} if another transaction has moved the reader in the
+   * meantime; {@link MessageStore#transact} then retries. After a rollback, the next read returns
+   * the same messages. Messages appended by this transaction are not returned, because they have no
+   * position yet.
    *
-   * @param limit the most to answer, 1 to 100,000
+   * @param limit the maximum number of messages, 1 to 100,000
    */
   TopicPage read(String topic, String reader, int limit);
 
   /**
-   * Moves a named reader to another place, which the commit stores; reading in this transaction
-   * goes on there. So a replay begins together with the removal of what the reader has made before.
+   * Moves a named reader. The commit stores the new position, and later reads in this transaction
+   * start there. A replay can thus start atomically with the removal of the reader's earlier
+   * results.
    *
-   * <p>The place is looked up now, and refused with {@code POSITION_OUT_OF_RANGE} behind the last
-   * message. The commit is refused with {@code CONFLICT} as that of a {@link #read}.
+   * <p>The position is resolved immediately; a position beyond the last message throws {@code
+   * POSITION_OUT_OF_RANGE}. The commit can fail with {@code CONFLICT} as for {@link #read}.
    */
   void seek(String topic, String reader, Seek to);
 
   /**
-   * Settles a message that a group has handed out, for good. At commit refused with {@code
-   * DELIVERY_LAPSED} when the delivery does not hold the message any more, so that the effects of
-   * this transaction happen exactly once; {@code NOT_A_TOPIC}, {@code NOT_A_GROUP}. The same
-   * delivery once more in one transaction is no other operation.
+   * Permanently acknowledges a message delivered by a consumer group. The commit fails with {@code
+   * DELIVERY_LAPSED} if the delivery no longer holds the message, so the effects of this
+   * transaction happen exactly once. It can also fail with {@code NOT_A_TOPIC} or {@code
+   * NOT_A_GROUP}. Acknowledging the same delivery again in one transaction adds no operation.
    */
   void acknowledge(Delivery delivery);
 
   /**
-   * Settles messages for good that a group has handed out, whoever has them now. Those that are not
-   * in flight, or that this transaction has settled before, are passed over: their effects have
-   * happened. The commit is refused with {@code DELIVERY_LAPSED} when one of the others was settled
-   * or handed out again meanwhile.
+   * Permanently acknowledges messages delivered by a consumer group, whichever consumer has them
+   * now. Positions that are not in flight, or that this transaction has already acknowledged, are
+   * skipped: their effects have happened. The commit fails with {@code DELIVERY_LAPSED} if one of
+   * the others is settled or redelivered in the meantime.
    *
-   * @return how many are in flight
+   * @return how many of the positions are in flight
    * @throws StoreException {@code NOT_A_TOPIC}, {@code NOT_A_GROUP}
    */
   int acknowledge(String topic, String group, List<Long> positions);
 
   /**
-   * Lets this transaction use a quarter of the disk reserve: for who stores a message in another
-   * place and takes it out of the first one right after. A branch that is prepared may not.
+   * Lets this transaction use a quarter of the disk reserve. Meant for callers that copy a message
+   * elsewhere and remove the original right afterwards. A prepared XA branch cannot use the
+   * reserve.
    */
   void useReserve();
 
-  /** How many operations were asked for. */
+  /** Returns the number of operations added so far. */
   int size();
 
   /**
-   * Asks for {@code action} to be called with the receipt when the commit is durable and before any
-   * reader is shown a message that it stored, in the order of the commits. (What it removed may
-   * already be missing.) It runs on the store's committing thread, or on the one that waits for
-   * this commit: it must be quick, must not throw, and must not wait for a commit.
+   * Registers {@code action} to be called with the receipt once the commit is durable and before
+   * any reader can see a message that it stored. (Messages that it removed may already be gone.)
+   * Actions run in commit order, on the store's committing thread or on the thread that waits for
+   * this commit. They must be quick, must not throw and must not wait for a commit.
    */
   void beforeVisible(Consumer<Receipt> action);
 
@@ -278,25 +299,25 @@ public interface StoreTransaction {
   }
 
   /**
-   * Commits and waits for the answer.
+   * Commits with the given durability and waits for the result.
    *
-   * @throws StoreException of category {@code REFUSED} or {@code RETRY} with nothing changed; or
-   *     with an unknown outcome: {@code INTERRUPTED}, where the commit goes on, and {@code
-   *     STORE_FAILED}. What {@linkplain #consume consumes} its message can be repeated then
+   * @throws StoreException of category {@code REFUSED} or {@code RETRY}, in which case nothing
+   *     changed; or, with an unknown outcome, {@code INTERRUPTED} (the commit continues) or {@code
+   *     STORE_FAILED}. A transaction that {@linkplain #consume consumes} its message is safe to
+   *     repeat after an unknown outcome
    */
   Receipt commit(CommitDurability durability);
 
   /**
    * Commits without waiting. The future fails with the {@link StoreException} that {@link #commit}
-   * would throw. Its dependents run on the store's committing thread unless they are asynchronous;
-   * they must be quick.
+   * would throw. Dependent stages run on the store's committing thread unless they are
+   * asynchronous, and must be quick.
    *
-   * <p>Cancelling the future takes the transaction back as long as the store has not begun to write
-   * it, and answers {@code true}: nothing of it happens. Otherwise it answers {@code false} and
-   * changes nothing.
+   * <p>Until the store starts writing the transaction, cancelling the future withdraws all of it
+   * and returns {@code true}. After that, cancelling returns {@code false} and has no effect.
    */
   CompletableFuture<Receipt> commitAsync(CommitDurability durability);
 
-  /** Forgets everything that was asked for. Rolling back again does nothing. */
+  /** Discards all operations. Rolling back again has no effect. */
   void rollback();
 }

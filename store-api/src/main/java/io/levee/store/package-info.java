@@ -1,7 +1,9 @@
 /**
- * What an application or a broker sees of the store: destinations, transactions, pages, dead-letter
- * channels, subscriptions, and the one exception.
+ * The public API of the store: destinations, transactions, paged reads, dead-letter channels,
+ * durable subscriptions, collections and XA branches. Start with {@link
+ * io.levee.store.MessageStore}.
  *
- * <p>Owns the contract. Must not know how anything is kept: no key, no storage library, no broker.
+ * <p>This package defines the contract only. It does not depend on a storage format, a storage
+ * library or a broker.
  */
 package io.levee.store;

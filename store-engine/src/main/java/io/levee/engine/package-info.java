@@ -1,8 +1,8 @@
 /**
- * The ordered map that the store stands on: point reads, bounded scans of a stable view, atomic
- * batches with a named durability.
+ * The interface between the store and its storage engine: an ordered key-value map with point
+ * reads, bounded scans of a stable view, and atomic batches with a chosen durability.
  *
- * <p>Owns the seam between the store and a storage library, and the guards against misuse of native
- * handles. Must not know what a message or a destination is, nor name any storage library.
+ * <p>It also guards native handles against misuse. It knows nothing of messages or destinations and
+ * depends on no storage library.
  */
 package io.levee.engine;

@@ -6,7 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The numbers of those statements about topics, in docs/topics.md, that a test shows to be true.
+ * The numbers of those statements about topics, in docs/log-topics.md, that a test shows to be
+ * true.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,8 +1,9 @@
 /**
- * What the tests of the other modules share: the contracts that any store and any engine must pass,
- * the model they are compared with, and engines that live in memory or fail on purpose.
+ * Shared test support: the contracts that every store and engine must pass, a reference model to
+ * compare stores with, and engines that run in memory or fail on demand. The subpackages are
+ * internal.
  *
- * <p>It knows the two interfaces, {@code io.levee.store} and {@code io.levee.engine}, and none of
- * their implementations on disk.
+ * <p>The test kit depends on the interfaces in {@code io.levee.store} and {@code io.levee.engine},
+ * not on their disk-based implementations.
  */
 package io.levee.testkit;

@@ -1,9 +1,10 @@
 /**
- * Topics that keep every message for every reader: a log with dense positions, named readers whose
- * place commits with the effect of what they read, and retention.
+ * The API for log topics: append-only logs with consecutive positions, retention, consumer groups,
+ * and named readers whose position commits atomically with the effects of what they read. Start
+ * with {@link io.levee.store.topic.Topics}.
  *
- * <p>Owns what a program sees of them. Must not know how anything is kept. (A {@linkplain
- * io.levee.store.Destination destination} of kind topic is something else: it keeps a message until
- * its subscriptions have settled it, as JMS asks.)
+ * <p>A log topic is not a JMS topic, which is a {@link io.levee.store.Destination} and keeps a
+ * message only until its subscriptions have settled it. This package does not depend on a storage
+ * format.
  */
 package io.levee.store.topic;

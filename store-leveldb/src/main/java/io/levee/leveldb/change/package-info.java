@@ -1,7 +1,11 @@
 /**
- * What was asked, what was decided, and the small state in memory that decisions are made from.
+ * The data that planners work on: requested operations (intents), their validated results
+ * (changes), and the small in-memory state that changes update (the image).
  *
- * <p>Owns intents, changes and the image. Must not decide anything, nor read or write the engine: a
- * planner decides, the committer writes.
+ * <p>This package makes no decisions and does not access the engine: planners decide, and the
+ * committer writes.
  */
+@Internal
 package io.levee.leveldb.change;
+
+import io.levee.store.Internal;

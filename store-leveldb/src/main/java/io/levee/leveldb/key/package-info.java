@@ -1,7 +1,10 @@
 /**
- * Every byte the store keeps: the families of keys, how each key and each value is laid out, the
- * seal that protects values, and both as text.
+ * Encodes the store's keys and values: key families, record layouts, value checksums, and their
+ * text form.
  *
- * <p>Owns all formats on disk. Must not know when or why something is written.
+ * <p>This package does not know when or why a record is written.
  */
+@Internal
 package io.levee.leveldb.key;
+
+import io.levee.store.Internal;

@@ -1,8 +1,11 @@
 /**
- * Decides: one planner for each feature turns what was asked, and the image, into changes or a
- * refusal.
+ * Validates transactions. One planner per feature turns the requested operations (intents) and the
+ * in-memory state (the image) into changes, or refuses the transaction.
  *
- * <p>Owns the rules. Must not write to the engine, alter the image, or ask the engine for a key
- * except through the view that sees the batch under construction.
+ * <p>Planners do not write to the engine or modify the image. They read keys only through the view
+ * that includes the pending batch.
  */
+@Internal
 package io.levee.leveldb.plan;
+
+import io.levee.store.Internal;
