@@ -8,8 +8,11 @@ import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Another Java process on the class path of this one, to be talked to in lines, and killed.
@@ -21,6 +24,7 @@ import java.util.function.Predicate;
 public final class ForkedJvm implements AutoCloseable {
 
   private static final long EXIT_SECONDS = 60;
+  private static final Pattern MEMORY_OPTION = Pattern.compile("-XX:[+-]Use\\w+GC\\b|-Xmx");
 
   private final Process process;
   private final BufferedReader output;
@@ -38,17 +42,33 @@ public final class ForkedJvm implements AutoCloseable {
     return start(List.of(), main, args);
   }
 
-  /** Starts {@code main} with {@code args} on a virtual machine with {@code jvmArgs}. */
+  /**
+   * Starts {@code main} with {@code args} in a JVM that is tuned for a short start-up. {@code
+   * jvmArgs} override the tuning; one that selects a garbage collector or limits the heap also
+   * turns off the serial collector, which is used otherwise.
+   */
   public static ForkedJvm start(List<String> jvmArgs, Class<?> main, String... args)
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-ea", "-XX:TieredStopAtLevel=1", "-XX:+ErrorFileToStdout"));
+    if (!configuresMemory(jvmArgs)) {
+      command.add("-XX:+UseSerialGC");
+    }
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(jvmArgs);
     command.add(main.getName());
     command.addAll(List.of(args));
     return new ForkedJvm(new ProcessBuilder(command).redirectErrorStream(true).start());
+  }
+
+  /** A JVM refuses to start with two collectors, and it also takes options from the environment. */
+  private static boolean configuresMemory(List<String> jvmArgs) {
+    Stream<String> inherited =
+        Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+            .map(System::getenv)
+            .filter(Objects::nonNull);
+    return Stream.concat(jvmArgs.stream(), inherited).anyMatch(MEMORY_OPTION.asPredicate());
   }
 
   /** The process id. */
