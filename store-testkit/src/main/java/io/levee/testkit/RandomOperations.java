@@ -207,7 +207,7 @@ public final class RandomOperations {
     Map<String, StoreModel> byText = new HashMap<>();
     possible.forEach(each -> byText.put(text(each), each));
     if (!byText.containsKey(text(store))) {
-      await().untilAsserted(() -> assertHoldsOneOf(possible));
+      await().pollInterval(SOON).untilAsserted(() -> assertHoldsOneOf(possible));
     }
     model.close();
     model = byText.get(text(store)).reopened();

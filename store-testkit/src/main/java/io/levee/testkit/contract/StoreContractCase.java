@@ -3,6 +3,7 @@ package io.levee.testkit.contract;
 import static io.levee.store.StoreException.Code;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -20,6 +21,7 @@ import io.levee.store.StoredMessage;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.StoreFixture;
 import io.levee.testkit.StoreLimits;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,6 +30,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -157,6 +160,14 @@ public abstract class StoreContractCase {
     }
     all.addAll(next.items());
     return all;
+  }
+
+  /**
+   * Polls without Awaitility's initial delay of 100 ms. Use plain {@code await()} where that delay
+   * is what gives background work the time to do something wrong.
+   */
+  public static ConditionFactory eventually() {
+    return await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
   }
 
   /** Why {@code call} is refused. */

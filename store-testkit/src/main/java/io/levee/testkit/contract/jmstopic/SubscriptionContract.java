@@ -304,7 +304,7 @@ public abstract class SubscriptionContract extends StoreContractCase {
 
     store.subscriptions().unsubscribe(NEWS, ANN);
 
-    await().untilAsserted(() -> assertThat(info(NEWS).messageCount()).isZero());
+    eventually().untilAsserted(() -> assertThat(info(NEWS).messageCount()).isZero());
     assertThat(info(NEWS).messageBytes()).isZero();
     assertThat(bodies(NEWS)).isEmpty();
   }

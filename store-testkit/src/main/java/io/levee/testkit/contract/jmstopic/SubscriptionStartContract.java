@@ -5,7 +5,6 @@ import static io.levee.store.StoreException.Code.UNKNOWN_DESTINATION;
 import static io.levee.store.StoreException.Code.WRONG_KIND;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -47,7 +46,8 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
   }
 
   private void awaitBodies(String... bodies) {
-    await().untilAsserted(() -> assertThat(info(NEWS).messageCount()).isEqualTo(bodies.length));
+    eventually()
+        .untilAsserted(() -> assertThat(info(NEWS).messageCount()).isEqualTo(bodies.length));
     assertThat(bodies(NEWS)).containsExactly(bodies);
   }
 

@@ -59,6 +59,11 @@ public abstract class CompactionContract extends LogContractCase {
   }
 
   private static void awaitAll(Topic topic, String... messages) {
+    eventually().untilAsserted(() -> assertThat(all(topic)).containsExactly(messages));
+  }
+
+  /** Gives compaction time to run first, for messages that it must not remove yet. */
+  private static void awaitKept(Topic topic, String... messages) {
     await().untilAsserted(() -> assertThat(all(topic)).containsExactly(messages));
   }
 
@@ -98,7 +103,7 @@ public abstract class CompactionContract extends LogContractCase {
     assertThat(all(prices)).hasSize(4);
 
     clock.advance(Duration.ofMillis(1));
-    awaitAll(prices, "2 2", "3 1", "4 3");
+    awaitKept(prices, "2 2", "3 1", "4 3");
     clock.advance(Duration.ofMillis(999));
     awaitAll(prices, "3 1", "4 3");
   }
@@ -128,13 +133,13 @@ public abstract class CompactionContract extends LogContractCase {
     assertThat(prices.findNewest(key("tea")).orElseThrow().message().isTombstone()).isTrue();
     clock.advance(Duration.ofMillis(999));
     say(prices, "rice 3");
-    awaitAll(prices, "2 2", "3 ", "4 3");
+    awaitKept(prices, "2 2", "3 ", "4 3");
 
     clock.advance(Duration.ofMillis(1));
     awaitAll(prices, "2 2", "4 3");
     assertThat(prices.findNewest(key("tea"))).isEmpty();
     say(prices, "tea 5", "milk");
-    awaitAll(prices, "4 3", "5 5", "6 ");
+    awaitKept(prices, "4 3", "5 5", "6 ");
     say(prices, "milk 7");
     awaitAll(prices, "4 3", "5 5", "7 7");
     clock.advance(Duration.ofSeconds(9));
@@ -185,7 +190,7 @@ public abstract class CompactionContract extends LogContractCase {
     assertThat(events.info().count()).isEqualTo(601);
 
     clock.advance(Duration.ofSeconds(1));
-    await().untilAsserted(() -> assertThat(events.info().count()).isEqualTo(8));
+    eventually().untilAsserted(() -> assertThat(events.info().count()).isEqualTo(8));
     assertThat(newest(events, "k2")).contains("594 296");
 
     store.topics().alter(EVENTS, events.info().options().notCompacting());
@@ -196,7 +201,7 @@ public abstract class CompactionContract extends LogContractCase {
     assertThat(newest(events, "tea")).contains("603 b");
     assertThat(newest(events, "k2")).contains("594 296");
     store.topics().alter(EVENTS, NEWEST);
-    await().untilAsserted(() -> assertThat(events.info().count()).isEqualTo(8));
+    eventually().untilAsserted(() -> assertThat(events.info().count()).isEqualTo(8));
     assertThat(newest(events, "tea")).contains("603 b");
   }
 
@@ -297,7 +302,7 @@ public abstract class CompactionContract extends LogContractCase {
     assertThat(all(prices)).containsExactly("4 4", "5 5");
     assertThat(prices.read(Seek.after(0), 9).lapsed()).isEqualTo(1);
     assertThat(newest(prices, "b")).isEmpty();
-    await().untilAsserted(() -> assertThat(prices.info().count()).isEqualTo(2));
+    eventually().untilAsserted(() -> assertThat(prices.info().count()).isEqualTo(2));
     assertThat(prices.info().bytes()).isEqualTo(4);
     assertThat(prices.read(Seek.after(0), 9).lapsed()).isEqualTo(1);
   }
@@ -348,7 +353,7 @@ public abstract class CompactionContract extends LogContractCase {
     reopen();
     Topic again = store.topics().get(PRICES);
     say(again, "milk 2");
-    awaitAll(again, "1 1", "3 2");
+    awaitKept(again, "1 1", "3 2");
     assertThat(newest(again, "tea")).contains("1 1");
 
     store.dtx().commit(branch);
@@ -362,9 +367,9 @@ public abstract class CompactionContract extends LogContractCase {
     List<String> given = new ArrayList<>();
     TopicSubscription tail = prices.subscribe(Seek.beginning(), page -> add(page, given));
 
-    await().untilAsserted(() -> assertThat(copy(given)).hasSize(4));
+    eventually().untilAsserted(() -> assertThat(copy(given)).hasSize(4));
     say(prices, "tea 11");
-    await().untilAsserted(() -> assertThat(copy(given)).hasSize(5).endsWith("11 11"));
+    eventually().untilAsserted(() -> assertThat(copy(given)).hasSize(5).endsWith("11 11"));
     tail.close();
   }
 
@@ -395,7 +400,7 @@ public abstract class CompactionContract extends LogContractCase {
               assertThat(info.bytes()).isBetween(0L, 400L);
             });
 
-    await()
+    eventually()
         .untilAsserted(
             () -> {
               TopicPage held = prices.read(Seek.beginning(), 1000);
@@ -418,7 +423,7 @@ public abstract class CompactionContract extends LogContractCase {
       }
       say(prices, many);
     }
-    await().untilAsserted(() -> assertThat(prices.info().count()).isEqualTo(700));
+    eventually().untilAsserted(() -> assertThat(prices.info().count()).isEqualTo(700));
     assertThat(prices.info().first()).isEqualTo(2301);
     assertThat(newest(prices, "k0")).contains("2801 2800");
     assertThat(newest(prices, "k699")).contains("2800 2799");

@@ -4,7 +4,6 @@ import static io.levee.store.StoreException.Code.POSITION_OUT_OF_RANGE;
 import static io.levee.store.StoreException.Code.TOPIC_MESSAGE_TOO_LARGE;
 import static io.levee.store.StoreException.Code.TOPIC_RETAIN_EXCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.store.CommitDurability;
 import io.levee.store.topic.Seek;
@@ -184,7 +183,7 @@ public abstract class LogRetentionContract extends LogContractCase {
 
     reopen();
     Topic again = store.topics().get("bounded");
-    await().untilAsserted(() -> assertThat(again.info().first()).isEqualTo(1491));
+    eventually().untilAsserted(() -> assertThat(again.info().first()).isEqualTo(1491));
     assertThat(all(again)).hasSize(10).startsWith("1491 v1490");
   }
 }

@@ -52,7 +52,7 @@ public abstract class TailContract extends LogContractCase {
   }
 
   private void assertSeen(String... messages) {
-    await().untilAsserted(() -> assertThat(seen).containsExactly(messages));
+    eventually().untilAsserted(() -> assertThat(seen).containsExactly(messages));
   }
 
   @Test
@@ -86,7 +86,7 @@ public abstract class TailContract extends LogContractCase {
     follow(Seek.beginning(), Visibility.DURABLE, this::note);
     follow(Seek.beginning(), Visibility.COMMITTED, page -> committed.addAll(text(page)));
 
-    await().untilAsserted(() -> assertThat(committed).hasSize(2));
+    eventually().untilAsserted(() -> assertThat(committed).hasSize(2));
     assertThat(events.info().durable()).isEqualTo(1);
     assertThat(events.await(1, Visibility.DURABLE, 0)).isFalse();
     assertThat(events.await(1, 0)).isTrue();
@@ -212,7 +212,7 @@ public abstract class TailContract extends LogContractCase {
       events.append(events(value), CommitDurability.BUFFERED);
     }
     lapsed.countDown();
-    await().untilAsserted(() -> assertThat(count).hasPositiveValue());
+    eventually().untilAsserted(() -> assertThat(count).hasPositiveValue());
     store.flush();
 
     assertSeen("1 a", "2 b", "5 e", "6 f");

@@ -144,9 +144,9 @@ public abstract class TopicConsumerContract extends LogContractCase {
   void messagesAreHandledAsTheyComeUntilTheConsumerIsClosed() {
     TopicConsumer consumer = start(1, TopicConsumerContract::send);
     append(events, "a");
-    await().untilAsserted(() -> assertThat(sent()).containsExactly("a"));
+    eventually().untilAsserted(() -> assertThat(sent()).containsExactly("a"));
     append(events, "b");
-    await().untilAsserted(() -> assertThat(sent()).containsExactly("a", "b"));
+    eventually().untilAsserted(() -> assertThat(sent()).containsExactly("a", "b"));
     assertThat(consumer.isRunning()).isTrue();
     consumer.close();
 
@@ -270,7 +270,7 @@ public abstract class TopicConsumerContract extends LogContractCase {
                 delivery.deliveries() == 1 && value(delivery).equals("a")
                     ? Settlement.REJECT
                     : send(delivery, transaction));
-    await().untilAsserted(() -> assertThat(sent()).containsExactly("a", "b"));
+    eventually().untilAsserted(() -> assertThat(sent()).containsExactly("a", "b"));
     assertThat(consumer.isRunning()).isTrue();
   }
 
@@ -461,7 +461,7 @@ public abstract class TopicConsumerContract extends LogContractCase {
     join(refused);
     store.dtx().commit(branch);
 
-    await().untilAsserted(() -> assertThat(mailer.info().committed()).isEqualTo(1));
+    eventually().untilAsserted(() -> assertThat(mailer.info().committed()).isEqualTo(1));
     assertThat(store.collections().get(SENT, Bytes.utf8("a"))).contains(Bytes.utf8("1"));
     assertThat(handler.causes).isEmpty();
   }
