@@ -70,17 +70,6 @@
       <artifactId>levee-store-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For the manual's examples that start a broker. -->
-    <dependency>
-      <groupId>io.levee</groupId>
-      <artifactId>levee-jms-adapter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-broker</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
