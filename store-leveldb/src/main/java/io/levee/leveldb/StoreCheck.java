@@ -1,9 +1,21 @@
 package io.levee.leveldb;
 
 import io.levee.engine.Engine;
+import io.levee.leveldb.check.BodyCheck;
+import io.levee.leveldb.check.BranchCheck;
+import io.levee.leveldb.check.CheckFindings;
+import io.levee.leveldb.check.CollectionCheck;
+import io.levee.leveldb.check.DestinationCheck;
+import io.levee.leveldb.check.EntryCheck;
+import io.levee.leveldb.check.IndexCheck;
+import io.levee.leveldb.check.SealCheck;
+import io.levee.leveldb.check.SubscriptionCheck;
+import io.levee.leveldb.check.TopicCheck;
+import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.recovery.Recovery;
 import io.levee.store.StoreException;
 import java.util.List;
 import java.util.Optional;

@@ -180,7 +180,7 @@ public record StoreOptions(
    * Free disk below which nothing at all is written, not even an acknowledgement: half the reserve
    * is left for those.
    */
-  long diskFloorBytes() {
+  public long diskFloorBytes() {
     return diskReserveBytes / 2;
   }
 
@@ -204,7 +204,7 @@ public record StoreOptions(
         .withToleratesDamage(skipDamagedMessages);
   }
 
-  Limits limits() {
+  public Limits limits() {
     return new Limits(
         inlineBytes,
         chunkBytes,

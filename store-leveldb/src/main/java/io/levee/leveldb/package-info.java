@@ -1,8 +1,8 @@
 /**
- * The message store on an ordered map: it plans what a transaction asks for, commits it as one
- * batch, and rebuilds its image when it opens.
+ * The message store on LevelDB. Open one with {@link io.levee.leveldb.LevelDbMessageStore},
+ * configure it with {@link io.levee.leveldb.StoreOptions}, and verify a closed one with {@link
+ * io.levee.leveldb.StoreCheck}.
  *
- * <p>One class of this module names LevelDB; everything else reaches the disk through {@code
- * io.levee.engine}. It knows nothing of JMS or of any broker.
+ * <p>The store does not depend on JMS or on any broker.
  */
 package io.levee.leveldb;

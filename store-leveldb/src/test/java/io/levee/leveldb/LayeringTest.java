@@ -17,6 +17,8 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.SubscriptionImage;
+import io.levee.leveldb.commit.Committer;
+import io.levee.leveldb.recovery.Recovery;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import org.junit.jupiter.api.Test;

@@ -10,11 +10,11 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** An engine that cannot read a block of its keys, as after damage to the disk. */
-final class UnreadableEngine extends ForwardingEngine {
+public final class UnreadableEngine extends ForwardingEngine {
 
   private final KeyRange block;
 
-  UnreadableEngine(Engine engine, KeyRange block) {
+  public UnreadableEngine(Engine engine, KeyRange block) {
     super(engine);
     this.block = block;
   }

@@ -4,4 +4,7 @@
  *
  * <p>It knows the engine's interface, and nothing of messages or of how they are kept.
  */
+@Internal
 package io.levee.leveldb.measure;
+
+import io.levee.store.Internal;

@@ -1,0 +1,84 @@
+package io.levee.leveldb.check;
+
+import io.levee.leveldb.damage.SurvivingRecords;
+import io.levee.leveldb.key.CollectionRecord;
+import io.levee.leveldb.key.ItemRecord;
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyText;
+import io.levee.leveldb.key.Keys;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What each collection counts against its items, and the fences between collections. */
+public final class CollectionCheck {
+
+  /** A collection, and what its stored items add up to. */
+  private static final class Checked {
+    private final CollectionRecord record;
+    private long count;
+    private long bytes;
+
+    Checked(CollectionRecord record) {
+      this.record = record;
+    }
+  }
+
+  private final SurvivingRecords records;
+  private final CheckFindings findings;
+  private final Map<Integer, Checked> collections = new TreeMap<>();
+
+  public CollectionCheck(SurvivingRecords records, CheckFindings findings) {
+    this.records = records;
+    this.findings = findings;
+  }
+
+  public void run() {
+    if (findings.isDamaged(KeyFamily.COLLECTION)) {
+      return; // the items would be blamed for it
+    }
+    records.scan(
+        Keys.family(KeyFamily.COLLECTION),
+        (key, value) -> {
+          collections.put(Keys.idOf(key), new Checked(CollectionRecord.fromBytes(key, value)));
+          return true;
+        });
+    records.scan(Keys.family(KeyFamily.ITEM), this::count);
+    collections.forEach(this::compare);
+  }
+
+  private boolean count(byte[] key, byte[] value) {
+    if (Keys.userKeyOf(key).isEmpty()) {
+      return checkFence(key);
+    }
+    Checked owner = collections.get(Keys.idOf(key));
+    if (owner == null) {
+      findings.add("%s belongs to no collection".formatted(KeyText.key(key)));
+    } else {
+      owner.count++;
+      owner.bytes += ItemRecord.countedBytes(key, value);
+    }
+    return !findings.isFull();
+  }
+
+  /** The one before all items belongs to none. */
+  private boolean checkFence(byte[] key) {
+    int collection = Keys.idOf(key) - 1;
+    if (collection != 0 && !collections.containsKey(collection)) {
+      findings.add("%s lies behind no collection".formatted(KeyText.key(key)));
+    }
+    return !findings.isFull();
+  }
+
+  private void compare(int id, Checked each) {
+    CollectionRecord record = each.record;
+    if (records.isMissing(Keys.itemFence(id)) || records.isMissing(Keys.itemFence(0))) {
+      findings.add("collection %d has no fence".formatted(id));
+    }
+    boolean differs = record.count() != each.count || record.bytes() != each.bytes;
+    if (!record.removed() && differs && !findings.isDamaged(KeyFamily.ITEM)) {
+      findings.add(
+          "collection %d counts %d items of %d bytes, and %d of %d are stored"
+              .formatted(id, record.count(), record.bytes(), each.count, each.bytes));
+    }
+  }
+}

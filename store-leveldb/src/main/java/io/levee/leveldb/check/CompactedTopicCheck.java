@@ -1,0 +1,114 @@
+package io.levee.leveldb.check;
+
+import io.levee.leveldb.damage.SurvivingRecords;
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyText;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.TopicRecord;
+import io.levee.store.Bytes;
+import io.levee.store.topic.StoredTopicMessage;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Compacted topics against their messages: exact counts where positions have gaps, each message
+ * found by its key, and of each key one message where compaction has been.
+ */
+final class CompactedTopicCheck {
+
+  /** What was counted of one topic. */
+  private static final class Counted {
+    private long messages;
+    private long bytes;
+    private long known;
+  }
+
+  private final SurvivingRecords records;
+  private final CheckFindings findings;
+  private final Map<Integer, TopicRecord> topics;
+  private final Map<Integer, Counted> counted = new HashMap<>();
+  private Bytes passedKey = Bytes.EMPTY;
+
+  CompactedTopicCheck(
+      SurvivingRecords records, CheckFindings findings, Map<Integer, TopicRecord> topics) {
+    this.records = records;
+    this.findings = findings;
+    this.topics = topics;
+  }
+
+  /** Counts a message, and looks whether it is found by its key. */
+  void count(int id, TopicRecord topic, StoredTopicMessage stored) {
+    if (!topic.isCompacted()) {
+      return;
+    }
+    Counted of = counted.computeIfAbsent(id, none -> new Counted());
+    long position = stored.position();
+    if (position >= topic.first()) {
+      of.messages++;
+      of.bytes += stored.message().size();
+    }
+    stored.message().key().ifPresent(key -> checkKnown(id, topic, position, key, of));
+  }
+
+  private void checkKnown(int id, TopicRecord topic, long position, Bytes key, Counted of) {
+    if (!records.isMissing(Keys.topicKey(id, key, position))) {
+      of.known++;
+    } else if (position <= topic.compacted().through() || position >= topic.indexedFrom()) {
+      findings.add("position %d of topic %d is not found by its key".formatted(position, id));
+    }
+  }
+
+  /** After all messages were counted. */
+  void run() {
+    topics.forEach(this::checkCounts);
+    records.scan(Keys.family(KeyFamily.TOPIC_KEY), this::checkKey);
+    counted.forEach(
+        (id, of) -> {
+          if (of.known != 0) {
+            findings.add("topic %d has keys that find no message".formatted(id));
+          }
+        });
+    records.scan(Keys.family(KeyFamily.REMOVAL), this::checkRemoval);
+  }
+
+  private void checkCounts(int id, TopicRecord topic) {
+    Counted of = counted.getOrDefault(id, new Counted());
+    boolean exact = of.messages == topic.count() && of.bytes == topic.bytes();
+    if (topic.isCompacted() && !exact) {
+      findings.add(
+          "topic %d counts %d messages of %d bytes, and has %d of %d"
+              .formatted(id, topic.count(), topic.bytes(), of.messages, of.bytes));
+    }
+  }
+
+  private boolean checkKey(byte[] key, byte[] value) {
+    int id = Keys.idOf(key);
+    Counted of = counted.get(id);
+    if (of == null) {
+      findings.add("%s finds no message".formatted(KeyText.key(key)));
+    } else {
+      of.known--;
+      checkNewest(topics.get(id), key);
+    }
+    return !findings.isFull();
+  }
+
+  /** Those of one key lie together. */
+  private void checkNewest(TopicRecord topic, byte[] key) {
+    long position = Keys.positionOfTopicKey(key);
+    if (position >= topic.first() && position <= topic.compacted().through()) {
+      Bytes messageKey = Bytes.copyOf(key, 0, key.length - Long.BYTES);
+      if (messageKey.equals(passedKey)) {
+        findings.add("%s should have been replaced".formatted(KeyText.key(key)));
+      }
+      passedKey = messageKey;
+    }
+  }
+
+  private boolean checkRemoval(byte[] key, byte[] value) {
+    if (!topics.containsKey(Keys.idOf(key))) {
+      findings.add("%s belongs to no topic".formatted(KeyText.key(key)));
+    }
+    return !findings.isFull();
+  }
+}

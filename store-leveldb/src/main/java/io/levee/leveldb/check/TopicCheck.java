@@ -1,0 +1,216 @@
+package io.levee.leveldb.check;
+
+import io.levee.leveldb.damage.SurvivingRecords;
+import io.levee.leveldb.key.DelayedIdentityRecord;
+import io.levee.leveldb.key.GroupRecord;
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyText;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.MessagePack;
+import io.levee.leveldb.key.PositionRecord;
+import io.levee.leveldb.key.RepetitionRecord;
+import io.levee.leveldb.key.TopicProducerRecord;
+import io.levee.leveldb.key.TopicRecord;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Topics against their messages: positions without a gap from the first that is held to the last,
+ * exact bytes, each identity where its message lies, and readers and fences that belong to them.
+ */
+public final class TopicCheck {
+
+  private final SurvivingRecords records;
+  private final CheckFindings findings;
+  private final Map<Integer, TopicRecord> topics = new TreeMap<>();
+  private final Map<Integer, MessagePack> lastPacks = new HashMap<>();
+  private final Map<List<Integer>, GroupRecord> groups = new HashMap<>();
+  private final Set<Named> named = new HashSet<>();
+  private final CompactedTopicCheck compacted;
+
+  /** A message that has a name. */
+  private record Named(int topicId, long position, String name) {}
+
+  public TopicCheck(SurvivingRecords records, CheckFindings findings) {
+    this.records = records;
+    this.findings = findings;
+    this.compacted = new CompactedTopicCheck(records, findings, topics);
+  }
+
+  public void run() {
+    if (findings.isDamaged(KeyFamily.TOPIC)) {
+      return; // their messages would be blamed for it
+    }
+    records.scan(
+        Keys.family(KeyFamily.TOPIC),
+        (key, value) -> {
+          topics.put(Keys.idOf(key), TopicRecord.fromBytes(key, value));
+          return true;
+        });
+    if (!findings.isDamaged(KeyFamily.MESSAGE_PACK)) {
+      records.scan(Keys.family(KeyFamily.MESSAGE_PACK), this::checkPack);
+      topics.forEach(this::checkEnd);
+      compacted.run();
+      records.scan(Keys.family(KeyFamily.TOPIC_IDENTITY), this::checkIdentity);
+      named.forEach(this::checkUnnamed);
+      records.scan(Keys.family(KeyFamily.REPETITION), this::checkRepetition);
+    }
+    new DelayCheck(records, findings, topics).run();
+    records.scan(Keys.family(KeyFamily.READER), this::checkReader);
+    records.scan(Keys.family(KeyFamily.TOPIC_PRODUCER), this::checkProducer);
+    if (!findings.isDamaged(KeyFamily.GROUP)) {
+      records.scan(Keys.family(KeyFamily.GROUP), this::checkGroup);
+      records.scan(Keys.family(KeyFamily.IN_FLIGHT), this::checkFlight);
+    }
+  }
+
+  private boolean checkPack(byte[] key, byte[] value) {
+    int id = Keys.idOf(key);
+    if (Keys.lastOfPack(key) == Keys.FENCE) {
+      if (id != 0 && !topics.containsKey(id)) {
+        findings.add("%s lies behind no topic".formatted(KeyText.key(key)));
+      }
+      return !findings.isFull();
+    }
+    TopicRecord topic = topics.get(id);
+    MessagePack pack = MessagePack.fromBytes(key, value);
+    if (topic == null) {
+      findings.add("%s belongs to no topic".formatted(KeyText.key(key)));
+    } else {
+      checkFollows(id, topic, pack);
+      pack.read(
+          pack.first(),
+          message -> {
+            compacted.count(id, topic, message);
+            message
+                .message()
+                .identity()
+                .ifPresent(name -> named.add(new Named(id, message.position(), name)));
+            return true;
+          });
+    }
+    return !findings.isFull();
+  }
+
+  /**
+   * What lies before the first message that is held may be erased in part. Messages may be missing
+   * where compaction has been.
+   */
+  private void checkFollows(int id, TopicRecord topic, MessagePack pack) {
+    MessagePack before = lastPacks.put(id, pack);
+    long expected = before == null ? pack.first() : before.last() + 1;
+    boolean first = before == null && pack.first() > topic.first() && topic.count() > 0;
+    boolean follows = pack.first() == expected && !first;
+    if (!follows && (pack.first() < expected || pack.first() > topic.compacted().through() + 1)) {
+      findings.add("topic %d has no messages before position %d".formatted(id, pack.first()));
+    } else if (follows && before != null && pack.bytesBefore() != before.bytesThrough()) {
+      findings.add(
+          "topic %d counts %d bytes before position %d, and %d were appended"
+              .formatted(id, pack.bytesBefore(), pack.first(), before.bytesThrough()));
+    }
+    boolean begins = topic.first() >= pack.first() && topic.first() <= pack.last();
+    boolean exact = topic.isCompacted() || !begins;
+    if (!exact && pack.bytesBefore(topic.first()) != topic.bytesGone()) {
+      findings.add("topic %d counts wrong what it does not hold any more".formatted(id));
+    }
+  }
+
+  private void checkEnd(int id, TopicRecord topic) {
+    if (records.isMissing(Keys.packFence(id)) || records.isMissing(Keys.packFence(0))) {
+      findings.add("topic %d has no fence".formatted(id));
+    }
+    MessagePack last = lastPacks.get(id);
+    boolean ends =
+        last == null
+            ? topic.count() == 0
+            : last.last() == topic.last() && last.bytesThrough() == topic.bytesEver();
+    if (!ends && topic.last() > topic.compacted().through()) {
+      findings.add(
+          "topic %d ends with position %d and %d bytes, and its messages do not"
+              .formatted(id, topic.last(), topic.bytesEver()));
+    }
+  }
+
+  private boolean checkRepetition(byte[] key, byte[] value) {
+    TopicRecord topic = topics.get(Keys.idOf(key));
+    long position = RepetitionRecord.fromBytes(key, value).position();
+    if (topic == null || position > topic.last()) {
+      findings.add(
+          "%s names position %d, which no topic has".formatted(KeyText.key(key), position));
+    }
+    return !findings.isFull();
+  }
+
+  private boolean checkIdentity(byte[] key, byte[] value) {
+    int id = Keys.idOf(key);
+    long position = PositionRecord.fromBytes(key, value).position();
+    boolean right =
+        position == DelayedIdentityRecord.POSITION
+            ? !records.isMissing(
+                Keys.delayed(id, DelayedIdentityRecord.fromBytes(key, value).due()))
+            : named.remove(new Named(id, position, Keys.nameOf(key)));
+    if (!right) {
+      findings.add(
+          "%s names position %d, which has another name".formatted(KeyText.key(key), position));
+    }
+    return !findings.isFull();
+  }
+
+  /** A message that is not held any more may have lost its name to a later one. */
+  private void checkUnnamed(Named left) {
+    if (left.position() >= topics.get(left.topicId()).first()) {
+      findings.add(
+          "position %d of topic %d is not found by its name %s"
+              .formatted(left.position(), left.topicId(), left.name()));
+    }
+  }
+
+  private boolean checkGroup(byte[] key, byte[] value) {
+    GroupRecord group = GroupRecord.fromBytes(key, value);
+    TopicRecord topic = topics.get(Keys.idOf(key));
+    if (topic == null || topic.removed() || group.position() > topic.last()) {
+      findings.add(
+          "%s is at position %d, which its topic does not have"
+              .formatted(KeyText.key(key), group.position()));
+    }
+    groups.put(List.of(Keys.idOf(key), group.id()), group);
+    return !findings.isFull();
+  }
+
+  private boolean checkFlight(byte[] key, byte[] value) {
+    GroupRecord group = groups.get(List.of(Keys.idOf(key), Keys.groupOf(key)));
+    boolean fence = Arrays.equals(key, Keys.inFlightFence());
+    if (!fence && (group == null || Keys.positionOfFlight(key) > group.position())) {
+      findings.add("%s was handed out by no group".formatted(KeyText.key(key)));
+    }
+    return !findings.isFull();
+  }
+
+  private boolean checkProducer(byte[] key, byte[] value) {
+    TopicProducerRecord producer = TopicProducerRecord.fromBytes(key, value);
+    TopicRecord topic = topics.get(Keys.idOf(key));
+    long position = producer.position(producer.lastSequence());
+    if (topic == null || topic.removed() || position > topic.last()) {
+      findings.add(
+          "%s has appended position %d, which its topic does not have"
+              .formatted(KeyText.key(key), position));
+    }
+    return !findings.isFull();
+  }
+
+  private boolean checkReader(byte[] key, byte[] value) {
+    TopicRecord topic = topics.get(Keys.idOf(key));
+    long position = PositionRecord.fromBytes(key, value).position();
+    if (topic == null || topic.removed() || position > topic.last()) {
+      findings.add(
+          "%s is at position %d, which its topic does not have"
+              .formatted(KeyText.key(key), position));
+    }
+    return !findings.isFull();
+  }
+}

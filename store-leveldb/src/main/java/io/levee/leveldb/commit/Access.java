@@ -1,0 +1,185 @@
+package io.levee.leveldb.commit;
+
+import io.levee.engine.EngineException;
+import io.levee.leveldb.change.Intent;
+import io.levee.store.CommitDurability;
+import io.levee.store.Receipt;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * The one way into an open store: hands transactions to the committer and waits for them, lets
+ * reads through while the store is open and sound, and puts what the engine says into the store's
+ * words. For any thread.
+ */
+public final class Access {
+
+  private final Committer committer;
+  private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile boolean uninterruptible;
+
+  public Access(Committer committer) {
+    this.committer = committer;
+  }
+
+  // Writing.
+
+  public Receipt execute(Intent intent) {
+    return execute(List.of(intent), CommitDurability.SYNC);
+  }
+
+  public Receipt execute(List<Intent> intents, CommitDurability durability) {
+    return commit(new Commit(intents, durability));
+  }
+
+  /** Waits for a transaction, or does the work itself when nobody else is committing. */
+  public Receipt commit(Commit commit) {
+    if (uninterruptible) {
+      return commitThroughInterrupts(commit);
+    }
+    return await(commitHere(commit) ? commit.answer() : submit(commit));
+  }
+
+  public void makeUninterruptible() {
+    uninterruptible = true;
+  }
+
+  private boolean commitHere(Commit commit) {
+    requireMayWait();
+    return !closed.get() && committer.commitHere(commit);
+  }
+
+  /**
+   * Waits for a transaction whatever interrupts the thread: for who would lose what he was given.
+   * The thread is interrupted again afterwards.
+   */
+  public Receipt executeThroughInterrupts(List<Intent> intents, CommitDurability durability) {
+    return commitThroughInterrupts(new Commit(intents, durability));
+  }
+
+  private Receipt commitThroughInterrupts(Commit commit) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      if (!commitHere(commit)) {
+        interrupted |= handOverThroughInterrupts(commit);
+      }
+      commit.answer().handle((receipt, refusal) -> receipt).join();
+      return await(commit.answer());
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Returns whether the thread was interrupted while it waited for room in the queue. */
+  private boolean handOverThroughInterrupts(Commit commit) {
+    boolean interrupted = false;
+    while (true) {
+      try {
+        handOver(commit);
+        return interrupted;
+      } catch (StoreException e) {
+        if (e.code() != Code.INTERRUPTED) {
+          commit.answer().completeExceptionally(e);
+          return interrupted;
+        }
+        interrupted |= Thread.interrupted();
+      }
+    }
+  }
+
+  private void handOver(Commit commit) {
+    if (closed.get()) {
+      throw closed();
+    }
+    committer.submit(commit);
+  }
+
+  /** Hands a transaction to the committer; a refusal comes through the future too. */
+  public CompletableFuture<Receipt> submit(Commit commit) {
+    try {
+      handOver(commit);
+    } catch (StoreException e) {
+      commit.answer().completeExceptionally(e);
+    }
+    return commit.answer();
+  }
+
+  /** Whether the calling thread can wait for a commit. */
+  public boolean mayWait() {
+    return !committer.isCurrentThread();
+  }
+
+  /** Refuses to wait where waiting would never end; asked before anything is handed over. */
+  public void requireMayWait() {
+    if (committer.isCurrentThread()) {
+      throw new IllegalStateException(
+          "the committing thread cannot wait for itself;"
+              + " commit asynchronously, or from another thread");
+    }
+  }
+
+  private static Receipt await(CompletableFuture<Receipt> answer) {
+    try {
+      return answer.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoreException(
+          Code.INTERRUPTED,
+          "the thread was interrupted while it waited for a commit, which goes on.",
+          e);
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof StoreException refusal) {
+        throw refusal.thrownHere();
+      }
+      throw new IllegalStateException(e.getCause());
+    }
+  }
+
+  // Reading.
+
+  /** Reads, and says what the engine says in the store's words. */
+  public <T> T reading(Supplier<T> read) {
+    requireOpen();
+    try {
+      return read.get();
+    } catch (EngineException e) {
+      throw committer.failure().map(StoreException::thrownHere).orElseGet(() -> Errors.of(e));
+    }
+  }
+
+  public void requireOpen() {
+    if (closed.get()) {
+      throw closed();
+    }
+    committer
+        .failure()
+        .ifPresent(
+            failure -> {
+              throw failure.thrownHere();
+            });
+  }
+
+  private static StoreException closed() {
+    return new StoreException(Code.STORE_CLOSED, "the store was closed. Open it again.");
+  }
+
+  /**
+   * Lets no new call in. Commits that were handed over before are still answered.
+   *
+   * @return whether it was open
+   */
+  public boolean close() {
+    return closed.compareAndSet(false, true);
+  }
+
+  public boolean isClosed() {
+    return closed.get();
+  }
+}

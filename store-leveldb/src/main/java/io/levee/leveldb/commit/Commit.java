@@ -1,0 +1,56 @@
+package io.levee.leveldb.commit;
+
+import io.levee.leveldb.change.Intent;
+import io.levee.store.CommitDurability;
+import io.levee.store.Receipt;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/**
+ * One transaction on its way through the committer.
+ *
+ * @param intents what was asked, in order
+ * @param durability what it has to survive before it is answered
+ * @param beforeVisible called after the write and before readers see it
+ * @param answer completed with the receipt, or with the refusal
+ * @param grows whether it takes disk space for good
+ * @param usesReserve whether it may take that from the reserve
+ * @param weightBytes about how many bytes it adds to a batch
+ * @param begunNanos when it was handed over ({@link System#nanoTime})
+ */
+public record Commit(
+    List<Intent> intents,
+    CommitDurability durability,
+    Consumer<Receipt> beforeVisible,
+    Answer answer,
+    boolean grows,
+    boolean usesReserve,
+    long weightBytes,
+    long begunNanos) {
+
+  public Commit(
+      List<Intent> intents, CommitDurability durability, Consumer<Receipt> beforeVisible) {
+    this(intents, durability, beforeVisible, false);
+  }
+
+  public Commit(
+      List<Intent> intents,
+      CommitDurability durability,
+      Consumer<Receipt> beforeVisible,
+      boolean usesReserve) {
+    this(
+        List.copyOf(intents),
+        Objects.requireNonNull(durability, "durability"),
+        beforeVisible,
+        new Answer(),
+        Intent.anyGrows(intents),
+        usesReserve,
+        Intent.weightBytes(intents),
+        System.nanoTime());
+  }
+
+  public Commit(List<Intent> intents, CommitDurability durability) {
+    this(intents, durability, receipt -> {});
+  }
+}

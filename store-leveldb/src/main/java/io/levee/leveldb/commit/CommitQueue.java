@@ -1,0 +1,231 @@
+package io.levee.leveldb.commit;
+
+import io.levee.leveldb.measure.StallRecorder;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The transactions that wait for the committing thread. Bounded by their bytes: who brings more
+ * waits, so that a burst of asynchronous commits cannot fill the memory.
+ */
+final class CommitQueue {
+
+  private static final long MAX_WAITING_BYTES = 64L << 20;
+  private static final long MAX_GROUP_BYTES = 4L << 20;
+  private static final int MAX_GROUP_COMMITS = 4096;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition notEmpty = lock.newCondition();
+  private final Condition notFull = lock.newCondition();
+  private final Queue<Commit> waiting = new ArrayDeque<>();
+  private long waitingBytes;
+  private final Patience patience = new Patience();
+  private final StallRecorder full;
+  private int wanted = 1; // how many must wait before the committing thread is woken
+  private boolean taken; // what was taken is not answered yet
+  private boolean passing; // by a caller that commits himself, and will wake the committing thread
+  private int expected; // how many were answered together, and are likely to come back together
+  private long tookNanos; // how long they took
+  private StoreException refusal;
+
+  /** An empty queue; {@code full} is told of those who wait to bring more. */
+  CommitQueue(StallRecorder full) {
+    this.full = full;
+  }
+
+  /**
+   * Adds a transaction; waits while too many bytes wait, unless {@code unbounded}: the committing
+   * thread would wait for itself.
+   *
+   * @throws StoreException when the queue was ended, or the wait was interrupted
+   */
+  void add(Commit commit, boolean unbounded) {
+    lock.lock();
+    try {
+      if (!unbounded && isFull()) {
+        awaitRoom();
+      }
+      if (refusal != null) {
+        throw refusal.thrownHere();
+      }
+      waiting.add(commit);
+      waitingBytes += commit.weightBytes();
+      if (waiting.size() >= wanted && !passing) {
+        notEmpty.signal();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoreException(
+          Code.INTERRUPTED,
+          "the thread was interrupted before the commit began; nothing was changed.",
+          e);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean isFull() {
+    return refusal == null && waitingBytes > MAX_WAITING_BYTES;
+  }
+
+  private void awaitRoom() throws InterruptedException {
+    full.begin();
+    try {
+      while (isFull()) {
+        notFull.await();
+      }
+    } finally {
+      full.end();
+    }
+  }
+
+  /**
+   * Everything that waits, up to the size of a group; empty when nothing came in time, or when the
+   * queue was {@linkplain #isDrained drained}.
+   *
+   * <p>Those who were just answered tend to come back at once, and the first of them would begin a
+   * group of its own, with a sync of its own. So the rest of them is waited for, a little, as long
+   * as that pays.
+   *
+   * @param timeoutNanos how long to wait for the first
+   */
+  List<Commit> takeGroup(long timeoutNanos) {
+    boolean interrupted = false;
+    lock.lock();
+    try {
+      long left = timeoutNanos;
+      List<Commit> group = List.of();
+      while (group.isEmpty() && !isDrained() && (left > 0 || !waiting.isEmpty())) {
+        if (!waiting.isEmpty()) {
+          gather();
+          group = takeWaiting();
+          taken = !group.isEmpty();
+          continue;
+        }
+        try {
+          left = notEmpty.awaitNanos(left);
+        } catch (InterruptedException e) {
+          interrupted = true; // by what it called for somebody; it goes on all the same
+        }
+      }
+      return group;
+    } finally {
+      lock.unlock();
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /**
+   * Lets a caller go past the queue, when nobody is in it, nobody is worked for, and nobody is
+   * waited for: those who were answered together come back together, and the first of them shall
+   * not begin a group of its own. Who comes meanwhile waits until {@link #answered}.
+   */
+  boolean pass() {
+    lock.lock();
+    try {
+      passing =
+          refusal == null
+              && !taken
+              && waiting.isEmpty()
+              && (expected <= 1 || patience.nanos(tookNanos) == 0);
+      return passing;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Notes that whoever was taken, or has passed, has got an answer.
+   *
+   * @param size how many are likely to come back at once
+   * @param nanos how long they took
+   */
+  void answered(int size, long nanos) {
+    lock.lock();
+    try {
+      expected = size;
+      tookNanos = nanos;
+      if (!passing) {
+        taken = false;
+      } else if (!waiting.isEmpty()) {
+        notEmpty.signal();
+      }
+      passing = false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Whether the queue was ended and everything was taken. */
+  boolean isDrained() {
+    lock.lock();
+    try {
+      return refusal != null && waiting.isEmpty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** What was taken back drops out here. */
+  private List<Commit> takeWaiting() {
+    List<Commit> group = new ArrayList<>();
+    long bytes = 0;
+    while (!waiting.isEmpty() && bytes < MAX_GROUP_BYTES && group.size() < MAX_GROUP_COMMITS) {
+      Commit next = waiting.remove();
+      bytes += next.weightBytes();
+      if (next.answer().begin()) {
+        group.add(next);
+      }
+    }
+    waitingBytes -= bytes;
+    notFull.signalAll();
+    return group;
+  }
+
+  private void gather() {
+    int before = waiting.size();
+    if (before >= expected) {
+      return;
+    }
+    long left = patience.nanos(tookNanos);
+    if (left == 0) {
+      return;
+    }
+    wanted = expected;
+    try {
+      while (waiting.size() < expected
+          && waitingBytes < MAX_GROUP_BYTES
+          && refusal == null
+          && left > 0) {
+        left = notEmpty.awaitNanos(left);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // nobody interrupts it; then it does not wait
+    } finally {
+      wanted = 1;
+      patience.waited(expected - before, waiting.size() - before);
+    }
+  }
+
+  /** Refuses every later transaction with {@code reason}; those that wait are still taken. */
+  void end(StoreException reason) {
+    lock.lock();
+    try {
+      if (refusal == null) {
+        refusal = reason;
+      }
+      notEmpty.signalAll();
+      notFull.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,28 @@
+package io.levee.leveldb.commit;
+
+import io.levee.engine.EngineException;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+
+/** Turns what the engine says into what the store says; the message goes along. */
+public final class Errors {
+
+  private Errors() {}
+
+  public static StoreException of(EngineException e) {
+    Code code =
+        switch (e.code()) {
+          case CLOSED -> Code.STORE_CLOSED;
+          case FAILED -> Code.STORE_FAILED;
+          case TAKEN_OVER -> Code.TAKEN_OVER;
+          case DISK_FULL -> Code.DISK_FULL;
+          case LOCKED -> Code.DIRECTORY_LOCKED;
+          case DIRECTORY -> Code.DIRECTORY_UNUSABLE;
+          case CORRUPT -> Code.CORRUPT;
+          case NATIVE_LIBRARY -> Code.NATIVE_LIBRARY;
+          case READ_ONLY -> Code.READ_ONLY;
+          case MISUSE -> throw new IllegalStateException("the store misused its engine", e);
+        };
+    return new StoreException(code, e.detail(), e);
+  }
+}

@@ -1,0 +1,47 @@
+package io.levee.leveldb.damage;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.plan.Damage;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What becomes of stored messages, and of items in collections, that cannot be read: pages end
+ * before them, or, where somebody has asked for it, pass over them. They stay in the store, and in
+ * its counters.
+ *
+ * <p>Each place is told of once in an opening, as long as not too many are.
+ */
+public final class DamagedMessages {
+
+  private static final Logger log = LoggerFactory.getLogger(LevelDbMessageStore.class);
+  private static final int MAX_REMEMBERED = 10_000;
+
+  private final boolean skipped;
+  private final Set<Object> told = ConcurrentHashMap.newKeySet();
+
+  public DamagedMessages(boolean skipped) {
+    this.skipped = skipped;
+  }
+
+  /** Whether {@code failure} tells of damage, and that is to be passed over. */
+  public boolean skips(RuntimeException failure) {
+    return skipped && isDamage(failure);
+  }
+
+  public static boolean isDamage(RuntimeException failure) {
+    return Damage.isToldBy(failure);
+  }
+
+  /** Tells that what lies at {@code place}, or from there on, was passed over. */
+  public void tell(Object place, RuntimeException failure) {
+    if (told.size() < MAX_REMEMBERED && told.add(place)) {
+      log.error(
+          "What is stored at {} cannot be read and is passed over. It stays in the store. {}",
+          place,
+          failure.getMessage());
+    }
+  }
+}

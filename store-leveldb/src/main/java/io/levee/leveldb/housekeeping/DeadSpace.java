@@ -1,0 +1,99 @@
+package io.levee.leveldb.housekeeping;
+
+import io.levee.engine.Engine;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.key.DeadKeys;
+import io.levee.leveldb.key.DeadKeys.Live;
+import io.levee.store.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Where keys were deleted since the last compaction, so that just those ranges are rewritten: a
+ * log-structured map keeps deleted entries on disk, and walks them, until somebody does.
+ *
+ * <p>A range is due when what died in it outweighs what a rewrite would carry along, or when it has
+ * been quiet for a while. Noted by the committing thread, taken by the housekeeping thread.
+ */
+public final class DeadSpace {
+
+  private static final long DUE_WEIGHT = 20_000;
+  private static final long WORTH_IT_WEIGHT = 200;
+
+  /**
+   * A range of keys that a compaction would make smaller.
+   *
+   * @param deadShare about which share of it is dead, 0 to 1
+   */
+  record Stretch(KeyRange range, double deadShare) {
+
+    /** About how many bytes a compaction would give back; what was written last is missing. */
+    long deadBytes(Engine engine) {
+      return (long) (engine.approximateSizeBytes(range) * deadShare);
+    }
+  }
+
+  /** Where keys of one kind died, and how much. */
+  private static final class Dead {
+    private byte[] first;
+    private byte[] last;
+    private long weight;
+    private long weightSeenQuiet;
+
+    void note(byte[] key, int keyWeight) {
+      first = first == null || Arrays.compareUnsigned(key, first) < 0 ? key : first;
+      last = last == null || Arrays.compareUnsigned(key, last) > 0 ? key : last;
+      weight += keyWeight;
+    }
+
+    Stretch stretch(Live live) {
+      return new Stretch(KeyRange.closed(first, last), DeadKeys.share(first, last, weight, live));
+    }
+  }
+
+  private final Map<Bytes, Dead> byScope = new HashMap<>();
+
+  /** Notes a written key. */
+  public synchronized void note(byte[] key, boolean deleted) {
+    int weight = deleted ? DeadKeys.weight(key) : 0;
+    if (weight > 0) {
+      byScope.computeIfAbsent(DeadKeys.scope(key), scope -> new Dead()).note(key, weight);
+    }
+  }
+
+  /**
+   * Takes the ranges that are due.
+   *
+   * @param live how much is stored; ranges that lie across all of it wait longer
+   */
+  synchronized List<Stretch> takeDue(Live live) {
+    List<Stretch> due = new ArrayList<>();
+    Iterator<Dead> each = byScope.values().iterator();
+    while (each.hasNext()) {
+      Dead dead = each.next();
+      boolean quiet = dead.weight == dead.weightSeenQuiet;
+      long carried = DeadKeys.carriedAlong(dead.first, dead.last, live);
+      boolean enough = dead.weight >= Math.max(DUE_WEIGHT, carried / 4);
+      if (enough || (quiet && dead.weight >= WORTH_IT_WEIGHT && dead.weight >= carried / 100)) {
+        due.add(dead.stretch(live));
+        each.remove();
+      } else if (quiet && dead.weight < WORTH_IT_WEIGHT) {
+        each.remove(); // too little to remember for every queue that ever was
+      }
+      dead.weightSeenQuiet = dead.weight;
+    }
+    return due;
+  }
+
+  /** The ranges that are not due yet, without those that are not worth a compaction. */
+  synchronized List<Stretch> notDue(Live live) {
+    return byScope.values().stream()
+        .filter(dead -> dead.weight >= WORTH_IT_WEIGHT)
+        .map(dead -> dead.stretch(live))
+        .toList();
+  }
+}

@@ -1,0 +1,137 @@
+package io.levee.leveldb.housekeeping;
+
+import io.levee.engine.Engine;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.Intent.Erased;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.damage.FirstFailure;
+import io.levee.leveldb.damage.SurvivingRecords;
+import io.levee.leveldb.housekeeping.Housekeeper.Stop;
+import io.levee.leveldb.key.CountersRecord.Lane;
+import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.visible.Visible;
+import io.levee.leveldb.visible.Visible.DestinationView;
+import io.levee.store.Bytes;
+import io.levee.store.Position;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Erases what was purged, a bounded batch at a time, and then the last traces of removed
+ * destinations. Where it is, is part of each destination's counters, so it goes on after a crash.
+ */
+public final class EraseChore implements Housekeeper.Chore {
+
+  private static final int BATCH_MESSAGES = 1_000;
+  private static final long BATCH_BYTES = 2L << 20;
+  private static final long DELETED_CHUNK_BYTES = 64;
+
+  private final Access access;
+  private final Engine engine;
+  private final Visible visible;
+
+  public EraseChore(Access access, Engine engine, Visible visible) {
+    this.access = access;
+    this.engine = engine;
+    this.visible = visible;
+  }
+
+  @Override
+  public void run(Stop stopping) {
+    FirstFailure failure = new FirstFailure();
+    for (DestinationView view : visible.waitingForErasing()) {
+      failure.keep(() -> erase(view, stopping));
+    }
+    failure.rethrow();
+  }
+
+  private void erase(DestinationView view, Stop stopping) {
+    FirstFailure failure = new FirstFailure();
+    List<Lane> lanes = view.counters().lanes();
+    for (int lane = 0; lane < lanes.size(); lane++) {
+      int number = lane;
+      failure.keep(() -> eraseLane(view.id(), number, lanes.get(number), stopping));
+    }
+    failure.rethrow();
+    if (!stopping.isAsked() && view.counters().removed()) {
+      forget(view.id());
+    }
+  }
+
+  /**
+   * Erases a lane, unless it is asked to stop. Where something cannot be read the rest is erased,
+   * and the next run looks there again.
+   */
+  private void eraseLane(int destinationId, int lane, Lane counters, Stop stopping) {
+    long from = counters.eraseFrom();
+    if (from == 0) {
+      return;
+    }
+    UnreadableRecords unreadable =
+        new UnreadableRecords(Keys.entry(new Position(destinationId, lane, from)));
+    while (from != 0 && !stopping.isAsked()) {
+      List<Erased> found = new ArrayList<>();
+      boolean done = find(destinationId, lane, from, counters.low(), found, unreadable);
+      long next = done ? 0 : found.get(found.size() - 1).position().sequence() + 1;
+      boolean whole = unreadable.first().isEmpty();
+      if (whole || !found.isEmpty()) {
+        long nextFrom = unreadable.first().map(key -> sequence(key)).orElse(next);
+        access.execute(
+            new Intent.Erase(destinationId, lane, found, nextFrom, done && whole, counters.low()));
+      }
+      from = next;
+    }
+    unreadable.rethrow();
+  }
+
+  private static long sequence(byte[] key) {
+    return Keys.positionOf(key).sequence();
+  }
+
+  /** Whether everything from {@code from} to below {@code low} was found that can be read. */
+  private boolean find(
+      int destinationId,
+      int lane,
+      long from,
+      long low,
+      List<Erased> found,
+      UnreadableRecords unreadable) {
+    if (from >= low) {
+      return true;
+    }
+    long[] bytes = new long[1];
+    boolean[] full = new boolean[1];
+    new SurvivingRecords(engine)
+        .scanAll(
+            Keys.entries(destinationId, lane, from, low - 1),
+            (key, value) -> {
+              if (!Seal.isIntact(key, value)) {
+                unreadable.add(key);
+                return true;
+              }
+              EntryRecord entry = EntryRecord.fromBytes(key, value);
+              found.add(new Erased(Keys.positionOf(key), entry));
+              bytes[0] += value.length + DELETED_CHUNK_BYTES * entry.chunkCount();
+              full[0] = found.size() == BATCH_MESSAGES || bytes[0] >= BATCH_BYTES;
+              return !full[0];
+            },
+            unreadable);
+    return !full[0];
+  }
+
+  private void forget(int destinationId) {
+    List<Bytes> leftOver = new ArrayList<>();
+    for (KeyRange range : Keys.leftOvers(destinationId)) {
+      engine.scan(
+          range,
+          (key, value) -> {
+            leftOver.add(Bytes.wrap(key));
+            return true;
+          });
+    }
+    access.execute(new Intent.Forget(destinationId, leftOver));
+  }
+}

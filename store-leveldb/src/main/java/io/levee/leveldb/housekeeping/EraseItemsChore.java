@@ -1,0 +1,79 @@
+package io.levee.leveldb.housekeeping;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.damage.FirstFailure;
+import io.levee.leveldb.damage.SurvivingRecords;
+import io.levee.leveldb.housekeeping.Housekeeper.Stop;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.visible.VisibleCollections;
+import io.levee.store.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Erases removed collections, a bounded batch at a time. */
+public final class EraseItemsChore implements Housekeeper.Chore {
+
+  private static final int BATCH_ITEMS = 1_000;
+
+  private final Access access;
+  private final SurvivingRecords records;
+  private final VisibleCollections collections;
+  private final Map<Integer, Bytes> erasedThrough = new HashMap<>(); // of those that take longer
+
+  public EraseItemsChore(Access access, Engine engine, VisibleCollections collections) {
+    this.access = access;
+    this.records = new SurvivingRecords(engine);
+    this.collections = collections;
+  }
+
+  @Override
+  public void run(Stop stopping) {
+    FirstFailure failure = new FirstFailure();
+    for (int id : collections.removed()) {
+      failure.keep(() -> erase(id, stopping));
+    }
+    failure.rethrow();
+  }
+
+  /**
+   * Each scan starts behind what the one before erased; after a crash the first walks over it.
+   * Where something cannot be read the rest is erased, and the next run looks there again.
+   */
+  private void erase(int id, Stop stopping) {
+    Bytes from = erasedThrough.getOrDefault(id, Bytes.EMPTY);
+    UnreadableRecords unreadable = new UnreadableRecords(Keys.items(id, from, Bytes.EMPTY).first());
+    boolean done = false;
+    while (!done && !stopping.isAsked()) {
+      List<Bytes> keys = find(id, from, unreadable);
+      done = keys.size() < BATCH_ITEMS;
+      boolean whole = unreadable.first().isEmpty();
+      if (whole || !keys.isEmpty()) {
+        access.execute(new Intent.EraseItems(id, keys, done && whole));
+      }
+      from = keys.isEmpty() ? from : keys.get(keys.size() - 1);
+      if (whole) {
+        erasedThrough.put(id, from);
+      }
+    }
+    unreadable.rethrow();
+    if (done) {
+      erasedThrough.remove(id);
+    }
+  }
+
+  private List<Bytes> find(int id, Bytes from, UnreadableRecords unreadable) {
+    List<Bytes> keys = new ArrayList<>();
+    records.scanAll(
+        Keys.items(id, from, Bytes.EMPTY),
+        (key, value) -> {
+          keys.add(Keys.userKeyOf(key));
+          return keys.size() < BATCH_ITEMS;
+        },
+        unreadable);
+    return keys;
+  }
+}

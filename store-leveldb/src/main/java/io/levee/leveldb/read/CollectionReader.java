@@ -1,0 +1,119 @@
+package io.levee.leveldb.read;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.damage.DamagedMessages;
+import io.levee.leveldb.key.ItemRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.visible.VisibleCollections;
+import io.levee.leveldb.visible.VisibleCollections.View;
+import io.levee.store.Bytes;
+import io.levee.store.CollectionInfo;
+import io.levee.store.Collections;
+import io.levee.store.Item;
+import io.levee.store.ItemRequest;
+import io.levee.store.Page;
+import io.levee.store.StoreException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Makes, removes and reads collections. */
+public final class CollectionReader implements Collections {
+
+  private final Access access;
+  private final Engine engine;
+  private final VisibleCollections visible;
+  private final DamagedMessages damaged;
+
+  public CollectionReader(
+      Access access, Engine engine, VisibleCollections visible, DamagedMessages damaged) {
+    this.access = access;
+    this.engine = engine;
+    this.visible = visible;
+    this.damaged = damaged;
+  }
+
+  @Override
+  public CollectionInfo declare(String name) {
+    Optional<CollectionInfo> declared = find(name);
+    if (declared.isPresent()) {
+      return declared.get();
+    }
+    CollectionInfo wanted = new CollectionInfo(name, 0, 0);
+    access.execute(new Intent.DeclareCollection(wanted.name()));
+    return find(name)
+        .orElseThrow(
+            () ->
+                new StoreException(
+                    StoreException.Code.UNKNOWN_COLLECTION,
+                    "the collection " + name + " was removed while it was declared."));
+  }
+
+  @Override
+  public boolean remove(String name) {
+    return access.execute(new Intent.RemoveCollection(nonNull(name))).appliedCount() == 1;
+  }
+
+  @Override
+  public Optional<CollectionInfo> find(String name) {
+    return access.reading(() -> visible.find(nonNull(name)).map(CollectionReader::info));
+  }
+
+  @Override
+  public List<CollectionInfo> list() {
+    return access.reading(() -> visible.all().stream().map(CollectionReader::info).toList());
+  }
+
+  private static CollectionInfo info(View view) {
+    return new CollectionInfo(view.record().name(), view.record().count(), view.record().bytes());
+  }
+
+  @Override
+  public Optional<Bytes> get(String collection, Bytes key) {
+    nonNull(key);
+    return reading(
+        collection,
+        view -> {
+          byte[] stored = Keys.item(view.id(), key);
+          return key.isEmpty()
+              ? Optional.empty()
+              : engine.get(stored).map(value -> ItemRecord.fromBytes(stored, value).value());
+        });
+  }
+
+  @Override
+  public Page<Item> browse(String collection, ItemRequest request) {
+    nonNull(request);
+    return reading(collection, view -> page(view, request));
+  }
+
+  /** What is read of a collection that is removed meanwhile may be erased already. */
+  private <T> T reading(String collection, Function<View, T> read) {
+    return access.reading(
+        () -> {
+          View view;
+          T answer;
+          do {
+            view = visible.require(nonNull(collection));
+            answer = read.apply(view);
+          } while (visible.require(collection).id() != view.id());
+          return answer;
+        });
+  }
+
+  private Page<Item> page(View view, ItemRequest request) {
+    boolean empty = !request.until().isEmpty() && request.from().compareTo(request.until()) >= 0;
+    if (empty) {
+      return new Page<>(List.of(), false);
+    }
+    ItemPage page = new ItemPage(request, damaged);
+    return page.read(engine, Keys.items(view.id(), request.from(), request.until()));
+  }
+
+  private static <T> T nonNull(T value) {
+    return Objects.requireNonNull(value, "a collection needs a name, keys and values");
+  }
+}

@@ -1,0 +1,137 @@
+package io.levee.leveldb.read;
+
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.damage.DamagedMessages;
+import io.levee.leveldb.damage.ReadableAgain;
+import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.Page;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
+import io.levee.store.StoreException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+
+/**
+ * Gathers one page of a lane; ends at the page's bounds and at the lane's tail.
+ *
+ * <p>What is not wanted is stepped over one by one while it is little, and hopped over by a new
+ * seek when it is much, so that a page costs what it answers.
+ *
+ * <p>A page ends before a message that cannot be read, and only one that would begin with it fails:
+ * who reads in order is given all that lies before the damage. {@link DamagedMessages} says whether
+ * it is passed over instead.
+ */
+final class EntryPage {
+
+  /** About how many steps cost as much as a seek. */
+  private static final int HOP_MESSAGES = 64;
+
+  /** A message and where it lies. */
+  record Found(Position position, EntryRecord entry) {}
+
+  private final PageRequest request;
+  private final long tail;
+  private final LongUnaryOperator nextWanted;
+  private final DamagedMessages damaged;
+  private final List<Found> found = new ArrayList<>();
+  private long hopTo;
+  private long reached;
+  private long bytes;
+  private boolean more;
+
+  private EntryPage(
+      PageRequest request, long tail, LongUnaryOperator nextWanted, DamagedMessages damaged) {
+    this.request = request;
+    this.tail = tail;
+    this.nextWanted = nextWanted;
+    this.damaged = damaged;
+  }
+
+  /**
+   * Reads one page.
+   *
+   * @param from the lowest sequence that can be live
+   * @param tail the highest
+   * @param nextWanted gives the lowest wanted sequence at or above its argument
+   * @param damaged what to do with those that cannot be read
+   */
+  static Page<Found> read(
+      Engine engine,
+      int destinationId,
+      PageRequest request,
+      long from,
+      long tail,
+      LongUnaryOperator nextWanted,
+      DamagedMessages damaged) {
+    EntryPage page = new EntryPage(request, tail, nextWanted, damaged);
+    page.hopTo = nextWanted.applyAsLong(from);
+    while (page.hopTo != 0 && page.hopTo <= tail) {
+      long first = page.hopTo;
+      page.hopTo = 0;
+      page.reached = first - 1;
+      try {
+        engine.scan(Keys.entries(destinationId, request.lane(), first, tail), page::take);
+      } catch (StoreException | EngineException e) {
+        if (damaged.skips(e)) {
+          page.hopTo = page.skipBlock(engine, destinationId, e);
+          continue;
+        }
+        if (page.found.isEmpty() || !DamagedMessages.isDamage(e)) {
+          throw e;
+        }
+        return new Page<>(page.found, true);
+      }
+    }
+    return new Page<>(page.found, page.more);
+  }
+
+  /** Where reading can go on behind a part of a table that cannot be read; 0 for nowhere. */
+  private long skipBlock(Engine engine, int destinationId, RuntimeException damage) {
+    long first = reached + 1;
+    damaged.tell(new Position(destinationId, request.lane(), first), damage);
+    more = false;
+    KeyRange rest = Keys.entries(destinationId, request.lane(), first, tail);
+    byte[] readable = ReadableAgain.firstFrom(engine, rest);
+    if (Arrays.equals(readable, rest.end())) {
+      return 0;
+    }
+    byte[] key = Arrays.copyOf(readable, rest.first().length);
+    return Keys.sequenceOf(key) + (readable.length > key.length ? 1 : 0);
+  }
+
+  private boolean take(byte[] key, byte[] value) {
+    long sequence = Keys.sequenceOf(key);
+    reached = sequence;
+    long wanted = nextWanted.applyAsLong(sequence);
+    if (wanted > sequence) {
+      more = false;
+      hopTo = wanted - sequence > HOP_MESSAGES ? wanted : 0;
+      return hopTo == 0 && wanted <= tail;
+    }
+    EntryRecord entry;
+    try {
+      entry = EntryRecord.fromBytes(key, value);
+    } catch (StoreException e) {
+      if (!damaged.skips(e)) {
+        throw e;
+      }
+      damaged.tell(Keys.positionOf(key), e);
+      more = false;
+      return sequence < tail;
+    }
+    if (!found.isEmpty() && bytes + entry.countedBytes() > request.maxBytes()) {
+      more = true;
+      return false;
+    }
+    found.add(new Found(Keys.positionOf(key), entry));
+    bytes += entry.countedBytes();
+    boolean full = found.size() >= request.limit() || bytes >= request.maxBytes();
+    more = full && sequence < tail;
+    return !full && sequence < tail;
+  }
+}

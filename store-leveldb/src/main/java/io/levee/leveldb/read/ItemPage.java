@@ -1,0 +1,78 @@
+package io.levee.leveldb.read;
+
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.damage.DamagedMessages;
+import io.levee.leveldb.damage.ReadableAgain;
+import io.levee.leveldb.key.ItemRecord;
+import io.levee.leveldb.key.KeyText;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.Item;
+import io.levee.store.ItemRequest;
+import io.levee.store.Page;
+import io.levee.store.StoreException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Gathers one page of a collection. It ends with the last item that it may hold and does not look
+ * for another: behind it may lie any number of deleted ones. As a page of messages it ends before
+ * an item that cannot be read, and only one that would begin with it fails, unless {@link
+ * DamagedMessages} says that it is passed over.
+ */
+final class ItemPage {
+
+  private final ItemRequest request;
+  private final DamagedMessages damaged;
+  private final List<Item> items = new ArrayList<>();
+  private byte[] from;
+  private long bytes;
+
+  ItemPage(ItemRequest request, DamagedMessages damaged) {
+    this.request = request;
+    this.damaged = damaged;
+  }
+
+  Page<Item> read(Engine engine, KeyRange range) {
+    from = range.first();
+    while (Arrays.compareUnsigned(from, range.end()) < 0) {
+      KeyRange rest = KeyRange.closedOpen(from, range.end());
+      try {
+        boolean exhausted = engine.scan(rest, this::take);
+        return new Page<>(items, !exhausted);
+      } catch (StoreException | EngineException e) {
+        if (damaged.skips(e)) {
+          damaged.tell(KeyText.key(from), e);
+          from = ReadableAgain.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
+        } else if (items.isEmpty() || !DamagedMessages.isDamage(e)) {
+          throw e;
+        } else {
+          return new Page<>(items, true);
+        }
+      }
+    }
+    return new Page<>(items, false);
+  }
+
+  /** Whether the page has room for more. */
+  private boolean take(byte[] key, byte[] value) {
+    long size = ItemRecord.countedBytes(key, value);
+    if (!items.isEmpty() && bytes + size > request.maxBytes()) {
+      return false;
+    }
+    from = Arrays.copyOf(key, key.length + 1);
+    try {
+      items.add(new Item(Keys.userKeyOf(key), ItemRecord.fromBytes(key, value).value()));
+    } catch (StoreException e) {
+      if (!damaged.skips(e)) {
+        throw e;
+      }
+      damaged.tell(KeyText.key(key), e);
+      return true;
+    }
+    bytes += size;
+    return items.size() < request.limit() && bytes < request.maxBytes();
+  }
+}

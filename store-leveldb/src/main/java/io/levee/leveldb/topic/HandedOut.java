@@ -1,0 +1,87 @@
+package io.levee.leveldb.topic;
+
+import io.levee.engine.EngineException;
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.damage.DamagedMessages;
+import io.levee.leveldb.damage.FirstFailure;
+import io.levee.leveldb.visible.VisibleTopics.View;
+import io.levee.store.StoreException;
+import io.levee.store.topic.Deliveries;
+import io.levee.store.topic.Delivery;
+import io.levee.store.topic.StoredTopicMessage;
+import io.levee.store.topic.TopicPage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/** What one poll was given by the committing thread; reads the messages to it. */
+final class HandedOut implements Intent.PollListener {
+
+  private record Handed(int groupId, int deliveries, long dueAtMillis) {}
+
+  private final String topic;
+  private final String group;
+  private final TreeMap<Long, Handed> messages = new TreeMap<>();
+  private long lapsed;
+
+  HandedOut(String topic, String group) {
+    this.topic = topic;
+    this.group = group;
+  }
+
+  @Override
+  public void handedOut(int groupId, long position, int deliveries, long dueAtMillis) {
+    messages.put(position, new Handed(groupId, deliveries, dueAtMillis));
+  }
+
+  @Override
+  public void lapsed(long count) {
+    lapsed = count;
+  }
+
+  /**
+   * What the topic has let go since lapses with a later poll. What cannot be read keeps no other
+   * message from its worker; the poll fails when there is none.
+   */
+  Deliveries read(View view, TopicPages pages) {
+    List<Delivery> deliveries = new ArrayList<>();
+    FirstFailure damage = new FirstFailure();
+    Long next = messages.isEmpty() ? null : messages.firstKey();
+    while (next != null) {
+      long through = next;
+      try {
+        through = readRun(next, view, pages, deliveries);
+      } catch (StoreException | EngineException e) {
+        if (!DamagedMessages.isDamage(e)) {
+          throw e;
+        }
+        damage.keep(e);
+      }
+      next = messages.higherKey(through);
+    }
+    if (deliveries.isEmpty() && lapsed == 0) { // or it is told when the message is due again
+      damage.rethrow();
+    }
+    return new Deliveries(deliveries, lapsed);
+  }
+
+  /** Neighbours are read together; answers the last position that was read, or passed over. */
+  private long readRun(long first, View view, TopicPages pages, List<Delivery> deliveries) {
+    int run = 1;
+    while (messages.containsKey(first + run)) {
+      run++;
+    }
+    TopicPage page = pages.forward(view, first - 1, run);
+    page.messages().forEach(message -> deliver(message, deliveries));
+    return Math.max(first, page.next().offset());
+  }
+
+  private void deliver(StoredTopicMessage message, List<Delivery> deliveries) {
+    Handed handed = messages.get(message.position());
+    if (handed != null) {
+      deliveries.add(
+          new Delivery(
+              topic, group, handed.groupId(), handed.deliveries(), handed.dueAtMillis(), message));
+    }
+  }
+}

@@ -1,0 +1,238 @@
+package io.levee.leveldb.topic;
+
+import io.levee.leveldb.change.GroupImage;
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.Intent.Settling;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.visible.VisibleTopics.View;
+import io.levee.store.CommitDurability;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.topic.ConsumerGroup;
+import io.levee.store.topic.Deliveries;
+import io.levee.store.topic.Delivery;
+import io.levee.store.topic.GroupInfo;
+import io.levee.store.topic.GroupOptions;
+import io.levee.store.topic.Seek;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+
+/** Hands out messages of a topic to workers, and takes their answers. */
+public final class StoredGroup implements ConsumerGroup {
+
+  /** After a poll that was given nothing of what is due: a prepared branch may hold it for long. */
+  private static final long PAUSE_MILLIS = 10;
+
+  private final String topic;
+  private final String name;
+  private final StoredTopics topics;
+  private final Access access;
+
+  StoredGroup(String topic, String name, StoredTopics topics, Access access) {
+    this.topic = topic;
+    this.name = Objects.requireNonNull(name, "group");
+    this.topics = topics;
+    this.access = access;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public GroupInfo info() {
+    return topics.reading(
+        topic, view -> StoredTopics.group(name, state(view), view.record().last()));
+  }
+
+  private GroupImage.State state(View view) {
+    return state(view, name);
+  }
+
+  /** The group of that name, or a refusal that says it. */
+  static GroupImage.State state(View view, String name) {
+    GroupImage.State state = view.groups().get(name);
+    if (state == null) {
+      throw new StoreException(
+          Code.NOT_A_GROUP,
+          "topic %s has no group %s. Create it first.".formatted(view.record().name(), name));
+    }
+    return state;
+  }
+
+  @Override
+  public Deliveries poll(int limit, long timeoutMillis) {
+    if (limit < 1 || limit > GroupOptions.MAX_IN_FLIGHT) {
+      throw new IllegalArgumentException("limit must be 1 to 10,000, not " + limit);
+    }
+    long begin = System.nanoTime();
+    long left = timeoutMillis;
+    while (topics.await(topic, this::millisUntilPoll, left)) {
+      Deliveries deliveries = pollOnce(limit);
+      if (!deliveries.messages().isEmpty() || deliveries.lapsed() > 0) {
+        return deliveries;
+      }
+      awaitIdle(Math.min(PAUSE_MILLIS, millisLeft(begin, timeoutMillis)));
+      left = millisLeft(begin, timeoutMillis);
+      if (left <= 0) {
+        break;
+      }
+    }
+    return new Deliveries(List.of(), 0);
+  }
+
+  private static long millisLeft(long beginNanos, long timeoutMillis) {
+    return timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
+  }
+
+  /** Whoever was given nothing because others were faster waits for the next message at once. */
+  private void awaitIdle(long timeoutMillis) {
+    topics.await(topic, () -> millisUntilPoll() > 0 ? 0 : Long.MAX_VALUE, timeoutMillis);
+  }
+
+  /**
+   * When there may be something to hand out, unless the topic changes; 0 for now. Polling a group
+   * that has nothing would write nothing.
+   */
+  private long millisUntilPoll() {
+    return topics.reading(
+        topic,
+        view -> {
+          GroupImage.State state = state(view);
+          boolean full = state.inFlight() >= state.record().options().maxInFlight();
+          boolean atEnd = state.record().position() >= view.record().last();
+          boolean lapsed = state.committed() + 1 < topics.pages().firstHeld(view);
+          return (full || atEnd) && !lapsed
+              ? Math.max(0, state.nextDueAtMillis().orElse(Long.MAX_VALUE) - now())
+              : 0;
+        });
+  }
+
+  private long now() {
+    return topics.pages().nowMillis();
+  }
+
+  /** A power cut may take it: then the messages are handed out again. */
+  private Deliveries pollOnce(int limit) {
+    HandedOut handedOut = new HandedOut(topic, name);
+    Intent.Poll poll =
+        topics.reading(
+            topic,
+            view -> {
+              long first = topics.pages().firstHeld(view);
+              long lapsed = topics.pages().lapsedBefore(view, first);
+              return new Intent.Poll(view.id(), name, limit, first, lapsed, handedOut);
+            });
+    access.executeThroughInterrupts(List.of(poll), CommitDurability.BUFFERED);
+    return topics.reading(topic, view -> handedOut.read(require(poll, view), topics.pages()));
+  }
+
+  /** A topic that was made under the same name since has other messages at these positions. */
+  private View require(Intent.Poll poll, View view) {
+    if (view.id() != poll.topicId()) {
+      throw new StoreException(Code.NOT_A_TOPIC, "topic " + topic + " was dropped meanwhile.");
+    }
+    return view;
+  }
+
+  @Override
+  public int acknowledge(List<Long> positions) {
+    return settle(
+        counted ->
+            new Intent.SettleDeliveries(
+                topic, name, positions, 0, 0, false, Settling.ACKNOWLEDGE, 0, counted));
+  }
+
+  @Override
+  public int retry(List<Long> positions, long delayMillis) {
+    requireDelay(delayMillis);
+    return settle(
+        counted ->
+            new Intent.SettleDeliveries(
+                topic, name, positions, 0, 0, false, Settling.RETRY, delayMillis, counted));
+  }
+
+  private static void requireDelay(long millis) {
+    if (millis < 0) {
+      throw new IllegalArgumentException("a delay is 0 or more, not " + millis);
+    }
+  }
+
+  @Override
+  public boolean acknowledge(Delivery delivery) {
+    return settle(delivery, Settling.ACKNOWLEDGE, 0);
+  }
+
+  @Override
+  public boolean retry(Delivery delivery) {
+    return settle(delivery, Settling.RETRY, -1);
+  }
+
+  @Override
+  public boolean retry(Delivery delivery, long delayMillis) {
+    requireDelay(delayMillis);
+    return settle(delivery, Settling.RETRY, delayMillis);
+  }
+
+  @Override
+  public boolean extend(Delivery delivery, long millis) {
+    requireDelay(millis);
+    return settle(delivery, Settling.RETRY, millis);
+  }
+
+  @Override
+  public boolean reject(Delivery delivery) {
+    return settle(delivery, Settling.REJECT, 0);
+  }
+
+  private boolean settle(Delivery delivery, Settling how, long delayMillis) {
+    return settle(counted -> settling(delivery, false, how, delayMillis, counted)) == 1;
+  }
+
+  /** What settles one delivery, and nothing that was handed out since. */
+  public static Intent settling(
+      Delivery delivery, boolean strict, Settling how, long delayMillis, IntConsumer counted) {
+    return new Intent.SettleDeliveries(
+        delivery.topic(),
+        delivery.group(),
+        List.of(delivery.position()),
+        delivery.groupId(),
+        delivery.deliveries(),
+        strict,
+        how,
+        delayMillis,
+        counted);
+  }
+
+  private interface Request {
+    Intent counting(IntConsumer counted);
+  }
+
+  private int settle(Request request) {
+    AtomicInteger counted = new AtomicInteger();
+    access.execute(request.counting(counted::set));
+    return counted.get();
+  }
+
+  @Override
+  public void startAt(Seek place) {
+    access.execute(
+        topics.reading(
+            topic,
+            view -> new Intent.PlaceGroup(view.id(), name, topics.pages().resolve(view, place))));
+  }
+
+  @Override
+  public void alter(GroupOptions options) {
+    access.execute(new Intent.AlterGroup(topic, name, Objects.requireNonNull(options)));
+  }
+
+  @Override
+  public boolean drop() {
+    return access.execute(new Intent.DropGroup(topic, name)).appliedCount() == 1;
+  }
+}

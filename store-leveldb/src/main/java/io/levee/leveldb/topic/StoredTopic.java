@@ -1,0 +1,184 @@
+package io.levee.leveldb.topic;
+
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.key.Due;
+import io.levee.leveldb.visible.VisibleTopics.View;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.Page;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.topic.Appended;
+import io.levee.store.topic.ConsumerGroup;
+import io.levee.store.topic.DelayedAppend;
+import io.levee.store.topic.DelayedMessage;
+import io.levee.store.topic.GroupOptions;
+import io.levee.store.topic.NamedReader;
+import io.levee.store.topic.Seek;
+import io.levee.store.topic.StoredTopicMessage;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicInfo;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicPage;
+import io.levee.store.topic.Visibility;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Appends to a topic and reads from it. */
+final class StoredTopic implements Topic {
+
+  private final String name;
+  private final StoredTopics topics;
+  private final Access access;
+  private final TopicPages pages;
+
+  StoredTopic(String name, StoredTopics topics, Access access) {
+    this.name = name;
+    this.topics = topics;
+    this.access = access;
+    this.pages = topics.pages();
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public TopicInfo info() {
+    return access.reading(() -> StoredTopics.info(topics.visible().require(name)));
+  }
+
+  @Override
+  public Appended append(List<TopicMessage> messages, CommitDurability durability) {
+    PendingAppend appended = new PendingAppend();
+    access.commit(appended.commit(name, messages, durability));
+    return appended;
+  }
+
+  @Override
+  public CompletableFuture<Appended> appendAsync(
+      List<TopicMessage> messages, CommitDurability durability) {
+    PendingAppend appended = new PendingAppend();
+    return new AppendAnswer(access.submit(appended.commit(name, messages, durability)), appended);
+  }
+
+  @Override
+  public DelayedAppend appendAt(TopicMessage message, long dueAtMillis) {
+    DelayedMessage delayed = topics.delay(name, message, dueAtMillis);
+    access.execute(StoredTopics.delaying(delayed));
+    return delayed.append();
+  }
+
+  @Override
+  public boolean cancel(DelayedAppend delayed) {
+    if (!delayed.topic().equals(name)) {
+      throw new IllegalArgumentException(delayed + " is not one of topic " + name);
+    }
+    return access.execute(StoredTopics.cancelling(delayed)).appliedCount() == 1;
+  }
+
+  @Override
+  public Optional<DelayedMessage> findDelayed(String identity) {
+    return topics.reading(name, view -> pages.findDelayed(view, identity));
+  }
+
+  @Override
+  public Page<DelayedMessage> delayedAfter(DelayedAppend last, int limit) {
+    Due after = new Due(last.dueAtMillis(), last.number());
+    return topics.reading(name, view -> pages.delayed(view, after, limit));
+  }
+
+  @Override
+  public TopicPage read(Seek after, int limit) {
+    return topics.reading(name, view -> pages.forward(view, pages.resolve(view, after), limit));
+  }
+
+  @Override
+  public TopicPage readBackwards(Seek before, int limit) {
+    return topics.reading(name, view -> pages.backward(view, pages.resolve(view, before), limit));
+  }
+
+  @Override
+  public Optional<StoredTopicMessage> find(long position) {
+    return topics.reading(name, view -> pages.find(view, position));
+  }
+
+  @Override
+  public Optional<StoredTopicMessage> find(String identity) {
+    return topics.reading(name, view -> pages.find(view, identity));
+  }
+
+  @Override
+  public OptionalLong lastProducerSequence(String producer) {
+    return topics.reading(name, view -> pages.lastProducerSequence(view, producer));
+  }
+
+  @Override
+  public Optional<StoredTopicMessage> findNewest(Bytes key) {
+    Objects.requireNonNull(key, "key");
+    return topics.reading(name, view -> pages.findNewest(view, key));
+  }
+
+  @Override
+  public boolean await(long position, Visibility visibility, long timeoutMillis) {
+    return topics.await(
+        name, () -> isBehind(position, visibility) ? 0 : Long.MAX_VALUE, timeoutMillis);
+  }
+
+  private boolean isBehind(long position, Visibility visibility) {
+    return topics.reading(name, view -> view.last(visibility) > position);
+  }
+
+  @Override
+  public long removeBefore(long position) {
+    AtomicLong removed = new AtomicLong();
+    topics.removing(name, view -> trim(view, position, removed));
+    return removed.get();
+  }
+
+  private List<Intent> trim(View view, long position, AtomicLong removed) {
+    if (position > view.record().last() + 1) {
+      throw new StoreException(
+          Code.POSITION_OUT_OF_RANGE,
+          "topic %s ends with position %d, and all before %d shall go."
+              .formatted(name, view.record().last(), position));
+    }
+    return position <= view.record().first()
+        ? List.of()
+        : List.of(new Intent.Trim(view.id(), pages.beginningAt(view, position), removed::set));
+  }
+
+  @Override
+  public NamedReader reader(String readerName) {
+    return new StoredReader(name, StoredTopics.requireName(readerName), topics, access);
+  }
+
+  @Override
+  public ConsumerGroup createGroup(String group, GroupOptions options) {
+    return createGroup(group, options, true);
+  }
+
+  @Override
+  public ConsumerGroup createGroupIfAbsent(String group, GroupOptions options) {
+    return createGroup(group, options, false);
+  }
+
+  private ConsumerGroup createGroup(String group, GroupOptions options, boolean absent) {
+    Objects.requireNonNull(options, "options");
+    access.execute(new Intent.CreateGroup(name, StoredTopics.requireName(group), options, absent));
+    return group(group);
+  }
+
+  @Override
+  public ConsumerGroup group(String group) {
+    StoredGroup found = new StoredGroup(name, group, topics, access);
+    found.info();
+    return found;
+  }
+}

@@ -1,0 +1,324 @@
+package io.levee.leveldb.transaction;
+
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.Intent.Settling;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.Commit;
+import io.levee.leveldb.topic.PendingAppend;
+import io.levee.leveldb.topic.StoredGroup;
+import io.levee.leveldb.topic.StoredTopics;
+import io.levee.leveldb.topic.TransactionReads;
+import io.levee.store.Bytes;
+import io.levee.store.Collections;
+import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageIdentity;
+import io.levee.store.Position;
+import io.levee.store.Receipt;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Appended;
+import io.levee.store.topic.DelayedAppend;
+import io.levee.store.topic.DelayedMessage;
+import io.levee.store.topic.Delivery;
+import io.levee.store.topic.Seek;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicPage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Gathers what is asked for until the commit; holds nothing of the store. */
+public final class BufferedTransaction implements StoreTransaction {
+
+  private static final int MAX_REASON_CHARACTERS = 1024;
+
+  /** A delivery that this transaction settles. */
+  private record Acknowledged(
+      String topic, String group, int groupId, long position, int deliveries) {}
+
+  private final Access access;
+  private final long maxBytes;
+  private final StoredTopics topics;
+  private final Collections collections;
+  private final List<Intent> intents = new ArrayList<>();
+  private final List<Intent> expectations = new ArrayList<>(0); // most transactions read nothing
+  private TransactionReads reads;
+  private final List<PendingAppend> appends = new ArrayList<>(0);
+  private final Set<Acknowledged> acknowledged = new HashSet<>(0);
+  private final List<Consumer<Receipt>> beforeVisible = new ArrayList<>();
+  private long bytes;
+  private boolean usesReserve;
+  private boolean ended;
+
+  public BufferedTransaction(
+      Access access, long maxBytes, StoredTopics topics, Collections collections) {
+    this.access = access;
+    this.maxBytes = maxBytes;
+    this.topics = topics;
+    this.collections = collections;
+  }
+
+  @Override
+  public void enqueue(Destination destination, Message message, OnDuplicate onDuplicate) {
+    Objects.requireNonNull(onDuplicate, "onDuplicate");
+    add(new Intent.Enqueue(nonNull(destination), nonNull(message), onDuplicate));
+  }
+
+  @Override
+  public void remember(MessageIdentity identity) {
+    add(new Intent.Remember(nonNull(identity)));
+  }
+
+  @Override
+  public void acknowledge(Position position) {
+    add(new Intent.Acknowledge(nonNull(position)));
+  }
+
+  @Override
+  public void consume(Position position) {
+    add(new Intent.Acknowledge(nonNull(position), true));
+  }
+
+  @Override
+  public void move(Position position, Destination target) {
+    add(new Intent.Move(nonNull(position), nonNull(target)));
+  }
+
+  @Override
+  public void deadLetter(Position position, String channel, String reason) {
+    if (reason.length() > MAX_REASON_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "a reason has at most " + MAX_REASON_CHARACTERS + " characters, not " + reason.length());
+    }
+    add(new Intent.DeadLetter(nonNull(position), nonNull(channel), nonNull(reason)));
+  }
+
+  @Override
+  public void restore(Position position, Optional<Destination> target) {
+    add(new Intent.Restore(nonNull(position), nonNull(target)));
+  }
+
+  @Override
+  public void recordRedelivery(Position position) {
+    add(new Intent.RecordRedelivery(nonNull(position)));
+  }
+
+  @Override
+  public void updateHeader(Position position, Bytes header) {
+    add(new Intent.UpdateHeader(nonNull(position), nonNull(header)));
+  }
+
+  @Override
+  public void retain(Destination destination, Message message) {
+    add(new Intent.Retain(nonNull(destination), nonNull(message)));
+  }
+
+  @Override
+  public void clearRetained(Destination destination) {
+    add(new Intent.ClearRetained(nonNull(destination)));
+  }
+
+  @Override
+  public void settle(Destination topic, Bytes subscription, long sequence) {
+    add(new Intent.Settle(nonNull(topic), nonNull(subscription), sequence));
+  }
+
+  @Override
+  public void put(String collection, Bytes key, Bytes value) {
+    add(new Intent.Put(nonNull(collection), userKey(key), nonNull(value)));
+  }
+
+  @Override
+  public void delete(String collection, Bytes key) {
+    add(new Intent.Delete(nonNull(collection), userKey(key)));
+  }
+
+  @Override
+  public Optional<Bytes> get(String collection, Bytes key) {
+    return reads().get(nonNull(collection), userKey(key), intents);
+  }
+
+  @Override
+  public Appended append(String topic, List<TopicMessage> messages) {
+    PendingAppend appended = new PendingAppend();
+    add(appended.intent(topic, messages));
+    appends.add(appended);
+    return appended;
+  }
+
+  @Override
+  public DelayedAppend appendAt(String topic, TopicMessage message, long dueAtMillis) {
+    DelayedMessage delayed = topics.delay(nonNull(topic), nonNull(message), dueAtMillis);
+    add(StoredTopics.delaying(delayed));
+    return delayed.append();
+  }
+
+  @Override
+  public void cancel(DelayedAppend delayed) {
+    add(StoredTopics.cancelling(nonNull(delayed)));
+  }
+
+  @Override
+  public void expectLast(String topic, long position) {
+    add(new Intent.ExpectLast(nonNull(topic), position), expectations);
+  }
+
+  @Override
+  public TopicPage read(String topic, String reader, int limit) {
+    return reads().read(nonNull(topic), reader, limit);
+  }
+
+  @Override
+  public void seek(String topic, String reader, Seek to) {
+    reads().seek(nonNull(topic), reader, nonNull(to));
+  }
+
+  @Override
+  public void acknowledge(Delivery delivery) {
+    Acknowledged one =
+        new Acknowledged(
+            delivery.topic(),
+            delivery.group(),
+            delivery.groupId(),
+            delivery.position(),
+            delivery.deliveries());
+    if (!acknowledged.contains(one)) {
+      add(StoredGroup.settling(delivery, true, Settling.ACKNOWLEDGE, 0, settled -> {}));
+      acknowledged.add(one);
+    }
+  }
+
+  @Override
+  public int acknowledge(String topic, String group, List<Long> positions) {
+    List<Intent.SettleDeliveries> inFlight =
+        reads().inFlight(nonNull(topic), nonNull(group), List.copyOf(positions), intents);
+    for (Intent.SettleDeliveries each : inFlight) {
+      add(each);
+      acknowledged.add(
+          new Acknowledged(
+              topic, group, each.groupId(), each.positions().get(0), each.deliveries()));
+    }
+    return inFlight.size();
+  }
+
+  private TransactionReads reads() {
+    requireOpen();
+    if (reads == null) {
+      reads =
+          new TransactionReads(topics, collections, expectation -> add(expectation, expectations));
+    }
+    return reads;
+  }
+
+  private static Bytes userKey(Bytes key) {
+    if (key.isEmpty()) {
+      throw new IllegalArgumentException("a key has at least one byte");
+    }
+    return key;
+  }
+
+  @Override
+  public void useReserve() {
+    requireOpen();
+    usesReserve = true;
+  }
+
+  @Override
+  public int size() {
+    return intents.size();
+  }
+
+  @Override
+  public void beforeVisible(Consumer<Receipt> action) {
+    requireOpen();
+    beforeVisible.add(action);
+  }
+
+  @Override
+  public Receipt commit(CommitDurability durability) {
+    access.requireMayWait();
+    return access.commit(end(durability));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> commitAsync(CommitDurability durability) {
+    return access.submit(end(durability));
+  }
+
+  private Commit end(CommitDurability durability) {
+    requireOpen();
+    nonNull(durability);
+    ended = true;
+    return new Commit(everything(), durability, this::announce, usesReserve);
+  }
+
+  private void announce(Receipt receipt) {
+    appends.forEach(PendingAppend::committed);
+    beforeVisible.forEach(each -> each.accept(receipt));
+  }
+
+  /**
+   * What was read comes first: it is compared with what others left, not with what is written here.
+   */
+  private List<Intent> everything() {
+    if (expectations.isEmpty()) {
+      return intents;
+    }
+    expectations.addAll(intents);
+    return expectations;
+  }
+
+  /** Ends the transaction and hands over what was asked for, to be promised by {@code owner}. */
+  public List<Intent> endForPrepare(Access owner) {
+    if (owner != access) {
+      throw new IllegalArgumentException("the transaction is one of another store");
+    }
+    requireOpen();
+    ended = true;
+    return everything();
+  }
+
+  @Override
+  public void rollback() {
+    ended = true;
+    intents.clear();
+  }
+
+  private void add(Intent intent) {
+    add(intent, intents);
+  }
+
+  private void add(Intent intent, List<Intent> to) {
+    requireOpen();
+    long weight = intent.weightBytes();
+    if (bytes + weight > maxBytes) {
+      throw new StoreException(
+          Code.TRANSACTION_TOO_LARGE,
+          "the transaction has %d operations of %d bytes; the limit is %d. Commit in parts, or"
+                  .formatted(intents.size() + 1, bytes + weight, maxBytes)
+              + " stream large bodies.");
+    }
+    bytes += weight;
+    to.add(intent);
+  }
+
+  private void requireOpen() {
+    if (ended) {
+      throw new StoreException(
+          Code.TRANSACTION_ENDED,
+          "the transaction was committed or rolled back before. Begin a new one.");
+    }
+  }
+
+  private static <T> T nonNull(T value) {
+    return Objects.requireNonNull(value, "an operation needs all its values");
+  }
+}
