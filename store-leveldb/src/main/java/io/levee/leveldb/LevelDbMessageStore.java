@@ -29,6 +29,7 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.ProducerRecord;
 import io.levee.leveldb.key.RetainedRecord;
 import io.levee.leveldb.measure.Measures;
+import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.monitor.DiskUseReader;
 import io.levee.leveldb.monitor.Monitor;
 import io.levee.leveldb.read.BodyReader;
@@ -90,7 +91,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LevelDbMessageStore implements MessageStore {
 
-  private static final Logger log = LoggerFactory.getLogger(LevelDbMessageStore.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
 
   private final Engine engine;
   private final StoreOptions options;
@@ -249,7 +250,7 @@ public final class LevelDbMessageStore implements MessageStore {
               deadSpace.note(key, deleted);
               watermark.note(key, deleted);
             },
-            options,
+            options.commitSettings(),
             readOnly);
     access = new Access(committer);
     DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());

@@ -1,5 +1,6 @@
 package io.levee.leveldb;
 
+import io.levee.leveldb.commit.CommitSettings;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.plan.Limits;
 import java.time.InstantSource;
@@ -180,7 +181,7 @@ public record StoreOptions(
    * Free disk below which nothing at all is written, not even an acknowledgement: half the reserve
    * is left for those.
    */
-  public long diskFloorBytes() {
+  private long diskFloorBytes() {
     return diskReserveBytes / 2;
   }
 
@@ -204,7 +205,12 @@ public record StoreOptions(
         .withToleratesDamage(skipDamagedMessages);
   }
 
-  public Limits limits() {
+  CommitSettings commitSettings() {
+    return new CommitSettings(
+        limits(), diskReserveBytes, diskFloorBytes(), flushCommits, flushIntervalMillis, clock);
+  }
+
+  private Limits limits() {
     return new Limits(
         inlineBytes,
         chunkBytes,

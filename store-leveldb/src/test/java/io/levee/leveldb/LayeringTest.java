@@ -8,6 +8,7 @@ import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.Wi
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -21,6 +22,7 @@ import io.levee.leveldb.commit.Committer;
 import io.levee.leveldb.recovery.Recovery;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The direction rules inside the store, read from its class files. */
@@ -31,12 +33,38 @@ class LayeringTest {
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("io.levee.leveldb");
 
+  /** The packages that do the store's work, between the entry points and the planners. */
+  private static final String[] JOBS =
+      Stream.of(
+              "check",
+              "commit",
+              "damage",
+              "expiry",
+              "housekeeping",
+              "monitor",
+              "read",
+              "recovery",
+              "topic",
+              "transaction",
+              "visible",
+              "xa")
+          .map(name -> "io.levee.leveldb." + name)
+          .toArray(String[]::new);
+
+  @Test
+  void thePackagesHaveNoCycles() {
+    slices().matching("io.levee.leveldb.(**)").should().beFreeOfCycles().check(STORE);
+  }
+
   @Test
   void importsGoFromTheRootThroughPlanAndChangeToKeys() {
     layeredArchitecture()
         .consideringOnlyDependenciesInLayers()
+        .ensureAllClassesAreContainedInArchitecture()
         .layer("root")
         .definedBy("io.levee.leveldb")
+        .layer("jobs")
+        .definedBy(JOBS)
         .layer("plan")
         .definedBy("io.levee.leveldb.plan")
         .layer("change")
@@ -49,16 +77,18 @@ class LayeringTest {
         .definedBy("io.levee.leveldb.measure")
         .whereLayer("root")
         .mayNotBeAccessedByAnyLayer()
-        .whereLayer("plan")
+        .whereLayer("jobs")
         .mayOnlyBeAccessedByLayers("root")
+        .whereLayer("plan")
+        .mayOnlyBeAccessedByLayers("root", "jobs")
         .whereLayer("change")
-        .mayOnlyBeAccessedByLayers("root", "plan")
+        .mayOnlyBeAccessedByLayers("root", "jobs", "plan")
         .whereLayer("key")
-        .mayOnlyBeAccessedByLayers("root", "plan", "change")
+        .mayOnlyBeAccessedByLayers("root", "jobs", "plan", "change")
         .whereLayer("engine")
         .mayOnlyBeAccessedByLayers("root")
         .whereLayer("measure")
-        .mayOnlyBeAccessedByLayers("root")
+        .mayOnlyBeAccessedByLayers("root", "jobs")
         .because("a decision must not know how it is carried out, nor a format why it is written")
         .check(STORE);
   }
@@ -155,7 +185,7 @@ class LayeringTest {
   void bytesOfKeysAndValuesAreHandledInTheKeyPackageOnly() {
     noClasses()
         .that()
-        .resideInAnyPackage("io.levee.leveldb", "io.levee.leveldb.plan", "io.levee.leveldb.change")
+        .resideOutsideOfPackages("io.levee.leveldb.key", "io.levee.leveldb.engine..")
         .should()
         .dependOnClassesThat(type(ByteBuffer.class))
         .because("a format is drawn, and changed, in one place")

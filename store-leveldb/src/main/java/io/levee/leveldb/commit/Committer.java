@@ -4,14 +4,13 @@ import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.Marker;
 import io.levee.leveldb.measure.Measures;
+import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.plan.Draft;
 import io.levee.leveldb.plan.Limits;
 import io.levee.leveldb.plan.PendingView;
@@ -67,7 +66,7 @@ public final class Committer implements Runnable {
     }
   }
 
-  private static final Logger log = LoggerFactory.getLogger(LevelDbMessageStore.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
   private static final String AGAIN = " Close it and open it again.";
 
   /** So long others wait for delayed messages that are due at once. */
@@ -77,7 +76,7 @@ public final class Committer implements Runnable {
   private final Image image;
   private final Visible visible;
   private final PendingView.KeyObserver observer;
-  private final StoreOptions options;
+  private final CommitSettings settings;
   private final boolean readOnly;
   private final Limits limits;
   private final Measures measures;
@@ -99,7 +98,7 @@ public final class Committer implements Runnable {
       Image image,
       Visible visible,
       PendingView.KeyObserver observer,
-      StoreOptions options,
+      CommitSettings settings,
       boolean readOnly) {
     this.readOnly = readOnly;
     this.measures = measures;
@@ -108,9 +107,9 @@ public final class Committer implements Runnable {
     this.image = image;
     this.visible = visible;
     this.observer = observer;
-    this.options = options;
-    this.limits = options.limits();
-    this.flushing = new FlushPolicy(options);
+    this.settings = settings;
+    this.limits = settings.limits();
+    this.flushing = new FlushPolicy(settings.flushCommits(), settings.flushIntervalMillis());
     this.pending = new PendingView(engine);
     this.dueMessages = new DueMessages(engine, image);
     this.commitNumber = image.head().commitNumber();
@@ -276,7 +275,7 @@ public final class Committer implements Runnable {
   private void process(List<Commit> group) {
     try {
       if (failure == null) {
-        long now = options.clock().millis();
+        long now = settings.clock().millis();
         List<Planned> planned = planDue(now);
         planned.addAll(plan(group, now));
         show(planned, write(planned));
@@ -366,13 +365,13 @@ public final class Committer implements Runnable {
     if (commit.grows() && left < keptFrom(commit)) {
       throw new StoreException(
           Code.DISK_RESERVE,
-          diskText(usable, "the reserve of " + options.diskReserveBytes())
+          diskText(usable, "the reserve of " + settings.diskReserveBytes())
               + " Acknowledging still works. Free some space, or consume what is stored.");
     }
-    if (left < options.diskFloorBytes()) {
+    if (left < settings.diskFloorBytes()) {
       throw new StoreException(
           Code.DISK_FULL,
-          diskText(usable, "the floor of " + options.diskFloorBytes())
+          diskText(usable, "the floor of " + settings.diskFloorBytes())
               + " Nothing can be written safely. Free some space.");
     }
     return left;
@@ -380,8 +379,8 @@ public final class Committer implements Runnable {
 
   /** A good part of the reserve is for those who take messages, whoever else may use it. */
   private long keptFrom(Commit commit) {
-    long reserve = options.diskReserveBytes();
-    return commit.usesReserve() ? (reserve + options.diskFloorBytes()) / 2 : reserve;
+    long reserve = settings.diskReserveBytes();
+    return commit.usesReserve() ? (reserve + settings.diskFloorBytes()) / 2 : reserve;
   }
 
   private static String diskText(long usable, String bound) {

@@ -1,6 +1,5 @@
 package io.levee.leveldb.commit;
 
-import io.levee.leveldb.StoreOptions;
 import io.levee.store.CommitDurability;
 import java.util.concurrent.TimeUnit;
 
@@ -16,9 +15,9 @@ final class FlushPolicy {
   private long firstNanos;
   private boolean buffered;
 
-  FlushPolicy(StoreOptions options) {
-    this.commits = options.flushCommits();
-    this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(options.flushIntervalMillis());
+  FlushPolicy(int commits, long intervalMillis) {
+    this.commits = commits;
+    this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
   }
 
   /** Whether any thread may commit so: what waits to be forced needs the committing thread. */

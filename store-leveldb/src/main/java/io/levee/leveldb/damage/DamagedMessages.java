@@ -1,6 +1,6 @@
 package io.levee.leveldb.damage;
 
-import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.plan.Damage;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DamagedMessages {
 
-  private static final Logger log = LoggerFactory.getLogger(LevelDbMessageStore.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
   private static final int MAX_REMEMBERED = 10_000;
 
   private final boolean skipped;

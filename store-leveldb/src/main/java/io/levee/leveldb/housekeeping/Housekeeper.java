@@ -1,7 +1,7 @@
 package io.levee.leveldb.housekeeping;
 
-import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.damage.FirstFailure;
+import io.levee.leveldb.measure.StoreLog;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -31,7 +31,7 @@ public final class Housekeeper implements Runnable {
   /** After so long the next chore has its turn, and this one goes on at the next interval. */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
 
-  private static final Logger log = LoggerFactory.getLogger(LevelDbMessageStore.class);
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
 
   private final long intervalMillis;
   private final Stop storeFailed;

@@ -57,7 +57,7 @@ class FlushPolicyTest {
 
   @Test
   void theTimeIsThatOfTheFirstCommitWhichWaits() {
-    FlushPolicy policy = new FlushPolicy(StoreOptions.DEFAULT.withFlushIntervalMillis(1));
+    FlushPolicy policy = new FlushPolicy(0, 1);
     assertThat(policy.nanosUntilDue(0)).isEqualTo(Long.MAX_VALUE);
     policy.wrote(1, false, 100);
     policy.wrote(1, false, 900_000);
@@ -73,7 +73,9 @@ class FlushPolicyTest {
 
   @Test
   void withoutAPolicyNothingIsForcedByItself() {
-    FlushPolicy none = new FlushPolicy(StoreOptions.DEFAULT);
+    FlushPolicy none =
+        new FlushPolicy(
+            StoreOptions.DEFAULT.flushCommits(), StoreOptions.DEFAULT.flushIntervalMillis());
     none.wrote(1_000_000, false, 0);
 
     assertThat(none.isDueWith(1, Long.MAX_VALUE)).isFalse();
