@@ -303,7 +303,8 @@ public final class LevelDbMessageStore implements MessageStore {
         .orElseThrow(
             () ->
                 new StoreException(
-                    Code.UNKNOWN_DESTINATION, destination + " was removed while it was declared."));
+                    Code.UNKNOWN_DESTINATION,
+                    destination + " was removed while it was being declared."));
   }
 
   @Override
@@ -565,7 +566,9 @@ public final class LevelDbMessageStore implements MessageStore {
     try {
       engine.compact(Keys.BEYOND_ALL);
     } catch (EngineException e) {
-      log.warn("The store closes with a log to replay: {}", e.getMessage());
+      log.warn(
+          "Could not flush the index on close; the next open will replay its log: {}",
+          e.getMessage());
     }
   }
 }

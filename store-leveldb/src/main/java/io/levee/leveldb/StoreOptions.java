@@ -114,17 +114,17 @@ public record StoreOptions(
     within("flushIntervalMillis", flushIntervalMillis, 0, 86_400_000);
     if (maxBodyBytes / chunkBytes > MAX_CHUNKS) {
       throw new IllegalArgumentException(
-          "a body of maxBodyBytes %d has more than %d chunks of chunkBytes %d"
+          "maxBodyBytes %d needs more than %d chunks of chunkBytes %d. Raise chunkBytes or lower maxBodyBytes."
               .formatted(maxBodyBytes, MAX_CHUNKS, chunkBytes));
     }
     if (maxBodyBytes / chunkBytes * CHUNK_KEY_BYTES > maxTransactionBytes) {
       throw new IllegalArgumentException(
-          "a body of maxBodyBytes %d has so many chunks of chunkBytes %d that no transaction of maxTransactionBytes %d can remove it"
+          "maxBodyBytes %d needs too many chunks of chunkBytes %d to delete a body within maxTransactionBytes %d. Raise chunkBytes or maxTransactionBytes, or lower maxBodyBytes."
               .formatted(maxBodyBytes, chunkBytes, maxTransactionBytes));
     }
     if (inlineBytes > maxBodyBytes) {
       throw new IllegalArgumentException(
-          "inlineBytes " + inlineBytes + " is more than maxBodyBytes " + maxBodyBytes);
+          "inlineBytes " + inlineBytes + " exceeds maxBodyBytes " + maxBodyBytes);
     }
   }
 

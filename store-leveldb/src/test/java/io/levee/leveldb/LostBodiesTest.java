@@ -40,7 +40,8 @@ final class LostBodiesTest {
         .satisfiesExactly(
             gap -> assertThat(gap).contains("segment-0000000001 is missing; restore a backup"),
             message ->
-                assertThat(message).isEqualTo("the chunks of 1/0/1 have 0 bytes, not 300000"));
+                assertThat(message)
+                    .isEqualTo("the chunks of 1/0/1 total 0 bytes; expected 300000"));
 
     Position kept;
     try (MessageStore store = open()) {

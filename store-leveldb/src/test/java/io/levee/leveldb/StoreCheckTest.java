@@ -96,10 +96,10 @@ class StoreCheckTest {
   void theLossOfAMessageIsSeenFromEveryRecordThatLeadsToIt() {
     replace(keyOf("ENTRY 1/1/1"), null);
     assertThat(faults())
-        .anyMatch(fault -> fault.matches("lane 1/1 counts 1 messages of .* holds 0 of 0"))
-        .anyMatch(fault -> fault.matches("IDENTITY .* leads to ENTRY 1/1/1, which is not there"))
-        .anyMatch(fault -> fault.matches("EXPIRY .* leads to a message that is not there"))
-        .anyMatch(fault -> fault.matches("REDELIVERY .* counts for a message that is not there"))
+        .anyMatch(fault -> fault.matches("lane 1/1 records 1 messages .* contains 0 \\(0 bytes\\)"))
+        .anyMatch(fault -> fault.matches("IDENTITY .* points to ENTRY 1/1/1, which is missing"))
+        .anyMatch(fault -> fault.matches("EXPIRY .* points to a missing message"))
+        .anyMatch(fault -> fault.matches("REDELIVERY .* counts redeliveries of a missing message"))
         .anyMatch(fault -> fault.matches("the chunks of body .* belong to no message"));
   }
 
@@ -108,12 +108,13 @@ class StoreCheckTest {
     byte[] tea = keyOf("ITEM 1/746561");
     byte[] value = replace(tea, null);
     assertThat(faults())
-        .containsExactly("collection 1 counts 1 items of 5 bytes, and 0 of 0 are stored");
+        .containsExactly("collection 1 records 1 items (5 bytes) but contains 0 (0 bytes)");
     replace(tea, value);
     replace(keyOf("COLLECTION 1"), null);
     assertThat(faults())
         .contains(
-            "ITEM 1/746561 belongs to no collection", "ITEM 1/fence lies behind no collection");
+            "ITEM 1/746561 belongs to no collection",
+            "ITEM 1/fence is a fence that belongs to no collection");
   }
 
   @Test
@@ -121,7 +122,7 @@ class StoreCheckTest {
     replace(keyOf("ENTRY 1/1/1"), new byte[] {1, 2, 3, 4, 5});
     assertThat(faults())
         .anyMatch(fault -> fault.equals("the checksum of ENTRY 1/1/1 does not match"))
-        .anyMatch(fault -> fault.startsWith("lane 1/1 counts 1 messages"));
+        .anyMatch(fault -> fault.startsWith("lane 1/1 records 1 messages"));
   }
 
   private byte[] keyOf(String text) {

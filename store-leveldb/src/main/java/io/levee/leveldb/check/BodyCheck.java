@@ -54,7 +54,7 @@ public final class BodyCheck {
     long found = chunkBytes.getOrDefault(entry.contentId(), 0L);
     if (found != entry.bodySize()) {
       findings.add(
-          "the chunks of %s have %d bytes, not %d".formatted(place, found, entry.bodySize()));
+          "the chunks of %s total %d bytes; expected %d".formatted(place, found, entry.bodySize()));
     }
   }
 
@@ -65,7 +65,7 @@ public final class BodyCheck {
         findings.add("the chunks of body %d belong to no message".formatted(contentId));
       }
       if (contentId >= head.nextContentId()) {
-        findings.add("body %d has a number that was not given yet".formatted(contentId));
+        findings.add("body %d has an ID that has not been allocated".formatted(contentId));
       }
     }
   }

@@ -97,12 +97,13 @@ public final class BranchCheck {
     }
     if (!held.add(hold.position())) {
       findings.add(
-          "%s holds the message at %s, which is held twice"
+          "%s holds the message at %s, which is already held"
               .formatted(KeyText.key(key), hold.position()));
     }
     if (records.isMissing(Keys.entry(hold.position())) && !findings.isDamaged(KeyFamily.ENTRY)) {
       findings.add(
-          "%s holds the message at %s, which is gone".formatted(KeyText.key(key), hold.position()));
+          "%s holds the message at %s, which is missing"
+              .formatted(KeyText.key(key), hold.position()));
     }
   }
 
@@ -113,7 +114,7 @@ public final class BranchCheck {
           default -> Keys.topic(promise.placeId());
         };
     if (records.isMissing(place)) {
-      findings.add("%s needs %s, which is gone".formatted(KeyText.key(key), KeyText.key(place)));
+      findings.add("%s needs %s, which is missing".formatted(KeyText.key(key), KeyText.key(place)));
     }
   }
 
@@ -121,19 +122,19 @@ public final class BranchCheck {
     BranchRecord branch = branches.get(Keys.branchOf(key));
     if (branch != null && !branch.destinations().contains(destinationId)) {
       findings.add(
-          "%s needs destination %d, which its branch does not name"
+          "%s needs destination %d, which its branch record does not list"
               .formatted(KeyText.key(key), destinationId));
     }
   }
 
   private void checkPromise(long number, BranchRecord branch) {
     if (branch.state() == State.PREPARED && !promising.contains(number) && arePromisesKnown()) {
-      findings.add("the prepared branch %s promises nothing".formatted(branch.id()));
+      findings.add("the prepared branch %s has no operations".formatted(branch.id()));
     }
     for (int destinationId : branch.destinations()) {
       if (records.isMissing(Keys.counters(destinationId))) {
         findings.add(
-            "the branch %s needs destination %d, which is gone"
+            "the branch %s needs destination %d, which is missing"
                 .formatted(branch.id(), destinationId));
       }
     }

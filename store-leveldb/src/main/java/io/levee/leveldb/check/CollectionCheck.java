@@ -64,7 +64,7 @@ public final class CollectionCheck {
   private boolean checkFence(byte[] key) {
     int collection = Keys.idOf(key) - 1;
     if (collection != 0 && !collections.containsKey(collection)) {
-      findings.add("%s lies behind no collection".formatted(KeyText.key(key)));
+      findings.add("%s is a fence that belongs to no collection".formatted(KeyText.key(key)));
     }
     return !findings.isFull();
   }
@@ -77,7 +77,7 @@ public final class CollectionCheck {
     boolean differs = record.count() != each.count || record.bytes() != each.bytes;
     if (!record.removed() && differs && !findings.isDamaged(KeyFamily.ITEM)) {
       findings.add(
-          "collection %d counts %d items of %d bytes, and %d of %d are stored"
+          "collection %d records %d items (%d bytes) but contains %d (%d bytes)"
               .formatted(id, record.count(), record.bytes(), each.count, each.bytes));
     }
   }

@@ -54,7 +54,7 @@ final class CompactedTopicCheck {
     if (!records.isMissing(Keys.topicKey(id, key, position))) {
       of.known++;
     } else if (position <= topic.compacted().through() || position >= topic.indexedFrom()) {
-      findings.add("position %d of topic %d is not found by its key".formatted(position, id));
+      findings.add("position %d of topic %d is missing from the key index".formatted(position, id));
     }
   }
 
@@ -65,7 +65,7 @@ final class CompactedTopicCheck {
     counted.forEach(
         (id, of) -> {
           if (of.known != 0) {
-            findings.add("topic %d has keys that find no message".formatted(id));
+            findings.add("topic %d has key index entries that point to no message".formatted(id));
           }
         });
     records.scan(Keys.family(KeyFamily.REMOVAL), this::checkRemoval);
@@ -76,7 +76,7 @@ final class CompactedTopicCheck {
     boolean exact = of.messages == topic.count() && of.bytes == topic.bytes();
     if (topic.isCompacted() && !exact) {
       findings.add(
-          "topic %d counts %d messages of %d bytes, and has %d of %d"
+          "topic %d records %d messages (%d bytes) but contains %d (%d bytes)"
               .formatted(id, topic.count(), topic.bytes(), of.messages, of.bytes));
     }
   }
@@ -85,7 +85,7 @@ final class CompactedTopicCheck {
     int id = Keys.idOf(key);
     Counted of = counted.get(id);
     if (of == null) {
-      findings.add("%s finds no message".formatted(KeyText.key(key)));
+      findings.add("%s points to no message".formatted(KeyText.key(key)));
     } else {
       of.known--;
       checkNewest(topics.get(id), key);
@@ -99,7 +99,7 @@ final class CompactedTopicCheck {
     if (position >= topic.first() && position <= topic.compacted().through()) {
       Bytes messageKey = Bytes.copyOf(key, 0, key.length - Long.BYTES);
       if (messageKey.equals(passedKey)) {
-        findings.add("%s should have been replaced".formatted(KeyText.key(key)));
+        findings.add("%s duplicates a key in the compacted range".formatted(KeyText.key(key)));
       }
       passedKey = messageKey;
     }

@@ -33,7 +33,10 @@ final class DelayCheck {
     records.scan(Keys.family(KeyFamily.DELAYED), this::checkMessage);
     records.scan(Keys.family(KeyFamily.SCHEDULE), this::checkSchedule);
     found.forEach(
-        (id, uncounted) -> findings.add("topic %d does not count %s".formatted(id, uncounted)));
+        (id, uncounted) ->
+            findings.add(
+                "topic %d has delayed messages but no schedule record; found %s"
+                    .formatted(id, uncounted)));
   }
 
   private boolean checkMessage(byte[] key, byte[] value) {
@@ -59,7 +62,8 @@ final class DelayCheck {
             .filter(Keys.dueOf(key)::equals)
             .isPresent();
     if (!known) {
-      findings.add("%s is not found by its name %s".formatted(KeyText.key(key), name));
+      findings.add(
+          "%s is missing from the identity index (identity %s)".formatted(KeyText.key(key), name));
     }
   }
 
@@ -72,7 +76,9 @@ final class DelayCheck {
             && stored.bytes() == schedule.bytes()
             && stored.from().compareTo(schedule.from()) >= 0;
     if (!right) {
-      findings.add("%s says %s, and %s is delayed".formatted(KeyText.key(key), schedule, stored));
+      findings.add(
+          "%s records %s but the delayed messages add up to %s"
+              .formatted(KeyText.key(key), schedule, stored));
     }
     return !findings.isFull();
   }

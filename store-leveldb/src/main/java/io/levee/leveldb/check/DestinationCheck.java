@@ -62,23 +62,24 @@ public final class DestinationCheck {
       findings.add("%s has no counters".formatted(KeyText.key(key)));
     }
     if (record.id() >= head.nextDestinationId()) {
-      findings.add("%s has a number that was not given yet".formatted(KeyText.key(key)));
+      findings.add("%s has an ID that has not been allocated".formatted(KeyText.key(key)));
     }
   }
 
   private void checkCounters(int id, CountersRecord record) {
     if (record.removed() == destinations.containsKey(id)) {
       findings.add(
-          "counters of %d say removed=%s against the dictionary".formatted(id, record.removed()));
+          "the counters of destination %d have removed=%s, which contradicts the dictionary"
+              .formatted(id, record.removed()));
     }
     if (isRetainedOtherwise(id, record)) {
       findings.add(
-          "counters of %d say retained=%s and it is %s"
+          "the counters of destination %d have retained=%s; expected %s"
               .formatted(id, record.retained(), !record.retained()));
     }
     for (int lane = 0; lane < record.lanes().size(); lane++) {
       if (records.isMissing(Keys.entryFence(id, lane))) {
-        findings.add("the fence of %d/%d is missing".formatted(id, lane));
+        findings.add("the fence of lane %d/%d is missing".formatted(id, lane));
       }
     }
   }

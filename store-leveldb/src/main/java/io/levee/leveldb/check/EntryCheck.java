@@ -60,7 +60,7 @@ public final class EntryCheck {
     Position position = Keys.positionOf(key);
     Optional<CountersRecord.Lane> lane = lane(position);
     if (lane.isEmpty()) {
-      findings.add("%s lies in no known destination or lane".formatted(KeyText.key(key)));
+      findings.add("%s belongs to no known destination or lane".formatted(KeyText.key(key)));
       return;
     }
     stored.visit(position, entry);
@@ -83,7 +83,8 @@ public final class EntryCheck {
   private void requireErasing(Position position, CountersRecord.Lane lane) {
     if (lane.eraseFrom() == 0 || position.sequence() < lane.eraseFrom()) {
       findings.add(
-          "%s is below the low watermark %d, and not to be erased".formatted(position, lane.low()));
+          "%s is below the low watermark %d but is not marked for erasing"
+              .formatted(position, lane.low()));
     }
   }
 
@@ -104,7 +105,7 @@ public final class EntryCheck {
       Tally tally = tallies.getOrDefault(List.of(id, number), new Tally());
       if (tally.count != lane.count() || tally.bytes != lane.bytes()) {
         findings.add(
-            "lane %d/%d counts %d messages of %d bytes, and holds %d of %d"
+            "lane %d/%d records %d messages (%d bytes) but contains %d (%d bytes)"
                 .formatted(id, number, lane.count(), lane.bytes(), tally.count, tally.bytes));
       }
       if (lane.low() > lane.tail() + 1 || lane.tail() > record.lastSequence()) {

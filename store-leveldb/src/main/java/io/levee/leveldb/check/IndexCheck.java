@@ -37,14 +37,15 @@ public final class IndexCheck {
         .filter(identityKey -> leadsElsewhere(identityKey, position))
         .ifPresent(
             missing ->
-                findings.add("the identity of %s does not lead back to it".formatted(position)));
+                findings.add("the identity index does not point back to %s".formatted(position)));
     if (isExpiryIndexed(position, entry)
         && records.isMissing(Keys.expiry(entry.expiresAtMillis(), position))) {
-      findings.add("%s is missing from the order of expiries".formatted(position));
+      findings.add("%s is missing from the expiry index".formatted(position));
     }
     if (entry.originId() != 0 && records.isMissing(letterKey(position, entry))) {
       findings.add(
-          "%s came from %d but is not listed under it".formatted(position, entry.originId()));
+          "%s is missing from the dead-letter index of destination %d"
+              .formatted(position, entry.originId()));
     }
   }
 
@@ -89,7 +90,7 @@ public final class IndexCheck {
           byte[] entryKey = Keys.entry(destination, place.lane(), place.sequence());
           if (records.isMissing(entryKey)) {
             findings.add(
-                "%s leads to %s, which is not there"
+                "%s points to %s, which is missing"
                     .formatted(KeyText.key(key), KeyText.key(entryKey)));
           }
           return true;
@@ -98,14 +99,14 @@ public final class IndexCheck {
 
   private void checkExpiries() {
     if (records.isMissing(Keys.expiryFence())) {
-      findings.add("the fence of the expiries is missing");
+      findings.add("the fence of the expiry index is missing");
     }
     records.scan(
         Keys.family(KeyFamily.EXPIRY),
         (key, value) -> {
           boolean fence = Arrays.equals(key, Keys.expiryFence());
           if (!fence && records.isMissing(Keys.entry(Keys.positionOfExpiry(key)))) {
-            findings.add("%s leads to a message that is not there".formatted(KeyText.key(key)));
+            findings.add("%s points to a missing message".formatted(KeyText.key(key)));
           }
           return true;
         });
@@ -123,7 +124,8 @@ public final class IndexCheck {
           long found = redelivered.getOrDefault(id, 0L);
           if (record.redelivered() != found) {
             findings.add(
-                "%d counts %d redelivered, and %d are".formatted(id, record.redelivered(), found));
+                "destination %d records %d redelivered messages but contains %d"
+                    .formatted(id, record.redelivered(), found));
           }
         });
   }
@@ -131,7 +133,7 @@ public final class IndexCheck {
   private void checkRedelivery(byte[] key) {
     Position position = Keys.positionOf(key);
     if (records.isMissing(Keys.entry(position))) {
-      findings.add("%s counts for a message that is not there".formatted(KeyText.key(key)));
+      findings.add("%s counts redeliveries of a missing message".formatted(KeyText.key(key)));
     }
     destinations
         .counters(position.destinationId())
@@ -148,7 +150,7 @@ public final class IndexCheck {
             DeadLetterRecord.fromBytes(key, value);
             byte[] entryKey = Keys.entry(Keys.channelOfDeadLetter(key), 0, sequence);
             if (records.isMissing(entryKey)) {
-              findings.add("%s is listed but is not there".formatted(KeyText.key(key)));
+              findings.add("%s points to a missing dead letter".formatted(KeyText.key(key)));
             }
           }
           return true;

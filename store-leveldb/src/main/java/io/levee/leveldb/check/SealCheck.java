@@ -51,7 +51,7 @@ public final class SealCheck {
   private boolean checkSeal(byte[] key, byte[] value) {
     Optional<KeyFamily> family = KeyFamily.of(key);
     if (family.isEmpty()) {
-      findings.add("%s is of no known family".formatted(KeyText.key(key)));
+      findings.add("%s belongs to an unknown key family".formatted(KeyText.key(key)));
     } else if (!Seal.isIntact(key, value)) {
       findings.add("the checksum of %s does not match".formatted(KeyText.key(key)));
       findings.noteDamaged(family.get());
@@ -61,7 +61,7 @@ public final class SealCheck {
 
   private void noteGap(byte[] before, byte[] behind, String reason) {
     findings.add(
-        "what lies between %s and %s is lost: %s"
+        "the records between %s and %s are unreadable: %s"
             .formatted(
                 before == null ? "the beginning" : KeyText.key(before),
                 behind == null ? "the end" : KeyText.key(behind),

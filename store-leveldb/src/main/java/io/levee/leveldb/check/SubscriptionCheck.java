@@ -105,7 +105,7 @@ public final class SubscriptionCheck {
                             record -> checkTotals(topic, each, record),
                             () ->
                                 findings.add(
-                                    "subscription %d is on no topic".formatted(each.id)))));
+                                    "subscription %d belongs to no topic".formatted(each.id)))));
   }
 
   private void checkTotals(int topic, CheckedSubscription each, CountersRecord record) {
@@ -113,7 +113,7 @@ public final class SubscriptionCheck {
     long bytes = record.addedBytes() - each.record.settledBytes();
     if (waiting != each.waitingCount || bytes != each.waitingBytes) {
       findings.add(
-          "subscription %d/%d counts %d waiting of %d bytes, and %d of %d wait"
+          "subscription %d/%d records %d pending messages (%d bytes) but has %d (%d bytes)"
               .formatted(topic, each.id, waiting, bytes, each.waitingCount, each.waitingBytes));
     }
   }

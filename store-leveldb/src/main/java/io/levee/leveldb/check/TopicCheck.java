@@ -73,7 +73,7 @@ public final class TopicCheck {
     int id = Keys.idOf(key);
     if (Keys.lastOfPack(key) == Keys.FENCE) {
       if (id != 0 && !topics.containsKey(id)) {
-        findings.add("%s lies behind no topic".formatted(KeyText.key(key)));
+        findings.add("%s is a fence that belongs to no topic".formatted(KeyText.key(key)));
       }
       return !findings.isFull();
     }
@@ -107,16 +107,16 @@ public final class TopicCheck {
     boolean first = before == null && pack.first() > topic.first() && topic.count() > 0;
     boolean follows = pack.first() == expected && !first;
     if (!follows && (pack.first() < expected || pack.first() > topic.compacted().through() + 1)) {
-      findings.add("topic %d has no messages before position %d".formatted(id, pack.first()));
+      findings.add("topic %d has a gap or overlap before position %d".formatted(id, pack.first()));
     } else if (follows && before != null && pack.bytesBefore() != before.bytesThrough()) {
       findings.add(
-          "topic %d counts %d bytes before position %d, and %d were appended"
+          "topic %d records %d bytes before position %d but %d were appended"
               .formatted(id, pack.bytesBefore(), pack.first(), before.bytesThrough()));
     }
     boolean begins = topic.first() >= pack.first() && topic.first() <= pack.last();
     boolean exact = topic.isCompacted() || !begins;
     if (!exact && pack.bytesBefore(topic.first()) != topic.bytesGone()) {
-      findings.add("topic %d counts wrong what it does not hold any more".formatted(id));
+      findings.add("topic %d has a wrong byte count for its removed messages".formatted(id));
     }
   }
 
@@ -131,7 +131,7 @@ public final class TopicCheck {
             : last.last() == topic.last() && last.bytesThrough() == topic.bytesEver();
     if (!ends && topic.last() > topic.compacted().through()) {
       findings.add(
-          "topic %d ends with position %d and %d bytes, and its messages do not"
+          "topic %d records last position %d and %d appended bytes, which its messages do not match"
               .formatted(id, topic.last(), topic.bytesEver()));
     }
   }
@@ -141,7 +141,8 @@ public final class TopicCheck {
     long position = RepetitionRecord.fromBytes(key, value).position();
     if (topic == null || position > topic.last()) {
       findings.add(
-          "%s names position %d, which no topic has".formatted(KeyText.key(key), position));
+          "%s points to position %d, which its topic does not have"
+              .formatted(KeyText.key(key), position));
     }
     return !findings.isFull();
   }
@@ -156,7 +157,8 @@ public final class TopicCheck {
             : named.remove(new Named(id, position, Keys.nameOf(key)));
     if (!right) {
       findings.add(
-          "%s names position %d, which has another name".formatted(KeyText.key(key), position));
+          "%s points to position %d, which has no message with that identity"
+              .formatted(KeyText.key(key), position));
     }
     return !findings.isFull();
   }
@@ -165,7 +167,7 @@ public final class TopicCheck {
   private void checkUnnamed(Named left) {
     if (left.position() >= topics.get(left.topicId()).first()) {
       findings.add(
-          "position %d of topic %d is not found by its name %s"
+          "position %d of topic %d is missing from the identity index (identity %s)"
               .formatted(left.position(), left.topicId(), left.name()));
     }
   }
@@ -186,7 +188,7 @@ public final class TopicCheck {
     GroupRecord group = groups.get(List.of(Keys.idOf(key), Keys.groupOf(key)));
     boolean fence = Arrays.equals(key, Keys.inFlightFence());
     if (!fence && (group == null || Keys.positionOfFlight(key) > group.position())) {
-      findings.add("%s was handed out by no group".formatted(KeyText.key(key)));
+      findings.add("%s is in flight but no group delivered it".formatted(KeyText.key(key)));
     }
     return !findings.isFull();
   }

@@ -120,8 +120,8 @@ public final class Access {
   public void requireMayWait() {
     if (committer.isCurrentThread()) {
       throw new IllegalStateException(
-          "the committing thread cannot wait for itself;"
-              + " commit asynchronously, or from another thread");
+          "Cannot block on the commit thread: it would deadlock."
+              + " Commit asynchronously or from another thread.");
     }
   }
 
@@ -132,7 +132,7 @@ public final class Access {
       Thread.currentThread().interrupt();
       throw new StoreException(
           Code.INTERRUPTED,
-          "the thread was interrupted while it waited for a commit, which goes on.",
+          "Interrupted while waiting for a commit. The commit continues and may succeed.",
           e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof StoreException refusal) {
@@ -167,7 +167,7 @@ public final class Access {
   }
 
   private static StoreException closed() {
-    return new StoreException(Code.STORE_CLOSED, "the store was closed. Open it again.");
+    return new StoreException(Code.STORE_CLOSED, "The store is closed. Reopen it before use.");
   }
 
   /**

@@ -62,9 +62,7 @@ final class CommitQueue {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StoreException(
-          Code.INTERRUPTED,
-          "the thread was interrupted before the commit began; nothing was changed.",
-          e);
+          Code.INTERRUPTED, "Interrupted before the commit started. Nothing was changed.", e);
     } finally {
       lock.unlock();
     }

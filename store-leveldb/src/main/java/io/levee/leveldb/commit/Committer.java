@@ -67,7 +67,7 @@ public final class Committer implements Runnable {
   }
 
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
-  private static final String AGAIN = " Close it and open it again.";
+  private static final String AGAIN = " Close the store and reopen it.";
 
   /** So long others wait for delayed messages that are due at once. */
   private static final long MAX_DUE_NANOS = 200_000_000L;
@@ -207,7 +207,7 @@ public final class Committer implements Runnable {
         committing.unlock();
       }
     } catch (RuntimeException | Error e) {
-      fail(new StoreException(Code.STORE_FAILED, "the committing thread ended: " + e, e));
+      fail(new StoreException(Code.STORE_FAILED, "The commit thread terminated: " + e, e));
     } finally {
       refuseWhatIsLeft();
     }
@@ -221,7 +221,7 @@ public final class Committer implements Runnable {
       if (e.code() != EngineException.Code.DISK_FULL) {
         throw e;
       }
-      log.warn("The store closes without a last sync: {}", e.getMessage());
+      log.warn("Closing the store without a final fsync: {}", e.getMessage());
     }
   }
 
@@ -236,7 +236,7 @@ public final class Committer implements Runnable {
   }
 
   private static StoreException closed() {
-    return new StoreException(Code.STORE_CLOSED, "the store was closed. Open it again.");
+    return new StoreException(Code.STORE_CLOSED, "The store is closed. Reopen it before use.");
   }
 
   private void takeGroups() {
@@ -283,7 +283,7 @@ public final class Committer implements Runnable {
     } catch (EngineException e) {
       fail(Errors.of(e));
     } catch (RuntimeException | Error e) {
-      fail(new StoreException(Code.STORE_FAILED, "the committing thread failed: " + e, e));
+      fail(new StoreException(Code.STORE_FAILED, "The commit thread failed: " + e, e));
     }
     if (failure != null) {
       // Those that were answered keep their answer: completing again does nothing.
@@ -359,20 +359,20 @@ public final class Committer implements Runnable {
     }
     if (readOnly) {
       throw new StoreException(
-          Code.READ_ONLY, "the store is open read-only. Open it for writing to change it.");
+          Code.READ_ONLY, "The store is open read-only. Reopen it for writing to change it.");
     }
     long left = usable - 2 * bytes; // in the commit log, and perhaps in the index
     if (commit.grows() && left < keptFrom(commit)) {
       throw new StoreException(
           Code.DISK_RESERVE,
           diskText(usable, "the reserve of " + settings.diskReserveBytes())
-              + " Acknowledging still works. Free some space, or consume what is stored.");
+              + " Acknowledgements are still accepted. Free disk space or consume messages.");
     }
     if (left < settings.diskFloorBytes()) {
       throw new StoreException(
           Code.DISK_FULL,
           diskText(usable, "the floor of " + settings.diskFloorBytes())
-              + " Nothing can be written safely. Free some space.");
+              + " All writes are rejected. Free disk space.");
     }
     return left;
   }
@@ -384,7 +384,11 @@ public final class Committer implements Runnable {
   }
 
   private static String diskText(long usable, String bound) {
-    return usable + " bytes are free on the store's disk, and " + bound + " must be left.";
+    return "Not enough disk space: "
+        + usable
+        + " bytes are free, and "
+        + bound
+        + " bytes must remain after the write.";
   }
 
   // Write.
@@ -484,15 +488,15 @@ public final class Committer implements Runnable {
       boolean takenOver = cause.code() == Code.TAKEN_OVER;
       failure = takenOver ? cause : failed(cause); // before all that may fail as well
       queue.end(failure);
-      log.error("The store stops: {}{}", cause.getMessage(), takenOver ? "" : AGAIN, cause);
+      log.error("The store has stopped: {}{}", cause.getMessage(), takenOver ? "" : AGAIN, cause);
     }
   }
 
   private static StoreException failed(StoreException cause) {
     return new StoreException(
         Code.STORE_FAILED,
-        "a write failed and its outcome is unknown; close the store and open it again."
-            + " The cause: "
+        "A write failed and its outcome is unknown. Close the store and reopen it."
+            + " Cause: "
             + cause.getMessage(),
         cause);
   }

@@ -21,7 +21,9 @@ public final class Errors {
           case CORRUPT -> Code.CORRUPT;
           case NATIVE_LIBRARY -> Code.NATIVE_LIBRARY;
           case READ_ONLY -> Code.READ_ONLY;
-          case MISUSE -> throw new IllegalStateException("the store misused its engine", e);
+          case MISUSE ->
+              throw new IllegalStateException(
+                  "Internal error: invalid call to the storage engine", e);
         };
     return new StoreException(code, e.detail(), e);
   }

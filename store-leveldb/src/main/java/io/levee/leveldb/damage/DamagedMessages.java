@@ -39,7 +39,7 @@ public final class DamagedMessages {
   public void tell(Object place, RuntimeException failure) {
     if (told.size() < MAX_REMEMBERED && told.add(place)) {
       log.error(
-          "What is stored at {} cannot be read and is passed over. It stays in the store. {}",
+          "Skipping unreadable data at {}. It remains in the store. {}",
           place,
           failure.getMessage());
     }

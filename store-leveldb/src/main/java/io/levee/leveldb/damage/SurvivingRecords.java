@@ -137,7 +137,7 @@ public final class SurvivingRecords {
     private String reason(KeyRange gap) {
       try {
         engine.scan(gap, (key, value) -> true);
-        return "it was not readable a moment ago";
+        return "a read failed, but succeeded when retried";
       } catch (EngineException e) {
         return e.detail();
       }

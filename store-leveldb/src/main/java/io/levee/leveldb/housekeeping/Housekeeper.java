@@ -112,7 +112,7 @@ public final class Housekeeper implements Runnable {
         runOnce(MAX_WORK_NANOS);
       } catch (RuntimeException | Error e) {
         if (!mustStop()) {
-          log.warn("Housekeeping is put off to the next interval.", e);
+          log.warn("Housekeeping failed and will be retried at the next interval.", e);
         }
       }
     }

@@ -49,7 +49,7 @@ final class UnreadableRecords implements GapListener {
     if (first != null) {
       throw new StoreException(
           Code.CORRUPT,
-          "what lies from %s on cannot be read (%s). It was removed, and takes disk space until the store is repaired."
+          "Cannot erase removed records starting at %s: they are unreadable (%s). They use disk space until the store is repaired."
               .formatted(KeyText.key(first), reason));
     }
   }

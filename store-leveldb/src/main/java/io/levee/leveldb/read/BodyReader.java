@@ -116,7 +116,7 @@ public final class BodyReader {
       return messages.entry(position).isPresent()
           ? new IOException(Seal.corrupt(Keys.chunk(entry.contentId(), ordinal), "it is missing"))
           : new IOException(
-              "the message at %s was removed while chunk %d of its body was to be read."
+              "The message at %s was removed before chunk %d of its body could be read."
                   .formatted(position, ordinal));
     }
   }

@@ -49,7 +49,7 @@ public final class CollectionReader implements Collections {
             () ->
                 new StoreException(
                     StoreException.Code.UNKNOWN_COLLECTION,
-                    "the collection " + name + " was removed while it was declared."));
+                    "Collection " + name + " was removed while it was being declared."));
   }
 
   @Override
@@ -114,6 +114,7 @@ public final class CollectionReader implements Collections {
   }
 
   private static <T> T nonNull(T value) {
-    return Objects.requireNonNull(value, "a collection needs a name, keys and values");
+    return Objects.requireNonNull(
+        value, "The arguments of a collection operation must not be null");
   }
 }

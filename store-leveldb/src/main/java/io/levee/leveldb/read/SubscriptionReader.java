@@ -52,7 +52,7 @@ public final class SubscriptionReader implements Subscriptions {
             () ->
                 new StoreException(
                     StoreException.Code.UNKNOWN_DESTINATION,
-                    intent.topic() + " or the subscription was removed while it was made."));
+                    intent.topic() + " or the subscription was removed while subscribing."));
   }
 
   @Override
@@ -126,7 +126,8 @@ public final class SubscriptionReader implements Subscriptions {
   }
 
   private static <T> T nonNull(T value) {
-    return Objects.requireNonNull(value, "a subscription needs a topic, a name, data and a start");
+    return Objects.requireNonNull(
+        value, "The topic, name, data and start of a subscription must not be null");
   }
 
   private Optional<DestinationView> view(Destination topic) {

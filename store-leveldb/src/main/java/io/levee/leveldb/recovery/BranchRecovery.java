@@ -81,7 +81,7 @@ final class BranchRecovery {
   private long requireBranch(byte[] key) {
     long number = Keys.branchOf(key);
     if (!records.containsKey(number)) {
-      throw Seal.corrupt(key, "no branch has that number");
+      throw Seal.corrupt(key, "no XA branch has that number");
     }
     return number;
   }

@@ -70,7 +70,7 @@ public final class Recovery {
     if (format.version() > FormatRecord.VERSION) {
       throw new StoreException(
           Code.NEWER_FORMAT,
-          "the store has format version %d; this version of Levee reads up to %d. Use a newer one."
+          "The store has format version %d; this version of Levee reads up to %d. Upgrade Levee."
               .formatted(format.version(), FormatRecord.VERSION));
     }
   }
@@ -81,7 +81,7 @@ public final class Recovery {
         (key, value) -> {
           throw new StoreException(
               Code.CORRUPT,
-              "the store has no format record but holds "
+              "The store has no format record but contains "
                   + KeyText.key(key)
                   + ". It was not written by Levee, or is damaged. Nothing was changed.");
         });
@@ -130,7 +130,7 @@ public final class Recovery {
           throw new StoreException(
               Code.CORRUPT,
               KeyText.key(key)
-                  + " is of no family that this version of Levee knows. Nothing was changed. Use"
+                  + " belongs to an unknown key family. Nothing was changed. Use"
                   + " the version that wrote it, or restore a backup.");
         });
   }
@@ -167,7 +167,7 @@ public final class Recovery {
 
   private static void restoreRemoved(Image image, int id, CountersRecord counters) {
     if (!counters.removed()) {
-      throw Seal.corrupt(Keys.counters(id), "no destination has that number");
+      throw Seal.corrupt(Keys.counters(id), "no destination has that ID");
     }
     DestinationOptions options = DestinationOptions.DEFAULT.withLanes(counters.lanes().size());
     image.restore(

@@ -25,7 +25,7 @@ public final class PendingAppend implements Appended, AppendListener {
   /** The messages, encoded by the calling thread. */
   public Intent.Append intent(String topic, List<TopicMessage> messages) {
     if (messages.isEmpty()) {
-      throw new IllegalArgumentException("there is no message to append");
+      throw new IllegalArgumentException("Cannot append an empty list of messages");
     }
     Objects.requireNonNull(topic, "topic");
     return new Intent.Append(topic, PackedMessages.of(messages), this);
@@ -76,7 +76,7 @@ public final class PendingAppend implements Appended, AppendListener {
   private void requireTold() {
     if (!committed) {
       throw new IllegalStateException(
-          "the messages have no position: their transaction is not committed, or was refused");
+          "The messages have no position: their transaction has not committed or was rejected");
     }
   }
 }

@@ -59,7 +59,7 @@ public final class StoredGroup implements ConsumerGroup {
     if (state == null) {
       throw new StoreException(
           Code.NOT_A_GROUP,
-          "topic %s has no group %s. Create it first.".formatted(view.record().name(), name));
+          "Topic %s has no group %s. Create it first.".formatted(view.record().name(), name));
     }
     return state;
   }
@@ -134,7 +134,8 @@ public final class StoredGroup implements ConsumerGroup {
   /** A topic that was made under the same name since has other messages at these positions. */
   private View require(Intent.Poll poll, View view) {
     if (view.id() != poll.topicId()) {
-      throw new StoreException(Code.NOT_A_TOPIC, "topic " + topic + " was dropped meanwhile.");
+      throw new StoreException(
+          Code.NOT_A_TOPIC, "Topic " + topic + " was dropped during the poll.");
     }
     return view;
   }
@@ -158,7 +159,7 @@ public final class StoredGroup implements ConsumerGroup {
 
   private static void requireDelay(long millis) {
     if (millis < 0) {
-      throw new IllegalArgumentException("a delay is 0 or more, not " + millis);
+      throw new IllegalArgumentException("The delay must be 0 ms or more, not " + millis);
     }
   }
 

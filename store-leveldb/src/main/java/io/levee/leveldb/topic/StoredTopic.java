@@ -78,7 +78,7 @@ final class StoredTopic implements Topic {
   @Override
   public boolean cancel(DelayedAppend delayed) {
     if (!delayed.topic().equals(name)) {
-      throw new IllegalArgumentException(delayed + " is not one of topic " + name);
+      throw new IllegalArgumentException(delayed + " does not belong to topic " + name);
     }
     return access.execute(StoredTopics.cancelling(delayed)).appliedCount() == 1;
   }
@@ -146,8 +146,8 @@ final class StoredTopic implements Topic {
     if (position > view.record().last() + 1) {
       throw new StoreException(
           Code.POSITION_OUT_OF_RANGE,
-          "topic %s ends with position %d, and all before %d shall go."
-              .formatted(name, view.record().last(), position));
+          "Cannot remove messages before position %d from topic %s: its last position is %d."
+              .formatted(position, name, view.record().last()));
     }
     return position <= view.record().first()
         ? List.of()

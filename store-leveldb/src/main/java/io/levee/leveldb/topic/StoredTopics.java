@@ -77,7 +77,7 @@ public final class StoredTopics implements Topics {
   static String requireName(String name) {
     if (name.isEmpty() || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
       throw new IllegalArgumentException(
-          "a name must be text of at least one character, not '" + name + "'");
+          "A name must be non-empty, valid Unicode text, not '" + name + "'");
     }
     return name;
   }
@@ -214,8 +214,7 @@ public final class StoredTopics implements Topics {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new StoreException(
-          Code.INTERRUPTED, "the thread was interrupted while it waited for a message.", e);
+      throw new StoreException(Code.INTERRUPTED, "Interrupted while waiting for a message.", e);
     }
   }
 

@@ -96,7 +96,10 @@ public final class BufferedTransaction implements StoreTransaction {
   public void deadLetter(Position position, String channel, String reason) {
     if (reason.length() > MAX_REASON_CHARACTERS) {
       throw new IllegalArgumentException(
-          "a reason has at most " + MAX_REASON_CHARACTERS + " characters, not " + reason.length());
+          "A dead-letter reason must have at most "
+              + MAX_REASON_CHARACTERS
+              + " characters, not "
+              + reason.length());
     }
     add(new Intent.DeadLetter(nonNull(position), nonNull(channel), nonNull(reason)));
   }
@@ -220,7 +223,7 @@ public final class BufferedTransaction implements StoreTransaction {
 
   private static Bytes userKey(Bytes key) {
     if (key.isEmpty()) {
-      throw new IllegalArgumentException("a key has at least one byte");
+      throw new IllegalArgumentException("A collection key must not be empty");
     }
     return key;
   }
@@ -279,7 +282,7 @@ public final class BufferedTransaction implements StoreTransaction {
   /** Ends the transaction and hands over what was asked for, to be promised by {@code owner}. */
   public List<Intent> endForPrepare(Access owner) {
     if (owner != access) {
-      throw new IllegalArgumentException("the transaction is one of another store");
+      throw new IllegalArgumentException("The transaction belongs to another store");
     }
     requireOpen();
     ended = true;
@@ -302,7 +305,7 @@ public final class BufferedTransaction implements StoreTransaction {
     if (bytes + weight > maxBytes) {
       throw new StoreException(
           Code.TRANSACTION_TOO_LARGE,
-          "the transaction has %d operations of %d bytes; the limit is %d. Commit in parts, or"
+          "Transaction too large: %d operations total %d bytes; the limit is %d. Split it, or"
                   .formatted(intents.size() + 1, bytes + weight, maxBytes)
               + " stream large bodies.");
     }
@@ -313,12 +316,12 @@ public final class BufferedTransaction implements StoreTransaction {
   private void requireOpen() {
     if (ended) {
       throw new StoreException(
-          Code.TRANSACTION_ENDED,
-          "the transaction was committed or rolled back before. Begin a new one.");
+          Code.TRANSACTION_ENDED, "The transaction has already ended. Begin a new one.");
     }
   }
 
   private static <T> T nonNull(T value) {
-    return Objects.requireNonNull(value, "an operation needs all its values");
+    return Objects.requireNonNull(
+        value, "The arguments of a transaction operation must not be null");
   }
 }

@@ -39,7 +39,7 @@ public final class StreamingContentWriter implements ContentWriter {
     if (size + length > maxBytes) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,
-          "a streamed body has %d bytes and more; the limit is %d."
+          "The streamed body has reached %d bytes; the limit is %d."
               .formatted(size + length, maxBytes));
     }
     int done = 0;
@@ -90,9 +90,9 @@ public final class StreamingContentWriter implements ContentWriter {
     if (ended || sending) {
       throw new StoreException(
           Code.CONTENT_NOT_READY,
-          "the streamed body "
+          "Streamed body "
               + contentId
-              + " was finished, was given up, or failed. Start a new one.");
+              + " is already finished, was abandoned, or failed. Start a new one.");
     }
   }
 }

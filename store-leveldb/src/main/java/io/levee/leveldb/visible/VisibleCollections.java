@@ -47,7 +47,7 @@ public final class VisibleCollections {
             () ->
                 new StoreException(
                     Code.UNKNOWN_COLLECTION,
-                    "no collection " + name + " is declared. Declare it first."));
+                    "Collection " + name + " is not declared. Declare it first."));
   }
 
   /** The name of a collection that a branch needs, so that it is there. */

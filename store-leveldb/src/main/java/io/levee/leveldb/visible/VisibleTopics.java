@@ -146,7 +146,7 @@ public final class VisibleTopics {
         .orElseThrow(
             () ->
                 new StoreException(
-                    Code.NOT_A_TOPIC, "no topic " + name + " exists. Create it first."));
+                    Code.NOT_A_TOPIC, "Topic " + name + " does not exist. Create it first."));
   }
 
   /** The name of a topic that a branch needs, so that it is there. */

@@ -50,7 +50,7 @@ public final class Branches implements DtxStore {
   public Vote prepare(BranchId branch, StoreTransaction work) {
     Objects.requireNonNull(branch, "branch");
     if (!(work instanceof BufferedTransaction transaction)) {
-      throw new IllegalArgumentException("the transaction is not one of this store: " + work);
+      throw new IllegalArgumentException("The transaction does not belong to this store: " + work);
     }
     access.requireMayWait();
     Receipt receipt = access.execute(new Intent.Prepare(branch, transaction.endForPrepare(access)));
@@ -243,6 +243,7 @@ public final class Branches implements DtxStore {
     return visible
         .find(id)
         .map(DestinationView::destination)
-        .orElseThrow(() -> new IllegalStateException("a branch needs destination " + id));
+        .orElseThrow(
+            () -> new IllegalStateException("An XA branch refers to missing destination " + id));
   }
 }

@@ -71,9 +71,9 @@ class UnreadableBlockTest {
     List<String> faults = check();
 
     assertThat(faults.get(0))
-        .matches("what lies between ENTRY 1/0/\\d+ and ENTRY 1/0/\\d+ is lost: .*")
+        .matches("the records between ENTRY 1/0/\\d+ and ENTRY 1/0/\\d+ are unreadable: .*")
         .contains(table + " cannot be read: Corruption");
-    assertThat(faults.get(1)).matches("lane 1/0 counts 60 messages of .*, and holds 5\\d of .*");
+    assertThat(faults.get(1)).matches("lane 1/0 records 60 messages .* but contains 5\\d .*");
     assertThat(faults).hasSize(2);
   }
 
@@ -82,10 +82,10 @@ class UnreadableBlockTest {
     flip(whole.length / 4, 3 * whole.length / 4);
 
     assertThat(check())
-        .filteredOn(fault -> fault.contains(" is lost: " + table))
+        .filteredOn(fault -> fault.contains(" are unreadable: " + table))
         .satisfiesExactly(
-            first -> assertThat(first).startsWith("what lies between ENTRY 1/0/"),
-            second -> assertThat(second).startsWith("what lies between ENTRY 2/0/"));
+            first -> assertThat(first).startsWith("the records between ENTRY 1/0/"),
+            second -> assertThat(second).startsWith("the records between ENTRY 2/0/"));
   }
 
   @Test
