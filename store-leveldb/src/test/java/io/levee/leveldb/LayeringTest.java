@@ -149,7 +149,7 @@ class LayeringTest {
   void onlyTheCommitterWrites() {
     noClasses()
         .that()
-        .doNotHaveFullyQualifiedName(Committer.class.getName())
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.commit.BatchWriter")
         .and() // hands on what the committer writes
         .doNotHaveFullyQualifiedName("io.levee.leveldb.measure.MeasuredEngine")
         .should()
@@ -157,6 +157,13 @@ class LayeringTest {
             JavaAccess.Predicates.target(name("write"))
                 .and(JavaAccess.Predicates.target(owner(type(Engine.class)))))
         .because("the order of commits, and fail-stop, hang on there being one writer")
+        .check(STORE);
+    noClasses()
+        .that()
+        .doNotHaveFullyQualifiedName(Committer.class.getName())
+        .should()
+        .dependOnClassesThat(name("io.levee.leveldb.commit.BatchWriter"))
+        .because("the writer is not thread-safe and relies on the committer's lock")
         .check(STORE);
   }
 

@@ -1,0 +1,70 @@
+package io.levee.leveldb.commit;
+
+import io.levee.leveldb.change.Image;
+import io.levee.leveldb.measure.Measures;
+import io.levee.leveldb.plan.PendingView;
+import io.levee.leveldb.visible.Visible;
+import io.levee.store.Receipt;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finishes a written group: runs the {@code beforeVisible} actions, shows readers the new state,
+ * and then completes the futures. Called under the committer's lock.
+ */
+final class CommitPublisher {
+
+  private final Visible visible;
+  private final WrittenKeys writtenKeys;
+  private final PendingView.KeyObserver observer;
+  private final Measures measures;
+
+  CommitPublisher(
+      Visible visible,
+      WrittenKeys writtenKeys,
+      PendingView.KeyObserver observer,
+      Measures measures) {
+    this.visible = visible;
+    this.writtenKeys = writtenKeys;
+    this.observer = observer;
+    this.measures = measures;
+  }
+
+  void publish(
+      List<PlannedCommit> planned, Image.Touched touched, long commitNumber, boolean durable) {
+    List<Runnable> answers = new ArrayList<>(planned.size());
+    for (PlannedCommit each : planned) {
+      answers.add(callBeforeVisible(each, new Receipt(commitNumber, each.outcomes())));
+    }
+    visible.publish(touched, durable);
+    // After the readers can see them: whoever is told of a key finds it.
+    writtenKeys.forEach(observer);
+    writtenKeys.clear();
+    measure(planned);
+    answers.forEach(Runnable::run);
+  }
+
+  private void measure(List<PlannedCommit> planned) {
+    long now = System.nanoTime();
+    for (PlannedCommit each : planned) {
+      Commit commit = each.commit();
+      measures.answered(commit.begunNanos(), now, commit.grows(), each.refusal());
+    }
+  }
+
+  private static Runnable callBeforeVisible(PlannedCommit planned, Receipt receipt) {
+    CompletableFuture<Receipt> answer = planned.commit().answer();
+    if (planned.refusal() != null) {
+      return () -> answer.completeExceptionally(planned.refusal());
+    }
+    try {
+      planned.commit().beforeVisible().accept(receipt);
+      return () -> answer.complete(receipt);
+    } catch (RuntimeException | Error e) {
+      IllegalStateException wrapped =
+          new IllegalStateException("beforeVisible threw; the commit is durable: " + receipt, e);
+      return () -> answer.completeExceptionally(wrapped);
+    }
+  }
+}

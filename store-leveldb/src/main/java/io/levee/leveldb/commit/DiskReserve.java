@@ -1,0 +1,47 @@
+package io.levee.leveldb.commit;
+
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+
+/** Rejects transactions that would use up the disk reserve or go below the floor. */
+final class DiskReserve {
+
+  private final long reserveBytes;
+  private final long floorBytes;
+
+  DiskReserve(long reserveBytes, long floorBytes) {
+    this.reserveBytes = reserveBytes;
+    this.floorBytes = floorBytes;
+  }
+
+  /** What is left of {@code usable} after so many bytes; refuses them when that is too little. */
+  long require(Commit commit, long bytes, long usable) {
+    long left = usable - 2 * bytes; // in the commit log, and perhaps in the index
+    if (commit.grows() && left < keptFrom(commit)) {
+      throw new StoreException(
+          Code.DISK_RESERVE,
+          diskText(usable, "the reserve of " + reserveBytes)
+              + " Acknowledgements are still accepted. Free disk space or consume messages.");
+    }
+    if (left < floorBytes) {
+      throw new StoreException(
+          Code.DISK_FULL,
+          diskText(usable, "the floor of " + floorBytes)
+              + " All writes are rejected. Free disk space.");
+    }
+    return left;
+  }
+
+  /** A good part of the reserve is for those who take messages, whoever else may use it. */
+  private long keptFrom(Commit commit) {
+    return commit.usesReserve() ? (reserveBytes + floorBytes) / 2 : reserveBytes;
+  }
+
+  private static String diskText(long usable, String bound) {
+    return "Not enough disk space: "
+        + usable
+        + " bytes are free, and "
+        + bound
+        + " bytes must remain after the write.";
+  }
+}
