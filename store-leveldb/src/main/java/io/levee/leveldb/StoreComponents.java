@@ -1,0 +1,176 @@
+package io.levee.leveldb;
+
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.change.Image;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.Committer;
+import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.damage.DamagedMessages;
+import io.levee.leveldb.expiry.ExpiryChore;
+import io.levee.leveldb.expiry.ExpiryWatermark;
+import io.levee.leveldb.housekeeping.CompactChore;
+import io.levee.leveldb.housekeeping.DeadSpace;
+import io.levee.leveldb.housekeeping.EraseChore;
+import io.levee.leveldb.housekeeping.EraseItemsChore;
+import io.levee.leveldb.housekeeping.Housekeeper;
+import io.levee.leveldb.housekeeping.LeftOverContentChore;
+import io.levee.leveldb.housekeeping.SweepChore;
+import io.levee.leveldb.housekeeping.TopicChore;
+import io.levee.leveldb.housekeeping.TopicCompactionChore;
+import io.levee.leveldb.housekeeping.WatermarkChore;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.measure.Measures;
+import io.levee.leveldb.measure.StoreLog;
+import io.levee.leveldb.monitor.DiskUseReader;
+import io.levee.leveldb.monitor.Monitor;
+import io.levee.leveldb.read.BodyReader;
+import io.levee.leveldb.read.CollectionReader;
+import io.levee.leveldb.read.DeadLetterReader;
+import io.levee.leveldb.read.DestinationCatalog;
+import io.levee.leveldb.read.MessageReader;
+import io.levee.leveldb.read.ProducerReader;
+import io.levee.leveldb.read.SubscriptionReader;
+import io.levee.leveldb.topic.StoredTopics;
+import io.levee.leveldb.topic.TopicPages;
+import io.levee.leveldb.transaction.ContentBatches;
+import io.levee.leveldb.visible.Visible;
+import io.levee.leveldb.xa.Branches;
+import io.levee.store.Collections;
+import io.levee.store.DeadLetters;
+import io.levee.store.DtxStore;
+import io.levee.store.Subscriptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Wires together the parts of one open store, and starts and stops them in the right order. */
+final class StoreComponents {
+
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
+
+  final Engine engine;
+  final StoreOptions options;
+  final Image image;
+  final Visible visible = new Visible();
+  final Access access;
+  final Housekeeper housekeeper;
+  final DestinationCatalog destinations;
+  final MessageReader messages;
+  final BodyReader bodies;
+  final ProducerReader producers;
+  final ContentBatches contentBatches;
+  final ExpiryChore expiry;
+  final DeadLetters deadLetters;
+  final Subscriptions subscriptions;
+  final DtxStore dtx;
+  final Monitor monitor;
+  final Collections collections;
+  final StoredTopics topics;
+  private final Committer committer;
+  private final boolean readOnly;
+
+  StoreComponents(Engine unmeasured, StoreOptions options, Image image, boolean readOnly) {
+    this.options = options;
+    this.image = image;
+    this.readOnly = readOnly;
+    visible.open(image.everything());
+    Measures measures = new Measures(unmeasured, options.clock(), System::nanoTime);
+    engine = measures.engine();
+    DeadSpace deadSpace = new DeadSpace();
+    ExpiryWatermark watermark = new ExpiryWatermark();
+    committer =
+        new Committer(
+            measures,
+            image,
+            visible,
+            (key, deleted) -> {
+              deadSpace.note(key, deleted);
+              watermark.note(key, deleted);
+            },
+            options.commitSettings(),
+            readOnly);
+    access = new Access(committer);
+    destinations = new DestinationCatalog(access, engine, visible);
+    producers = new ProducerReader(access, engine);
+    DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
+    messages = new MessageReader(engine, visible, options.inlineBytes(), damaged, image.outlines());
+    bodies = new BodyReader(engine, messages);
+    contentBatches = new ContentBatches(access, image::takeContentId, options.chunkBytes());
+    expiry = new ExpiryChore(access, engine, visible, watermark, options.clock());
+    deadLetters = new DeadLetterReader(access, engine, visible, messages);
+    subscriptions = new SubscriptionReader(access, visible, messages);
+    dtx = new Branches(access, engine, visible);
+    CompactChore compactions = new CompactChore(engine, visible, deadSpace);
+    monitor =
+        new Monitor(
+            measures,
+            access,
+            committer,
+            visible,
+            new DiskUseReader(engine, visible, image.unfinished(), compactions),
+            options.diskReserveBytes());
+    collections = new CollectionReader(access, engine, visible.collections(), damaged);
+    TopicPages pages = new TopicPages(engine, visible.topics(), options.clock());
+    topics = new StoredTopics(access, visible.topics(), pages, image::takeContentId);
+    housekeeper =
+        new Housekeeper(
+            options.housekeepingIntervalMillis(),
+            () -> committer.failure().isPresent(),
+            new LeftOverContentChore(access, engine, image.unfinishedContents()),
+            expiry,
+            new WatermarkChore(access, engine, visible),
+            new SweepChore(access, engine, visible),
+            new EraseChore(access, engine, visible),
+            new EraseItemsChore(access, engine, visible.collections()),
+            new TopicChore(access, engine, topics),
+            new TopicCompactionChore(access, engine, visible.topics(), options.clock()),
+            compactions);
+  }
+
+  void start() {
+    committer.start();
+    housekeeper.start();
+  }
+
+  void close() {
+    access.requireMayWait();
+    if (access.close()) {
+      visible.topics().wake();
+      housekeeper.stop();
+      committer.stop();
+      try {
+        turnLogIntoTable();
+      } finally {
+        closeEngine();
+      }
+    }
+  }
+
+  private void closeEngine() {
+    try {
+      engine.close();
+    } catch (EngineException e) {
+      throw Errors.of(e);
+    }
+  }
+
+  /**
+   * Compacting where no key lies makes the index write its buffer out as a table, so the next
+   * opening has no log to read. A damaged table could prevent that.
+   */
+  private void turnLogIntoTable() {
+    if (readOnly
+        || committer.failure().isPresent()
+        || options.skipDamagedMessages()
+        || engine.usableDiskBytes() < options.diskReserveBytes()) {
+      return;
+    }
+    try {
+      engine.compact(Keys.BEYOND_ALL);
+    } catch (EngineException e) {
+      log.warn(
+          "Could not flush the index on close; the next open will replay its log: {}",
+          e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.levee.leveldb;
+
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.change.Image;
+import io.levee.leveldb.commit.Committer;
+import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.OpenReport;
+import io.levee.leveldb.engine.OpenedEngine;
+import io.levee.leveldb.key.FormatRecord;
+import io.levee.leveldb.measure.StoreLog;
+import io.levee.leveldb.recovery.Recovery;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the engine, recovers the store in it or creates a new one, and starts the components. */
+final class StoreOpener {
+
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
+
+  private StoreOpener() {}
+
+  static StoreComponents open(Path directory, StoreOptions options) {
+    return open(directory, options, LevelDbEngine::open);
+  }
+
+  static StoreComponents open(Engine engine, StoreOptions options) {
+    return start(engine, options, Optional.empty(), false);
+  }
+
+  static StoreComponents openExisting(Path directory, StoreOptions options) {
+    return open(directory, options, LevelDbEngine::openExisting);
+  }
+
+  static StoreComponents openReadOnly(Path directory, StoreOptions options) {
+    return openReadOnly(
+        openEngine(directory, () -> LevelDbEngine.openReadOnly(directory, options.engineOptions())),
+        options);
+  }
+
+  static StoreComponents openReadOnly(Engine engine, StoreOptions options) {
+    return start(engine, options.withHousekeepingIntervalMillis(0), Optional.empty(), true);
+  }
+
+  private interface EngineOpener {
+    OpenedEngine open(Path directory, EngineOptions options, Consumer<Engine> check);
+  }
+
+  /** Loads the image before the engine changes any file, so that a refusal changes nothing. */
+  private static StoreComponents open(Path directory, StoreOptions options, EngineOpener how) {
+    AtomicReference<Optional<Image>> loaded = new AtomicReference<>(Optional.empty());
+    Consumer<Engine> load = view -> loaded.set(load(view, options));
+    Engine engine = openEngine(directory, () -> how.open(directory, options.engineOptions(), load));
+    return start(engine, options, loaded.get(), false);
+  }
+
+  /** Empty if nothing was ever written. */
+  private static Optional<Image> load(Engine engine, StoreOptions options) {
+    Recovery recovery = new Recovery(engine, options.maxProducers());
+    return recovery.format().map(format -> recovery.load());
+  }
+
+  private static Engine openEngine(Path directory, Supplier<OpenedEngine> opening) {
+    OpenedEngine opened;
+    try {
+      opened = opening.get();
+    } catch (EngineException e) {
+      throw Errors.of(e);
+    }
+    OpenReport report = opened.report();
+    if (report.created()) {
+      log.info("Created a Levee store in {}.", directory);
+    }
+    if (report.migrated()) {
+      log.info(
+          "Migrated the store in {} to storage format 2. Older releases cannot open it.",
+          directory);
+    }
+    report.warnings(directory).forEach(log::warn);
+    return opened.engine();
+  }
+
+  private static StoreComponents start(
+      Engine engine, StoreOptions options, Optional<Image> loaded, boolean readOnly) {
+    StoreComponents store;
+    try {
+      Image image = loaded.or(() -> load(engine, options)).orElseGet(() -> create(engine, options));
+      store = new StoreComponents(engine, options, image, readOnly);
+    } catch (EngineException e) {
+      engine.close();
+      throw Errors.of(e);
+    } catch (RuntimeException | Error e) {
+      engine.close();
+      throw e;
+    }
+    try {
+      store.start();
+    } catch (RuntimeException | Error e) { // no memory for a thread, perhaps
+      store.close();
+      throw e;
+    }
+    return store;
+  }
+
+  private static Image create(Engine engine, StoreOptions options) {
+    Committer.create(
+        engine,
+        new FormatRecord(FormatRecord.VERSION, UUID.randomUUID(), options.clock().millis()));
+    return new Recovery(engine, options.maxProducers()).load();
+  }
+}

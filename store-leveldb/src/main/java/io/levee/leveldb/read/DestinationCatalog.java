@@ -1,0 +1,86 @@
+package io.levee.leveldb.read;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.RetainedRecord;
+import io.levee.leveldb.visible.Visible;
+import io.levee.leveldb.visible.Visible.DestinationView;
+import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.DestinationOptions;
+import io.levee.store.Message;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Declares, finds, purges and removes destinations, and reads their retained messages. */
+public final class DestinationCatalog {
+
+  private final Access access;
+  private final Engine engine;
+  private final Visible visible;
+
+  public DestinationCatalog(Access access, Engine engine, Visible visible) {
+    this.access = access;
+    this.engine = engine;
+    this.visible = visible;
+  }
+
+  public DestinationInfo declare(
+      Destination destination, DestinationOptions options, CommitDurability durability) {
+    Objects.requireNonNull(options, "options");
+    Optional<DestinationInfo> declared = find(destination);
+    if (declared.filter(info -> info.options().equals(options)).isPresent()) {
+      return declared.get();
+    }
+    access.execute(List.of(new Intent.Declare(destination, options, false)), durability);
+    return find(destination)
+        .orElseThrow(
+            () ->
+                new StoreException(
+                    Code.UNKNOWN_DESTINATION,
+                    destination + " was removed while it was being declared."));
+  }
+
+  public boolean remove(Destination destination) {
+    return access.execute(new Intent.Remove(destination)).appliedCount() == 1;
+  }
+
+  public Optional<DestinationInfo> find(Destination destination) {
+    return access.reading(() -> visible.find(destination).map(visible::info));
+  }
+
+  public List<DestinationInfo> list() {
+    return access.reading(() -> visible.destinations().stream().map(visible::info).toList());
+  }
+
+  public long purge(Destination destination) {
+    AtomicLong count = new AtomicLong();
+    access.execute(new Intent.Purge(destination, count::set));
+    return count.get();
+  }
+
+  public Optional<Message> retained(Destination destination) {
+    return access.reading(() -> visible.find(destination).flatMap(this::retained));
+  }
+
+  private Optional<Message> retained(DestinationView view) {
+    byte[] key = Keys.retained(view.id());
+    return engine.get(key).map(stored -> RetainedRecord.fromBytes(key, stored).message());
+  }
+
+  public List<Destination> retainedDestinations() {
+    return access.reading(
+        () ->
+            visible.destinations().stream()
+                .filter(view -> view.counters().retained())
+                .map(DestinationView::destination)
+                .toList());
+  }
+}

@@ -1,0 +1,40 @@
+package io.levee.leveldb.read;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.ProducerRecord;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** Reads the last sequence number stored for a producer of queue or JMS topic messages. */
+public final class ProducerReader {
+
+  private final Access access;
+  private final Engine engine;
+
+  public ProducerReader(Access access, Engine engine) {
+    this.access = access;
+    this.engine = engine;
+  }
+
+  public OptionalLong lastSequence(Bytes producer) {
+    byte[] key = Keys.producer(producer);
+    OptionalLong last =
+        access.reading(
+            () ->
+                engine
+                    .get(key)
+                    .map(stored -> ProducerRecord.fromBytes(key, stored))
+                    .map(ProducerRecord::lastSequence)
+                    .map(OptionalLong::of)
+                    .orElse(OptionalLong.empty()));
+    if (access.mayWait()) {
+      // A write that is just being forced can be read already, and may still be lost.
+      access.execute(List.of(), CommitDurability.BUFFERED);
+    }
+    return last;
+  }
+}
