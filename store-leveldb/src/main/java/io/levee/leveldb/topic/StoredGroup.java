@@ -54,7 +54,7 @@ public final class StoredGroup implements ConsumerGroup {
   }
 
   /** The group of that name, or a refusal that says it. */
-  static GroupImage.State state(View view, String name) {
+  public static GroupImage.State state(View view, String name) {
     GroupImage.State state = view.groups().get(name);
     if (state == null) {
       throw new StoreException(

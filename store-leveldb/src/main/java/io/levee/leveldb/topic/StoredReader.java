@@ -45,7 +45,7 @@ final class StoredReader implements NamedReader {
   public TopicPage read(int limit) {
     while (true) {
       List<Intent> moves = new ArrayList<>();
-      TopicPage page = new TransactionReads(topics, null, moves::add).read(topic, name, limit);
+      TopicPage page = new ReaderPositions(topics, moves::add).read(topic, name, limit);
       try {
         if (!moves.isEmpty()) {
           access.executeThroughInterrupts(moves, CommitDurability.SYNC);

@@ -276,7 +276,7 @@ public final class StoredTopics implements Topics {
    * Reads from a topic. Messages that are missing were erased since its view was taken, which then
    * has changed; if it has not, they are lost.
    */
-  <T> T reading(String name, Function<View, T> read) {
+  public <T> T reading(String name, Function<View, T> read) {
     return access.reading(
         () -> {
           View view = current(name);

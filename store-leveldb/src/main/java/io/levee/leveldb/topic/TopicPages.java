@@ -291,7 +291,7 @@ public final class TopicPages {
   }
 
   /** How a group has handed out a message; empty when it has not, or somebody has settled it. */
-  Optional<InFlightRecord> inFlight(View view, int groupId, long position) {
+  public Optional<InFlightRecord> inFlight(View view, int groupId, long position) {
     byte[] key = Keys.inFlight(view.id(), groupId, position);
     return engine.get(key).map(stored -> InFlightRecord.fromBytes(key, stored));
   }

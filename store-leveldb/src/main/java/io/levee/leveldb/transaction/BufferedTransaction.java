@@ -7,7 +7,6 @@ import io.levee.leveldb.commit.Commit;
 import io.levee.leveldb.topic.PendingAppend;
 import io.levee.leveldb.topic.StoredGroup;
 import io.levee.leveldb.topic.StoredTopics;
-import io.levee.leveldb.topic.TransactionReads;
 import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.CommitDurability;

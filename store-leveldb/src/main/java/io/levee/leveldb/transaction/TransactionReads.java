@@ -1,9 +1,11 @@
-package io.levee.leveldb.topic;
+package io.levee.leveldb.transaction;
 
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Settling;
 import io.levee.leveldb.key.InFlightRecord;
-import io.levee.leveldb.visible.VisibleTopics.View;
+import io.levee.leveldb.topic.ReaderPositions;
+import io.levee.leveldb.topic.StoredGroup;
+import io.levee.leveldb.topic.StoredTopics;
 import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.topic.Seek;
@@ -15,7 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -23,9 +24,7 @@ import java.util.function.Consumer;
  * What one transaction has read so far. Its commit expects that nobody has changed it since. Not
  * thread-safe.
  */
-public final class TransactionReads {
-
-  private record Reader(int topicId, String name) {}
+final class TransactionReads {
 
   private record Key(String collection, Bytes key) {}
 
@@ -34,65 +33,32 @@ public final class TransactionReads {
   private final StoredTopics topics;
   private final Collections collections;
   private final Consumer<Intent> expectations;
-  private final Map<Reader, Long> places = new HashMap<>();
+  private final ReaderPositions readers;
   private final Map<Key, Optional<Bytes>> values = new HashMap<>();
   private final Set<Settled> settled = new HashSet<>();
   private int writesSeen;
 
   /** Nothing was read; {@code expectations} is told what the commit has to look at first. */
-  public TransactionReads(
-      StoredTopics topics, Collections collections, Consumer<Intent> expectations) {
+  TransactionReads(StoredTopics topics, Collections collections, Consumer<Intent> expectations) {
     this.topics = topics;
     this.collections = collections;
     this.expectations = expectations;
+    this.readers = new ReaderPositions(topics, expectations);
   }
 
-  /** The messages behind the reader's place, and behind those that were read here before. */
-  public TopicPage read(String topic, String reader, int limit) {
-    StoredTopics.requireName(reader);
-    return topics.reading(topic, view -> read(view, reader, limit));
+  TopicPage read(String topic, String reader, int limit) {
+    return readers.read(topic, reader, limit);
   }
 
-  private TopicPage read(View view, String name, int limit) {
-    OptionalLong from = place(view, name);
-    long after = from.orElseGet(() -> topics.pages().firstHeld(view) - 1);
-    TopicPage page = topics.pages().forward(view, after, limit);
-    long to = page.next().offset();
-    if (to != after) {
-      move(view, name, from, to);
-    }
-    return page;
-  }
-
-  /** Where it is now: it may be elsewhere when this is asked again. */
-  private OptionalLong place(View view, String name) {
-    Long own = places.get(new Reader(view.id(), name));
-    return own == null ? view.reader(name) : OptionalLong.of(own);
-  }
-
-  private void move(View view, String name, OptionalLong from, long to) {
-    expectations.accept(new Intent.AdvanceReader(view.id(), name, from, to));
-    places.put(new Reader(view.id(), name), to);
-  }
-
-  /** Has the reader go on elsewhere. */
-  public void seek(String topic, String reader, Seek to) {
-    StoredTopics.requireName(reader);
-    topics.reading(
-        topic,
-        view -> {
-          long position = topics.pages().resolve(view, to);
-          view.record().requireInside(position);
-          move(view, reader, place(view, reader), position);
-          return position;
-        });
+  void seek(String topic, String reader, Seek to) {
+    readers.seek(topic, reader, to);
   }
 
   /**
    * What settles those of these messages that are in flight now, and that {@code writes} do not
    * settle.
    */
-  public List<Intent.SettleDeliveries> inFlight(
+  List<Intent.SettleDeliveries> inFlight(
       String topic, String group, List<Long> positions, List<Intent> writes) {
     follow(writes);
     return topics.reading(
@@ -129,7 +95,7 @@ public final class TransactionReads {
   }
 
   /** The value of a key after {@code writes}, which are those of the transaction so far. */
-  public Optional<Bytes> get(String collection, Bytes key, List<Intent> writes) {
+  Optional<Bytes> get(String collection, Bytes key, List<Intent> writes) {
     follow(writes);
     return values.computeIfAbsent(new Key(collection, key), this::read);
   }
