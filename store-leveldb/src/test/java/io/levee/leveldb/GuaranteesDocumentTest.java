@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Every promise in {@code docs/guarantees.md} names tests that are there. */
+/** Every guarantee in {@code docs/guarantees.md} names tests that exist. */
 class GuaranteesDocumentTest {
 
   private static final String DOCUMENT = Documents.text("guarantees.md");
