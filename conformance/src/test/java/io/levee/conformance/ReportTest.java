@@ -43,8 +43,8 @@ class ReportTest {
     again.put(new Row("a.B", 5, 5, 5, 4, List.of(), List.of(), false));
     assertThat(again.lines())
         .contains(
-            "2 of 3 listed classes were run on both, with 6 tests."
-                + " Of these pass 6 on KahaDB and 6 on Levee.",
+            "2 of 3 listed classes ran on both stores."
+                + " Of their 6 tests, 6 pass on KahaDB and 6 on Levee.",
             "| a.B *memory* *cast* | 5 | 5 | 5 | 4 |",
             "| a.C | 1 | 1 | 1 | 0 |",
             "- `a.C`",
