@@ -75,7 +75,7 @@ final class InstalledBroker implements AutoCloseable {
               "--clear-groups"));
     }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1"));
+    command.addAll(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.add("-Dactivemq.home=" + home);
     command.add("-Dactivemq.base=" + home);
     command.add("-Dactivemq.conf=" + home.resolve("conf"));

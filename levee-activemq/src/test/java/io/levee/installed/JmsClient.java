@@ -4,6 +4,7 @@ import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
@@ -17,6 +18,7 @@ final class JmsClient implements Client {
   private final Connection connection;
   private final Session session;
   private final Queue queue;
+  private MessageProducer producer;
   private MessageConsumer consumer;
 
   private JmsClient(ConnectionFactory connections, String queue) throws JMSException {
@@ -37,7 +39,10 @@ final class JmsClient implements Client {
 
   @Override
   public void send(String text) throws JMSException {
-    session.createProducer(queue).send(session.createTextMessage(text));
+    if (producer == null) {
+      producer = session.createProducer(queue);
+    }
+    producer.send(session.createTextMessage(text));
     session.commit();
   }
 
