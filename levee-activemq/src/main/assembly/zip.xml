@@ -15,17 +15,27 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- The operator pages. They link only to each other; ManualTest checks that. -->
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/docs</directory>
+      <outputDirectory>levee/docs</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>broker-log-topics.md</include>
+        <include>commands.md</include>
+        <include>configure.md</include>
+        <include>install.md</include>
+        <include>monitor.md</include>
+        <include>operate.md</include>
+        <include>troubleshoot.md</include>
+      </includes>
+    </fileSet>
   </fileSets>
   <files>
     <file>
       <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
       <outputDirectory>levee</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${maven.multiModuleProjectDirectory}/docs/operations.md</source>
-      <outputDirectory>levee</outputDirectory>
-      <destName>OPERATIONS.md</destName>
       <fileMode>0644</fileMode>
     </file>
   </files>

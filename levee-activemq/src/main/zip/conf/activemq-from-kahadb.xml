@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  A second broker for a short time: it opens a directory of KahaDB, and sends every message of every queue to the broker
-  with Levee, which is in use already. levee/OPERATIONS.md says how to run it.
+  A temporary second broker. It opens a KahaDB directory and forwards every queue to a Levee broker that is already
+  in use. See "Move queues into a store that is in use" in levee/docs/install.md.
 -->
 <beans xmlns="http://www.springframework.org/schema/beans"
        xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -11,12 +11,12 @@
 
   <bean class="org.springframework.context.support.PropertySourcesPlaceholderConfigurer"/>
 
-  <!-- It listens on no port, so that nobody else can send to it or take from it. -->
+  <!-- It has no transport connector, so no client can connect to it. -->
   <broker xmlns="http://activemq.apache.org/schema/core"
           brokerName="from-kahadb" dataDirectory="${activemq.data}">
 
     <persistenceAdapter>
-      <!-- The directory that stands in the former configuration. -->
+      <!-- The KahaDB directory from your previous configuration. -->
       <kahaDB directory="${activemq.base}/data/kahadb"/>
     </persistenceAdapter>
 
@@ -25,8 +25,8 @@
     </managementContext>
 
     <networkConnectors>
-      <!-- Add userName and password when the broker with Levee asks for them. With messageTTL="-1" messages are
-           sent on however many brokers they have come through. -->
+      <!-- The address of the Levee broker. Add userName and password if it requires them.
+           messageTTL="-1" forwards a message however many brokers it has already passed. -->
       <networkConnector name="to-levee" uri="static:(tcp://127.0.0.1:61616)" staticBridge="true" messageTTL="-1">
         <staticallyIncludedDestinations>
           <queue physicalName=">"/>

@@ -1,8 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  A broker that keeps its messages in Levee. It works as it is. levee/INSTALL.md says how to switch to it.
+  A complete broker configuration that stores messages in Levee. levee/docs/install.md explains how to switch to it,
+  and levee/docs/configure.md describes the settings.
 
-  A line that is commented out shows the default: take it out of its comment to change it.
+  Commented-out adapter properties show their defaults. Uncomment one to change it.
 -->
 <beans xmlns="http://www.springframework.org/schema/beans"
        xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -10,7 +11,7 @@
          http://www.springframework.org/schema/beans http://www.springframework.org/schema/beans/spring-beans.xsd
          http://activemq.apache.org/schema/core http://activemq.apache.org/schema/core/activemq-core.xsd">
 
-  <!-- Lets ${activemq.data} and other system properties stand below, and what credentials.properties names. -->
+  <!-- Resolves system properties such as ${activemq.data}, and the entries of credentials.properties. -->
   <bean class="org.springframework.context.support.PropertySourcesPlaceholderConfigurer">
     <property name="location" value="file:${activemq.conf}/credentials.properties"/>
     <property name="ignoreResourceNotFound" value="true"/>
@@ -23,64 +24,63 @@
       <bean xmlns="http://www.springframework.org/schema/beans"
             class="io.levee.activemq.LeveePersistenceAdapter">
 
-        <!-- Where the messages lie. A local disk with ext4 or XFS; nothing else may write there. -->
+        <!-- The store's directory, on a local ext4 or XFS disk. No other program may write to it. -->
         <property name="directory" value="${activemq.data}/levee"/>
 
-        <!-- The store that the broker had before. At the first start all that it has is copied, and it stays as it
-             is. Put your own element kahaDB or mKahaDB here, and keep the xmlns on it. -->
+        <!-- The previous store. Its contents are copied at the first start, and it keeps them.
+             Put your own kahaDB or mKahaDB element here, with this xmlns. -->
         <property name="copyFrom">
           <kahaDB xmlns="http://activemq.apache.org/schema/core" directory="${activemq.data}/kahadb"/>
         </property>
 
-        <!-- Disk space that stays free. At it sends are refused, and messages can still be consumed; at half
-             of it nothing is written any more. Clearing up needs room too, so do not make it small. -->
+        <!-- Free disk space below which sends are refused; consuming continues. Below half of it, all writes
+             are refused. Compaction needs this room too, so do not make it small. -->
         <property name="diskReserve" value="1gb"/>
 
-        <!-- The commit log between two checkpoints, and the index's cache outside the Java heap. A larger
-             buffer takes more heap, makes fewer and larger files, and a longer start after a kill. -->
+        <!-- The amount of commit log between two checkpoints, and LevelDB's read cache outside the heap.
+             A larger buffer makes fewer files, but needs more heap and a longer recovery after a crash. -->
         <!-- <property name="writeBufferSize" value="32mb"/> -->
         <!-- <property name="blockCacheSize" value="64mb"/> -->
 
-        <!-- Records from this size on stay in the commit log, uncompressed. With 1mb all are compressed,
-             which takes less disk for text and is slower. -->
+        <!-- Records of at least this size stay in the commit log, uncompressed. With 1mb all are compressed,
+             which saves disk space for text but is slower. -->
         <!-- <property name="logValueSize" value="256"/> -->
 
-        <!-- The largest body that is stored together with its header. -->
+        <!-- The largest body that is stored with its header. -->
         <!-- <property name="inlineLimit" value="4kb"/> -->
 
-        <!-- The largest content of a message; a larger one is refused to its sender. -->
+        <!-- The largest message body. A larger message is refused. -->
         <!-- <property name="maxMessageSize" value="2gb"/> -->
 
-        <!-- The largest batch that commits a transaction, 8mb to 512mb. Only the last 2 MiB of bodies count. -->
+        <!-- The largest commit batch, from 8mb to 512mb. Only the last 2 MiB of a transaction's bodies count. -->
         <!-- <property name="maxTransactionSize" value="512mb"/> -->
 
-        <!-- Passes over stored messages that cannot be read, instead of stopping. They stay, and are logged. -->
+        <!-- Skip and log unreadable messages instead of stopping the broker. They stay in the store. -->
         <!-- <property name="skipDamagedMessages" value="false"/> -->
 
-        <!-- A store that a broker of another name has written: adopt it with a warning, or refuse to start. -->
+        <!-- If a broker with another name wrote the store: adopt it with a warning, or refuse to start. -->
         <!-- <property name="otherBroker" value="adopt"/> -->
 
-        <!-- Consumers of a queue may have a message before it is stored, and one that they acknowledge at once is
-             not written. Its producer is answered when it is safe in either case. -->
+        <!-- Dispatch a queue message while it is being stored, and skip the write if it is acknowledged first.
+             The producer gets its reply once the message is stored or consumed. -->
         <!-- <property name="concurrentStoreAndDispatchQueues" value="true"/> -->
 
-        <!-- The store of a topic tells programs in the broker what each durable subscription waits for. -->
+        <!-- Report the backlog of each durable subscription to code in the broker. -->
         <!-- <property name="enableSubscriptionStatistics" value="true"/> -->
 
-        <!-- What becomes of prepared branches of distributed (XA) transactions when the broker starts: keep them
-             for their transaction manager, or commit or rollback all of them, on your word. It is done at every start:
-             take it out again after one. -->
+        <!-- What to do with in-doubt XA branches at startup: keep them for their transaction manager, or commit
+             or rollback all of them. It applies at every start, so set it back to keep after one. -->
         <!-- <property name="inDoubtAtStart" value="keep"/> -->
 
-        <!-- A second broker on the same directory waits for the lock, and takes over when the first is gone. -->
+        <!-- Lock the directory. A second broker waits for the lock, and takes over when the first one stops. -->
         <!-- <property name="useLock" value="true"/> -->
 
-        <!-- How often the broker checks that it still has the lock, in milliseconds; 0 for never. One that was
-             paused and has lost it stops. With stopOnError it also stops when the check itself fails. -->
+        <!-- Milliseconds between checks that the broker still holds the lock; 0 turns them off. A broker that has
+             lost the lock stops. With stopOnError, it also stops if the check itself fails. -->
         <!-- <property name="lockKeepAlivePeriod" value="2000"/> -->
         <!-- <property name="stopOnError" value="false"/> -->
 
-        <!-- How often a waiting broker asks for the lock, in milliseconds. Keep it below "directory". -->
+        <!-- Milliseconds between a standby broker's attempts to take the lock. Keep this after "directory". -->
         <!--
         <property name="locker">
           <bean class="org.apache.activemq.store.SharedFileLocker">
@@ -91,10 +91,9 @@
       </bean>
     </persistenceAdapter>
 
-    <!-- Producers wait when a limit is reached, and go on when there is room again. Percentages are of the whole
-         disk that holds the data. At the diskReserve they wait as well.
-         To have producers fail instead of waiting, add sendFailIfNoSpaceAfterTimeout="30000" to the inner
-         systemUsage. -->
+    <!-- Producers block at a limit, or at the diskReserve, until there is room again. percentLimit refers to
+         the whole disk that holds the data. To make blocked sends fail instead, add
+         sendFailIfNoSpaceAfterTimeout="30000" to the inner systemUsage element. -->
     <systemUsage>
       <systemUsage>
         <memoryUsage>
@@ -109,9 +108,9 @@
       </systemUsage>
     </systemUsage>
 
-    <!-- A subscriber of a topic that is slow and not durable loses its oldest messages behind the newest 1000.
-         An entry without maxProducersToAudit recognizes what 64 producers have sent and not more: when the memory was
-         full, consumers would get some messages twice where each is sent by a producer of its own. -->
+    <!-- A slow non-durable subscriber keeps only its newest 1000 pending messages.
+         Without maxProducersToAudit, duplicate detection tracks only 64 producers. When memory is full and each
+         message has its own producer, consumers could then receive some messages twice. -->
     <destinationPolicy>
       <policyMap>
         <policyEntries>
@@ -124,9 +123,8 @@
       </policyMap>
     </destinationPolicy>
 
-    <!-- Keeps what topics are sent, for consumers that ask for it. levee/OPERATIONS.md says how they do. The limits
-         are those of each topic; "retainMillis" is a third one. With "compactBy", the name of a property, a topic keeps
-         the newest message of each of its values only. -->
+    <!-- Logs topics so that consumers can replay them. The limits apply to each topic.
+         See levee/docs/broker-log-topics.md for retention by age and compaction by key. -->
     <!--
     <plugins>
       <bean xmlns="http://www.springframework.org/schema/beans" class="io.levee.activemq.TopicLogPlugin">
@@ -143,13 +141,13 @@
     </plugins>
     -->
 
-    <!-- JMX is there for programs on this machine; no port is opened for it. -->
+    <!-- JMX is available to local processes only; no remote connector is opened. -->
     <managementContext>
       <managementContext createConnector="false"/>
     </managementContext>
 
-    <!-- Who may connect, and how. 0.0.0.0 is every network of this machine, and these connectors do not encrypt:
-         use their ssl variants, and your plugins for authentication, where others can reach the broker. -->
+    <!-- 0.0.0.0 listens on every network interface, and these connectors do not encrypt. If others can reach
+         the broker, use the ssl variants and an authentication plug-in. -->
     <transportConnectors>
       <transportConnector name="openwire"
           uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=104857600"/>
@@ -158,14 +156,13 @@
       <!-- <transportConnector name="mqtt" uri="mqtt://0.0.0.0:1883?maximumConnections=1000"/> -->
     </transportConnectors>
 
-    <!-- Ends the web console together with the broker. -->
+    <!-- Stops the web console with the broker. -->
     <shutdownHooks>
       <bean xmlns="http://www.springframework.org/schema/beans" class="org.apache.activemq.hooks.SpringContextHook"/>
     </shutdownHooks>
   </broker>
 
-  <!-- The web console, by the file that this version of ActiveMQ has in conf: jetty-spring.xml from 6.3 on,
-       jetty.xml before. One that is not there is passed over. -->
+  <!-- The web console: jetty-spring.xml from ActiveMQ 6.3 on, jetty.xml before. A missing file is skipped. -->
   <import resource="classpath*:jetty-spring.xml"/>
   <import resource="classpath*:jetty.xml"/>
 </beans>

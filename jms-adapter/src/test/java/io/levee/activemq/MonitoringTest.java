@@ -116,14 +116,14 @@ class MonitoringTest {
             Arrays.stream(attributes).map(MBeanAttributeInfo::getName).toList());
   }
 
-  /** The names in the first column of the table under "What to watch". */
+  /** The names in the first column of the table under "Metrics". */
   private static Set<String> documentedAttributes() throws IOException {
     Path root = Path.of("").toAbsolutePath();
     while (!Files.isDirectory(root.resolve("docs"))) {
       root = root.getParent();
     }
-    String document = Files.readString(root.resolve("docs/operations.md"));
-    String section = document.substring(document.indexOf("\n## What to watch\n"));
+    String document = Files.readString(root.resolve("docs/monitor.md"));
+    String section = document.substring(document.indexOf("\n## Metrics\n"));
     return section
         .lines()
         .dropWhile(line -> !line.startsWith("|"))

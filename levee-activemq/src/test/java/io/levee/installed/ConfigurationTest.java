@@ -62,11 +62,11 @@ final class ConfigurationTest {
         .containsExactlyInAnyOrderElementsOf(setters);
   }
 
-  /** What is commented out shows the default, and so does the table of the operations manual. */
+  /** What is commented out shows the default, and so does the table in configure.md. */
   @Test
   void theManualListsTheSameSettingsWithTheSameDefaults() throws Exception {
-    String manual = Archive.released().text("levee/OPERATIONS.md");
-    String table = manual.substring(manual.indexOf("| property |"));
+    String manual = Archive.released().text("levee/docs/configure.md");
+    String table = manual.substring(manual.indexOf("| Property |"));
     Map<String, String> listed =
         TABLE_ROW
             .matcher(table.substring(0, table.indexOf("\n\n")))

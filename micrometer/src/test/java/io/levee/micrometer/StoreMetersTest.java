@@ -97,15 +97,15 @@ class StoreMetersTest {
                 .collect(Collectors.toCollection(TreeSet::new)));
   }
 
-  /** The names in the second column of the table under "What to watch". */
+  /** The names in the second column of the table under "Metrics". */
   private static Set<String> documentedMeters() throws IOException {
     Path root = Path.of("").toAbsolutePath();
     while (!Files.isDirectory(root.resolve("docs"))) {
       root = root.getParent();
     }
-    String document = Files.readString(root.resolve("docs/operations.md"));
+    String document = Files.readString(root.resolve("docs/monitor.md"));
     return document
-        .substring(document.indexOf("\n## What to watch\n"))
+        .substring(document.indexOf("\n## Metrics\n"))
         .lines()
         .dropWhile(line -> !line.startsWith("|"))
         .takeWhile(line -> line.startsWith("|"))

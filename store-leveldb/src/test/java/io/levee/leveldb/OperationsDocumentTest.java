@@ -3,46 +3,59 @@ package io.levee.leveldb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What {@code docs/operations.md} says that the log says is in the sources. */
+/** Every Levee message that {@code docs/troubleshoot.md} quotes is in the product's sources. */
 class OperationsDocumentTest {
 
-  private static final String DOCUMENT = Documents.text("operations.md");
+  private static final String DOCUMENT = Documents.text("troubleshoot.md");
 
-  /** Sentences go over several lines of code. */
+  /** The joint between two string literals of a message that spans several lines of code. */
   private static final Pattern JOINED = Pattern.compile("\"\\s*\\+\\s*\"");
 
-  /** What is filled in: a placeholder, a value between two texts, or the name of a code. */
-  private static final Pattern FILLED = Pattern.compile("…|STORE_FAILED|TAKEN_OVER");
+  /** The parts of a message that are filled in at run time: a value or an error code. */
+  private static final Pattern FILLED = Pattern.compile("…|TAKEN_OVER");
+
+  private static final Path ROOT = Documents.path("..").normalize();
 
   private static final String SOURCES =
       Documents.javaSources().stream()
-          .filter(source -> !source.toString().contains("test"))
-          .map(OperationsDocumentTest::joined)
+          .filter(source -> !ROOT.relativize(source).toString().contains("test"))
+          .map(source -> JOINED.matcher(Documents.read(source)).replaceAll(""))
           .collect(Collectors.joining("\n"));
 
-  private static String joined(Path source) {
-    return JOINED.matcher(Documents.read(source)).replaceAll("");
+  @Test
+  void everyQuotedLogMessageIsInTheSources() {
+    assertThat(quoted("## Log messages"))
+        .hasSizeGreaterThan(10)
+        .allMatch(OperationsDocumentTest::isInTheSources);
   }
 
   @Test
-  void everyLineOfTheLogThatIsExplainedIsOneThatIsWritten() {
-    String section = DOCUMENT.substring(DOCUMENT.indexOf("## What the log says"));
-    List<String> lines =
-        section
-            .substring(0, section.indexOf("What ActiveMQ says"))
-            .lines()
-            .filter(line -> line.startsWith("| `"))
-            .map(line -> line.substring(3, line.indexOf('`', 3)))
-            .toList();
+  void everyQuotedStartupErrorIsInTheSources() {
+    assertThat(quoted("## Startup errors"))
+        .isNotEmpty()
+        .allMatch(OperationsDocumentTest::isInTheSources);
+  }
 
-    assertThat(lines).hasSizeGreaterThan(10);
-    assertThat(lines.stream().flatMap(line -> Arrays.stream(FILLED.split(line))))
-        .allSatisfy(part -> assertThat(SOURCES).contains(part.strip()));
+  @Test
+  void everyQuotedMigrationMessageIsInTheSources() {
+    assertThat(quoted("## Migration messages"))
+        .isNotEmpty()
+        .allMatch(OperationsDocumentTest::isInTheSources);
+  }
+
+  /** The first column of the table under {@code heading}, without its backquotes. */
+  private static List<String> quoted(String heading) {
+    return Documents.table(DOCUMENT, heading).stream()
+        .map(row -> row.get(0).replace("`", ""))
+        .toList();
+  }
+
+  private static boolean isInTheSources(String message) {
+    return FILLED.splitAsStream(message).map(String::strip).allMatch(SOURCES::contains);
   }
 }
