@@ -51,6 +51,12 @@ record Configuration(String text) {
     return new Configuration(SWITCHED_OFF.matcher(text).replaceAll("$1"));
   }
 
+  /** Turns off Nagle's algorithm for AMQP, which would delay every transaction. */
+  Configuration withAmqpNoDelay() {
+    return new Configuration(
+        text.replaceAll("(amqp://[^\"]+)", "$1&amp;transport.tcpNoDelay=true"));
+  }
+
   /** All connectors listen on this machine only, on free ports. */
   Configuration onFreeLocalPorts() {
     return new Configuration(ADDRESS.matcher(text).replaceAll("127.0.0.1:0"));

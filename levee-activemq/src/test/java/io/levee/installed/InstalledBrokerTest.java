@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +27,7 @@ final class InstalledBrokerTest {
       throws Exception {
     Installation installation = Installation.make(directory);
     installation.addLevee();
-    Configuration configuration = Configuration.released().onFreeLocalPorts();
+    Configuration configuration = Configuration.released().onFreeLocalPorts().withAmqpNoDelay();
 
     installation.configure(configuration.withConnectorsOn());
     Traffic openwire = new Traffic("openwire");
@@ -94,6 +95,7 @@ final class InstalledBrokerTest {
   }
 
   @Test
+  @Tag("slow") // three broker processes
   void theQueuesOfKahaDbMoveOver(@TempDir Path directory) throws Exception {
     Installation installation = Installation.make(directory);
     installation.addLevee();
