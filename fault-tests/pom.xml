@@ -12,11 +12,10 @@
 
   <artifactId>levee-fault-tests</artifactId>
   <name>Levee fault campaigns</name>
-  <description>Kills, power cuts, I/O errors, damage and full disks, checked from outside the store.</description>
+  <description>Kills, power cuts, I/O errors, damage, full disks and XA crashes, checked from outside the store.</description>
 
   <properties>
     <levee.module.name>io.levee.faults</levee.module.name>
-    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
@@ -31,6 +30,53 @@
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-leveldb</artifactId>
+    </dependency>
+    <!-- For the subpackages only. scripts/fault-campaign runs without these. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-dtx</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-jms-adapter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-broker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.activemq</groupId>
+      <artifactId>activemq-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jboss.narayana.jta</groupId>
+      <artifactId>narayana-jta</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.jboss</groupId>
+      <artifactId>jboss-transaction-spi</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.transaction</groupId>
+      <artifactId>jakarta.transaction-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.resource</groupId>
+      <artifactId>jakarta.resource-api</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jboss.logging</groupId>
+      <artifactId>jboss-logging</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
     </dependency>
     <!-- The damage campaign reads the store's warnings in this logger's format. -->
     <dependency>

@@ -67,6 +67,12 @@
       <groupId>io.levee</groupId>
       <artifactId>levee-jms-adapter</artifactId>
     </dependency>
+    <!-- levee perf also starts the XA crash and broker restart campaigns. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-fault-tests</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-micrometer</artifactId>

@@ -139,7 +139,8 @@ class ModuleDirectionTest {
   void theBrokerIsNamedInTheAdapterAndAboveOnly() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("io.levee.activemq..", "io.levee.cli..", "io.levee.perf..")
+        .resideOutsideOfPackages(
+            "io.levee.activemq..", "io.levee.cli..", "io.levee.perf..", "io.levee.faults.xa..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("jakarta.jms..", "org.apache.activemq..")

@@ -1,7 +1,7 @@
 package io.levee.perf;
 
-import io.levee.perf.crash.CrashRound;
-import io.levee.perf.crash.Rig;
+import io.levee.faults.xa.CrashRound;
+import io.levee.faults.xa.Rig;
 import io.levee.perf.work.StoredFiles;
 import java.io.IOException;
 import java.nio.file.Files;
