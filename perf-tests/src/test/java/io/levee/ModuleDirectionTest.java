@@ -1,7 +1,9 @@
 package io.levee;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -140,7 +142,11 @@ class ModuleDirectionTest {
     noClasses()
         .that()
         .resideOutsideOfPackages(
-            "io.levee.activemq..", "io.levee.cli..", "io.levee.perf..", "io.levee.faults.xa..")
+            "io.levee.activemq..",
+            "io.levee.cli..",
+            "io.levee.perf..",
+            "io.levee.faults.xa..",
+            "io.levee.faults.restart..")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("jakarta.jms..", "org.apache.activemq..")
@@ -158,6 +164,44 @@ class ModuleDirectionTest {
         .resideInAnyPackage("io.levee.cli..", "io.levee.perf..")
         .because("they stand at the end of every arrow")
         .check(LEVEE);
+  }
+
+  @Test
+  void onlyTheCommandsOfLeveePerfUseTheFaultCampaigns() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.levee.faults..", "io.levee.perf")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.levee.faults..")
+        .because("neither the product nor a measurement injects faults")
+        .check(LEVEE);
+  }
+
+  @Test
+  void theStoreCampaignsNeedTheStoreOnly() {
+    classes()
+        .that()
+        .resideInAPackage("io.levee.faults")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage(
+            "java..",
+            "io.levee.faults",
+            "io.levee.store..",
+            "io.levee.engine..",
+            "io.levee.leveldb..")
+        .because("scripts/fault-campaign runs them with the store's jars alone")
+        .check(LEVEE);
+  }
+
+  @Test
+  void thePackagesOfMeasurementsAndCampaignsHaveNoCycles() {
+    slices()
+        .matching("io.levee.(**)")
+        .should()
+        .beFreeOfCycles()
+        .check(LEVEE.that(resideInAnyPackage("io.levee.perf..", "io.levee.faults..")));
   }
 
   @Test

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Operations on directory trees. None follows symbolic links. */
-final class Directories {
+public final class Directories {
 
   private Directories() {}
 
@@ -36,7 +36,8 @@ final class Directories {
     }
   }
 
-  static void delete(Path root) throws IOException {
+  /** Deletes {@code root} and everything below it, if it exists. */
+  public static void delete(Path root) throws IOException {
     if (Files.exists(root, NOFOLLOW_LINKS)) {
       try (Stream<Path> paths = Files.walk(root)) {
         for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {

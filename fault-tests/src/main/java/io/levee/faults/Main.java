@@ -54,7 +54,8 @@ final class Main {
     }
     out.println("seed " + arguments.seed());
     Path work = Files.createTempDirectory("levee-faults-");
-    try (Testbed testbed = new Testbed(work, arguments.baseline(), arguments.fixtures())) {
+    try (Testbed testbed =
+        new Testbed(Testbed.ownClassPath(), work, arguments.baseline(), arguments.fixtures())) {
       return runCampaigns(testbed, arguments, out);
     } finally {
       Directories.delete(work);

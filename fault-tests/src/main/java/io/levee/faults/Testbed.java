@@ -25,17 +25,18 @@ final class Testbed implements AutoCloseable {
   private final Inspectors inspectors;
 
   /**
-   * The product is the one on this JVM's class path.
+   * Prepares the builds and the scratch space.
    *
+   * @param classPath of the child JVMs: the product and the classes of this package
    * @param work an empty directory, which the caller deletes
    * @param baseline a built checkout that writes format 1
    * @param fixtures a directory of zipped format 1 stores, used without a baseline
    */
-  Testbed(Path work, Optional<Path> baseline, Optional<Path> fixtures)
+  Testbed(List<Path> classPath, Path work, Optional<Path> baseline, Optional<Path> fixtures)
       throws IOException, InterruptedException {
     this.work = work;
     this.fixtures = fixtures;
-    this.product = JvmLauncher.prepare(ownClassPath(), work.resolve("product"));
+    this.product = JvmLauncher.prepare(classPath, work.resolve("product"));
     this.baseline =
         baseline.isEmpty()
             ? Optional.empty()
@@ -44,7 +45,7 @@ final class Testbed implements AutoCloseable {
     this.memory = createMemoryDirectory(work);
   }
 
-  private static List<Path> ownClassPath() {
+  static List<Path> ownClassPath() {
     return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(entry -> !entry.isEmpty())
         .map(Path::of)

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,16 @@ class ShortCampaignsTest {
 
   @BeforeAll
   static void prepare(@TempDir Path work) throws IOException, InterruptedException {
-    testbed = new Testbed(work, Optional.empty(), Optional.of(FIXTURES));
+    List<Path> classPath =
+        Testbed.ownClassPath().stream()
+            .filter(entry -> Files.isDirectory(entry) || isStoreJar(entry))
+            .toList();
+    testbed = new Testbed(classPath, work, Optional.empty(), Optional.of(FIXTURES));
+  }
+
+  /** As in scripts/fault-campaign: the broker's jars would only slow down each child JVM. */
+  private static boolean isStoreJar(Path jar) {
+    return jar.getFileName().toString().matches("(levee-store|leveldbjni|slf4j).*");
   }
 
   @AfterAll

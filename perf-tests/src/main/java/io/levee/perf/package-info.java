@@ -2,6 +2,7 @@
  * Measurements: the workloads, the peers they are compared with, and the reports.
  *
  * <p>It may use every other module, and no other module knows it. Nothing here decides whether the
- * store is correct.
+ * store is correct: {@code xa-crashes} and {@code broker-restarts} only start campaigns of
+ * fault-tests.
  */
 package io.levee.perf;

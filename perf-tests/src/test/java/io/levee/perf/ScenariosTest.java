@@ -82,6 +82,13 @@ class ScenariosTest {
         .contains("\"received_twice\": 0.0");
   }
 
+  @Test
+  void anXaTransactionIsRecoveredAfterACrash() throws IOException {
+    String figures = run("xa-crashes", "--rig=store", "--rounds=1", "--seed=4");
+
+    assertThat(figures).contains("\"xa_crash_rounds\": 1.0", "\"xa_crash_rounds_failed\": 0.0");
+  }
+
   /** Runs a scenario and answers its figures. */
   private String run(String... scenario) throws IOException {
     Path json = directory.resolve("figures.json");

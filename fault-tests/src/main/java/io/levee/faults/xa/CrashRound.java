@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** One round: processes that work, die, and recover, one after the other; then the judge. */
-public final class CrashRound {
+final class CrashRound {
 
   private static final int ENDED = 0;
 
@@ -33,10 +33,10 @@ public final class CrashRound {
    * @param faults what was wrong at its end, as sentences; none when all was as it must be
    * @param output what its processes printed
    */
-  public record Result(String plan, List<String> faults, List<String> output) {}
+  record Result(String plan, List<String> faults, List<String> output) {}
 
   /** How many points there are; as many seeds in a row go through all of them. */
-  public static int points() {
+  static int points() {
     return CrashPoint.values().length;
   }
 
@@ -46,7 +46,7 @@ public final class CrashRound {
    *
    * @param directory where it keeps everything, and leaves it; must not exist
    */
-  public static Result run(Rig rig, long seed, Path directory) throws IOException {
+  static Result run(Rig rig, long seed, Path directory) throws IOException {
     Files.createDirectories(directory);
     Plan plan = new Plan(rig, seed, directory.toAbsolutePath());
     CrashRound round = new CrashRound(plan);

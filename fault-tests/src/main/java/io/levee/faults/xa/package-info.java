@@ -1,8 +1,6 @@
 /**
- * Crash tests of distributed transactions: processes that halt at a point of the protocol, and what
- * both resources and the coordinator hold after others have recovered.
- *
- * <p>It may use every other module. What it finds is judged from outside of the processes that
- * worked, by what is stored and by what their clients were told.
+ * XA crash tests. Child processes halt at each step of two-phase commit and of recovery. The parent
+ * then compares both resources and the coordinator's log with the outcomes that clients saw. {@code
+ * levee perf xa-crashes} runs them.
  */
 package io.levee.faults.xa;

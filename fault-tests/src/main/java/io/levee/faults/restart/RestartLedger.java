@@ -1,4 +1,4 @@
-package io.levee.perf;
+package io.levee.faults.restart;
 
 import java.util.HashSet;
 import java.util.List;

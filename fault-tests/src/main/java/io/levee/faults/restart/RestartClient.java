@@ -1,4 +1,4 @@
-package io.levee.perf;
+package io.levee.faults.restart;
 
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
