@@ -28,7 +28,7 @@ final class Main {
     try {
       status = run(List.of(args), System.out);
     } catch (IOException | InterruptedException | RuntimeException e) {
-      System.err.println("fault-campaign: cannot be tried: " + e);
+      System.err.println("fault-campaign: cannot run: " + e);
       status = CANNOT_BE_TRIED;
     }
     // System.exit would wait for the hook, which waits for this thread.
@@ -74,7 +74,7 @@ final class Main {
         campaign.checkPrerequisites();
         run.run();
       } catch (IOException e) {
-        out.println(campaign.name() + ": cannot be tried: " + e.getMessage());
+        out.println(campaign.name() + ": cannot run: " + e.getMessage());
         incomplete = true;
       }
       bad |= run.hasBadRounds();

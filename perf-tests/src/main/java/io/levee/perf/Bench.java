@@ -12,24 +12,24 @@ import picocli.CommandLine.Parameters;
 /** The benchmarks of single calls. */
 @Command(
     name = "bench",
-    description = "Benchmarks of single calls.",
+    description = "Runs the JMH microbenchmarks.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 final class Bench implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "REGEX",
-      description = "Which benchmarks.",
+      description = "Selects benchmarks by name.",
       defaultValue = "io\\.levee\\.perf\\..*")
   private String include;
 
   @Option(names = "--iterations", description = "Measured iterations.", defaultValue = "5")
   private int iterations;
 
-  @Option(names = "--seconds", description = "Length of each.", defaultValue = "2")
+  @Option(names = "--seconds", description = "Seconds per iteration.", defaultValue = "2")
   private int seconds;
 
-  @Option(names = "--forks", description = "Processes, one after the other.", defaultValue = "1")
+  @Option(names = "--forks", description = "JVM forks per benchmark.", defaultValue = "1")
   private int forks;
 
   @Override

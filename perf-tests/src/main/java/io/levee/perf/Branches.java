@@ -29,32 +29,32 @@ import picocli.CommandLine.Option;
  * hold one that is stored. In a process of its own, for a page that a collection of garbage falls
  * into takes as long as that does, and a large heap makes it long.
  */
-@Command(name = "branches", description = "Opening and listing very many branches in doubt.")
+@Command(name = "branches", description = "Measures opening a store with many in-doubt XA branches, and listing them.")
 final class Branches extends Scenario {
 
   private static final Destination QUEUE = Destination.queue("orders");
   private static final double OPENS_WITHIN_MILLIS = 10_000;
   private static final double PAGE_WITHIN_MILLIS = 100;
 
-  @Option(names = "--branches", description = "Branches in doubt.", defaultValue = "100000")
+  @Option(names = "--branches", description = "Number of in-doubt branches.", defaultValue = "100000")
   private int branches;
 
-  @Option(names = "--bytes", description = "Bytes in each body.", defaultValue = "1024")
+  @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
-  @Option(names = "--page", description = "Branches in a page.", defaultValue = "1000")
+  @Option(names = "--page", description = "Branches per page.", defaultValue = "1000")
   private int page;
 
-  @Option(names = "--threads", description = "Threads that prepare.", defaultValue = "64")
+  @Option(names = "--threads", description = "Threads that prepare the branches.", defaultValue = "64")
   private int threads;
 
-  @Option(names = "--rounds", description = "Openings of each.", defaultValue = "7")
+  @Option(names = "--rounds", description = "Times that each store is opened.", defaultValue = "7")
   private int rounds;
 
-  @Option(names = "--heap", description = "Heap of the process.", defaultValue = "256m")
+  @Option(names = "--heap", description = "Maximum heap of the child JVM.", defaultValue = "256m")
   private String heap;
 
-  @Option(names = "--here", description = "Measures in this process, not in one of its own.")
+  @Option(names = "--here", description = "Measures in this JVM instead of a child JVM.")
   private boolean here;
 
   @Override
@@ -151,7 +151,7 @@ final class Branches extends Scenario {
       final double opened = millisSince(begin);
       int listed = list(store.dtx(), pages);
       if (listed != expected) {
-        throw new IllegalStateException(listed + " branches are listed and not " + expected);
+        throw new IllegalStateException("listed " + listed + " branches, expected " + expected);
       }
       return opened;
     }

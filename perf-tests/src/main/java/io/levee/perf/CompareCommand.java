@@ -13,20 +13,20 @@ import picocli.CommandLine.Parameters;
 /** Sets two runs side by side: two commits on one machine, or one commit on two machines. */
 @Command(
     name = "compare",
-    description = "Sets two runs side by side that 'run' has kept.",
+    description = "Compares two result files written by 'run'.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 final class CompareCommand implements Callable<Integer> {
 
-  @Parameters(index = "0", paramLabel = "BEFORE", description = "The file of one run.")
+  @Parameters(index = "0", paramLabel = "BEFORE", description = "The first result file.")
   private Path before;
 
-  @Parameters(index = "1", paramLabel = "AFTER", description = "The file of the other.")
+  @Parameters(index = "1", paramLabel = "AFTER", description = "The second result file.")
   private Path after;
 
   @Option(
       names = "--figure",
-      description = "Which figure of a turn.",
+      description = "The metric to compare, such as p99_ms.",
       defaultValue = Turn.PER_SECOND)
   private String figure;
 

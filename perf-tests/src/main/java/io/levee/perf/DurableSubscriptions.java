@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "durable-subscriptions",
-    description = "Publishing to very many durable subscriptions that are offline.")
+    description = "Measures publishing to many offline durable subscriptions.")
 final class DurableSubscriptions extends Scenario {
 
   private static final double PUBLISHES_WITHIN_TIMES = 1.2;
@@ -27,16 +27,16 @@ final class DurableSubscriptions extends Scenario {
   private static final double HEAP_BYTES_EACH = 1024;
   private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
 
-  @Option(names = "--subscriptions", description = "Subscriptions.", defaultValue = "1000")
+  @Option(names = "--subscriptions", description = "Number of subscriptions.", defaultValue = "1000")
   private int subscriptions;
 
-  @Option(names = "--messages", description = "Messages in each round.", defaultValue = "10000")
+  @Option(names = "--messages", description = "Messages per round.", defaultValue = "10000")
   private int messages;
 
-  @Option(names = "--bytes", description = "Bytes in each body.", defaultValue = "1024")
+  @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
-  @Option(names = "--rounds", description = "Rounds.", defaultValue = "7")
+  @Option(names = "--rounds", description = "Number of rounds.", defaultValue = "7")
   private int rounds;
 
   /** A topic in a store of its own. */
@@ -80,7 +80,7 @@ final class DurableSubscriptions extends Scenario {
         store.stop();
         adapter.stop();
       } catch (Exception e) {
-        throw new IllegalStateException("the store of the broker does not stop", e);
+        throw new IllegalStateException("cannot stop the persistence adapter", e);
       }
     }
   }

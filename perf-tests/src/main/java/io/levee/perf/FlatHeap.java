@@ -17,22 +17,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Whether memory is independent of what waits. Measured in a small process of its own. */
-@Command(name = "flat-heap", description = "Memory while very many messages wait.")
+@Command(name = "flat-heap", description = "Measures heap use as a backlog grows.")
 final class FlatHeap extends Scenario {
 
   private static final Destination QUEUE = Destination.queue("orders");
   private static final double MUST_GROW_BY_LESS_MB = 8;
 
-  @Option(names = "--messages", description = "Messages that wait.", defaultValue = "1000000")
+  @Option(names = "--messages", description = "Messages in the backlog.", defaultValue = "1000000")
   private long messages;
 
-  @Option(names = "--bytes", description = "Bytes in each body.", defaultValue = "1024")
+  @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
-  @Option(names = "--heap", description = "Heap of the process.", defaultValue = "256m")
+  @Option(names = "--heap", description = "Maximum heap of the child JVM.", defaultValue = "256m")
   private String heap;
 
-  @Option(names = "--here", description = "Measures in this process, not in one of its own.")
+  @Option(names = "--here", description = "Measures in this JVM instead of a child JVM.")
   private boolean here;
 
   @Override
@@ -58,7 +58,7 @@ final class FlatHeap extends Scenario {
   }
 
   private void measureHere(Workplace workplace, Report report) {
-    report.line("A heap of at most %,d MiB", Runtime.getRuntime().maxMemory() >> 20);
+    report.line("Maximum heap: %,d MiB", Runtime.getRuntime().maxMemory() >> 20);
     Path directory = workplace.fresh("store");
     try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
       Payload payload = new Payload(bodyBytes);

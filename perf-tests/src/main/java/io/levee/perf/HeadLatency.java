@@ -18,28 +18,28 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "head-latency",
-    description = "The first message of a queue behind many acknowledged ones.")
+    description = "Measures reading the head of a queue after many acknowledgements.")
 final class HeadLatency extends Scenario {
 
   private static final Destination QUEUE = Destination.queue("orders");
   private static final double MUST_BE_WITHIN_MILLIS = 1;
 
-  @Option(names = "--pairs", description = "Messages sent and taken.", defaultValue = "1000000")
+  @Option(names = "--pairs", description = "Messages sent and acknowledged.", defaultValue = "1000000")
   private long pairs;
 
-  @Option(names = "--depth", description = "Messages that wait.", defaultValue = "100")
+  @Option(names = "--depth", description = "Queue depth.", defaultValue = "100")
   private int depth;
 
-  @Option(names = "--bytes", description = "Bytes in each body.", defaultValue = "1024")
+  @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
-  @Option(names = "--reads", description = "Reads of the head each time.", defaultValue = "20000")
+  @Option(names = "--reads", description = "Reads of the head per phase.", defaultValue = "20000")
   private int reads;
 
   @Override
   void measure(Workplace workplace, Report report) throws Exception {
     Path directory = workplace.fresh("store");
-    report.line("The head after %,d pairs at depth %d:", pairs, depth);
+    report.line("Head read latency after %,d sends and acknowledgements at queue depth %d:", pairs, depth);
     try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
       tell(report, "head_during", work(store));
       Histogram after = readHead(store);
@@ -87,7 +87,7 @@ final class HeadLatency extends Scenario {
     int found = store.browse(QUEUE, PageRequest.first(1)).items().size();
     nanos.recordValue(System.nanoTime() - begin);
     if (found > 1) {
-      throw new IllegalStateException("asked for one message, given " + found);
+      throw new IllegalStateException("requested one message, got " + found);
     }
   }
 

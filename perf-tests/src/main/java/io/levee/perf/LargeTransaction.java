@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
  * until the commit. The figure is an upper bound for the store: it includes the broker's message
  * objects and the client. The live heap is sampled by full collections, so times mean nothing here.
  */
-@Command(name = "large-transaction", description = "Extra heap during one large JMS transaction.")
+@Command(name = "large-transaction", description = "Measures the extra heap that one large JMS transaction needs.")
 final class LargeTransaction extends Scenario {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
@@ -39,13 +39,13 @@ final class LargeTransaction extends Scenario {
   @Option(names = "--messages", description = "Messages in the transaction.", defaultValue = "600")
   private int messages;
 
-  @Option(names = "--bytes", description = "Bytes in each body.", defaultValue = "200000")
+  @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "200000")
   private int bodyBytes;
 
-  @Option(names = "--heap", description = "Heap of the process.", defaultValue = "256m")
+  @Option(names = "--heap", description = "Maximum heap of the child JVM.", defaultValue = "256m")
   private String heap;
 
-  @Option(names = "--here", description = "Measures in this process, not in one of its own.")
+  @Option(names = "--here", description = "Measures in this JVM instead of a child JVM.")
   private boolean here;
 
   private final AtomicLong sentBytes = new AtomicLong();

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 /** Tells which workloads there are. */
 @Command(
     name = "list",
-    description = "The workloads with about how long they take and who takes part, and suites.")
+    description = "Lists the workloads and suites, with their peers and estimated durations.")
 final class ListCommand implements Callable<Integer> {
 
   @Override
@@ -21,9 +21,9 @@ final class ListCommand implements Callable<Integer> {
     for (String name : Workload.names()) {
       Workload workload = Workload.named(name);
       String duration = RunCommand.told(workload.duration());
-      System.out.printf("%-16s %s (%s)%n", name, workload.title(), duration);
+      System.out.printf("%-20s %s (%s)%n", name, workload.title(), duration);
       for (Trial trial : workload.trials()) {
-        System.out.printf("%18s%s: %s%n", "", trial.name(), String.join(", ", trial.contestants()));
+        System.out.printf("%22s%s: %s%n", "", trial.name(), String.join(", ", trial.contestants()));
       }
     }
     for (Map.Entry<String, List<String>> suite : Suites.all().entrySet()) {
@@ -32,7 +32,7 @@ final class ListCommand implements Callable<Integer> {
         all = all.plus(Workload.named(name).duration());
       }
       String names = String.join(", ", suite.getValue());
-      System.out.printf("%-16s all of %s (%s)%n", suite.getKey(), names, RunCommand.told(all));
+      System.out.printf("%-20s suite of %s (%s)%n", suite.getKey(), names, RunCommand.told(all));
     }
     return 0;
   }

@@ -8,7 +8,7 @@ import picocli.CommandLine.ParseResult;
 /** The command {@code levee perf}: contests between stores, and scenarios of the store alone. */
 @Command(
     name = "levee perf",
-    description = "Measures the store, alone and against those that one could take instead.",
+    description = "Benchmarks Levee, alone and against other stores and brokers.",
     mixinStandardHelpOptions = true,
     subcommands = {
       ListCommand.class,
@@ -30,8 +30,8 @@ import picocli.CommandLine.ParseResult;
     },
     footer = {
       "",
-      "Exit status: 0 done, 1 done, and something that must hold did not, 2 wrong command line,",
-      "3 could not be done."
+      "Exit status: 0 success, 1 a goal or limit was missed, 2 usage error,",
+      "3 the command failed."
     })
 final class Main {
 

@@ -12,21 +12,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** How long a broker takes to start that has very many queues with something in each. */
-@Command(name = "many-queues", description = "Starting a broker with very many queues.")
+@Command(name = "many-queues", description = "Measures broker startup with many queues.")
 final class ManyQueues extends Scenario {
 
   private static final double STARTS_WITHIN_SECONDS = 20;
 
-  @Option(names = "--queues", description = "Queues.", defaultValue = "50000")
+  @Option(names = "--queues", description = "Number of queues.", defaultValue = "50000")
   private int queues;
 
-  @Option(names = "--messages", description = "Messages in each.", defaultValue = "10")
+  @Option(names = "--messages", description = "Messages per queue.", defaultValue = "10")
   private int messages;
 
-  @Option(names = "--bytes", description = "Bytes in each body.", defaultValue = "1024")
+  @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
-  @Option(names = "--rounds", description = "Starts.", defaultValue = "3")
+  @Option(names = "--rounds", description = "Number of broker starts.", defaultValue = "3")
   private int rounds;
 
   @Override
@@ -89,7 +89,7 @@ final class ManyQueues extends Scenario {
             .sum();
     if (waiting != (long) queues * messages) {
       throw new IllegalStateException(
-          "%d messages wait and not %d".formatted(waiting, (long) queues * messages));
+          "the queues hold %d messages, expected %d".formatted(waiting, (long) queues * messages));
     }
   }
 }

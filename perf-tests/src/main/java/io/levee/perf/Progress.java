@@ -31,7 +31,7 @@ final class Progress implements Contest.Observer, AutoCloseable {
 
   @Override
   public void leftOut(String trial, String contestant, String why) {
-    System.out.printf("%n%s: %s is left out: %s%n", trial, contestant, why);
+    System.out.printf("%n%s: skipping %s: %s%n", trial, contestant, why);
   }
 
   @Override

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "reclaim",
-    description = "Disk space after nearly everything that was sent was taken.")
+    description = "Measures disk use after all but a few scattered messages are consumed.")
 final class Reclaim extends Scenario {
 
   private static final Destination QUEUE = Destination.queue("orders");
@@ -31,22 +31,22 @@ final class Reclaim extends Scenario {
   @Option(names = "--messages", description = "Messages sent.", defaultValue = "1048576")
   private long messages;
 
-  @Option(names = "--bytes", description = "Bytes in each body.", defaultValue = "1024")
+  @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
-  @Option(names = "--keep-one-in", description = "Messages left.", defaultValue = "1000")
+  @Option(names = "--keep-one-in", description = "Leaves one message in this many unconsumed.", defaultValue = "1000")
   private int keepOneIn;
 
-  @Option(names = "--depth", description = "Messages that wait.", defaultValue = "1000")
+  @Option(names = "--depth", description = "Queue depth while sending.", defaultValue = "1000")
   private int depth;
 
   @Option(
       names = "--reopen",
       description =
-          "Nothing is given back before the store was closed and opened, as after a crash.")
+          "Reclaims space only after the store is reopened, as after a crash.")
   private boolean reopen;
 
-  @Option(names = "--within", description = "Seconds until then.", defaultValue = "60")
+  @Option(names = "--within", description = "Seconds allowed for reclaiming the space.", defaultValue = "60")
   private int withinSeconds;
 
   @Override

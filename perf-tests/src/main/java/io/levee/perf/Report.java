@@ -49,7 +49,7 @@ final class Report {
   private void judged(String name, double value, boolean held, String bound, String unit) {
     figures.put(name, value);
     allHeld &= held;
-    String verdict = held ? "holds" : "DOES NOT HOLD";
+    String verdict = held ? "met" : "NOT MET";
     line("* %-44s %,16.2f %s, must be %s: %s", name, value, unit, bound, verdict);
   }
 

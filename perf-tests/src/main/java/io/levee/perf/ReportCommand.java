@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "report",
     description = {
-      "Shows what 'run' has kept: as a page with charts, and as tables in Markdown.",
-      "Without an option the tables are printed."
+      "Turns result files into an HTML page with charts, or into Markdown tables.",
+      "Without options, prints the Markdown."
     },
     mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
@@ -31,30 +31,30 @@ final class ReportCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "RUN",
-      description = "Files in their order, or directories with files. Default: ${DEFAULT-VALUE}",
+      description = "Result files, or directories of them. Default: ${DEFAULT-VALUE}",
       defaultValue = "target/levee-perf/results")
   private List<Path> files;
 
   @Option(
       names = "--html",
       paramLabel = "FILE",
-      description = "Writes a page that a browser opens from the disk; it loads nothing else.")
+      description = "Writes a self-contained HTML page.")
   private Optional<Path> html = Optional.empty();
 
-  @Option(names = "--markdown", paramLabel = "FILE", description = "Writes the tables.")
+  @Option(names = "--markdown", paramLabel = "FILE", description = "Writes the Markdown tables.")
   private Optional<Path> markdown = Optional.empty();
 
   @Option(
       names = "--keep",
       paramLabel = "DIR",
-      description = "Writes the runs again without what makes them large, for a repository.")
+      description = "Writes compact copies of the result files, for archiving.")
   private Optional<Path> kept = Optional.empty();
 
   @Override
   public Integer call() throws IOException {
     List<Run> runs = runs(files);
     if (runs.isEmpty()) {
-      throw new IOException("there is no run in " + files + "; 'levee perf run' makes one");
+      throw new IOException("no result files in " + files + "; run 'levee perf run' first");
     }
     if (kept.isPresent()) {
       Files.createDirectories(kept.get());

@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "run",
     description = {
-      "Lets the contestants of a workload work in turn, and compares them.",
-      "What each workload found is kept as soon as it has ended; 'report' and 'compare' read it."
+      "Runs workloads on their peers in interleaved rounds, and compares the peers.",
+      "Writes one result file per workload, which 'report' and 'compare' read."
     },
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
@@ -37,44 +37,44 @@ final class RunCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "WORKLOAD",
-      description = "Names of workloads or suites (see 'list'), or files with workloads.")
+      description = "Workload or suite names (see 'list'), or workload files.")
   private List<String> names;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Keeps all stores below this directory, and deletes them at the end.",
+      description = "Directory for temporary stores, on the disk to measure.",
       defaultValue = "target/levee-perf")
   private Path directory;
 
   @Option(
       names = "--results",
       paramLabel = "DIR",
-      description = "Writes everything that was measured to a file here, named after the workload.",
+      description = "Directory for the result files, which are named after their workloads.",
       defaultValue = "target/levee-perf/results")
   private Path results;
 
   @Option(
       names = "--resume",
-      description = "Leaves out workloads that have a file there, and takes that.")
+      description = "Skips workloads that already have a result file, and reports that file.")
   private boolean resume;
 
   @Option(
       names = "--rounds",
-      description = "Turns of each contestant, instead of the workload's.",
+      description = "Rounds per peer. Default: set by the workload.",
       showDefaultValue = Visibility.NEVER)
   private Optional<Integer> rounds = Optional.empty();
 
   @Option(
       names = "--seconds",
-      description = "Length of a turn, instead of the workload's.",
+      description = "Length of a round. Default: set by the workload.",
       showDefaultValue = Visibility.NEVER)
   private Optional<Double> seconds = Optional.empty();
 
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "Length of the turn that is not measured, instead of the workload's.",
+      description = "Length of the warm-up. Default: set by the workload.",
       showDefaultValue = Visibility.NEVER)
   private Optional<Double> warmUp = Optional.empty();
 
@@ -82,7 +82,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--jvm",
       paramLabel = "OPTION",
       split = " ",
-      description = "Options for the process of each contestant.",
+      description = "JVM options for each peer.",
       defaultValue = "-Xms1g -Xmx1g -XX:+AlwaysPreTouch")
   private List<String> jvmOptions;
 
@@ -122,11 +122,11 @@ final class RunCommand implements Callable<Integer> {
     Duration all = Duration.ZERO;
     for (Map.Entry<String, Workload> each : workloads.entrySet()) {
       if (!isThere(shortName(each.getKey()))) {
-        System.out.printf("%-16s about %s%n", each.getKey(), told(each.getValue().duration()));
+        System.out.printf("%-20s about %s%n", each.getKey(), told(each.getValue().duration()));
         all = all.plus(each.getValue().duration());
       }
     }
-    System.out.printf("%-16s about %s%n", "together", told(all));
+    System.out.printf("%-20s about %s%n", "total", told(all));
   }
 
   static String told(Duration duration) {
@@ -149,7 +149,7 @@ final class RunCommand implements Callable<Integer> {
     Run run = contest(name, workload);
     run.write(file(name));
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
-    System.out.printf("%s took %s; all of it is in %s%n", name, told(took), file(name));
+    System.out.printf("%s took %s; results are in %s%n", name, told(took), file(name));
     return run;
   }
 

@@ -16,14 +16,14 @@ abstract class Scenario implements Callable<Integer> {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Keeps its stores below this directory, and deletes them at the end.",
+      description = "Directory for temporary stores, on the disk to measure.",
       defaultValue = "target/levee-perf")
   private Path directory;
 
   @Option(
       names = "--json",
       paramLabel = "FILE",
-      description = "Also writes the figures to this file.")
+      description = "Also writes the metrics to this JSON file.")
   private Optional<Path> json = Optional.empty();
 
   /** Measures. */

@@ -27,26 +27,26 @@ import picocli.CommandLine.Option;
  * Topics that keep their messages: whether working on them costs more when much is stored, or much
  * in flight.
  */
-@Command(name = "topics", description = "Topics that keep very many messages, and their groups.")
+@Command(name = "topics", description = "Measures reads and consumer groups on a large log topic.")
 final class TopicLogs extends Scenario {
 
   private static final int WAITING_COMMITS = 64;
   private static final int SMALL_BACKLOG = 1_000;
   private static final int WIDE = 10_000;
 
-  @Option(names = "--together", description = "Messages in a commit.", defaultValue = "100")
+  @Option(names = "--together", description = "Messages per commit.", defaultValue = "100")
   private int together;
 
-  @Option(names = "--bytes", description = "Bytes in each message.", defaultValue = "200")
+  @Option(names = "--bytes", description = "Message size in bytes.", defaultValue = "200")
   private int bytes;
 
-  @Option(names = "--rounds", description = "Rounds.", defaultValue = "5")
+  @Option(names = "--rounds", description = "Number of rounds.", defaultValue = "5")
   private int rounds;
 
-  @Option(names = "--backlog", description = "Messages stored.", defaultValue = "10000000")
+  @Option(names = "--backlog", description = "Messages in the large log topic.", defaultValue = "10000000")
   private int backlog;
 
-  @Option(names = "--operations", description = "Operations timed.", defaultValue = "20000")
+  @Option(names = "--operations", description = "Timed operations per round.", defaultValue = "20000")
   private int operations;
 
   @Override

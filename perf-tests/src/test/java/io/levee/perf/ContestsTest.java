@@ -86,7 +86,7 @@ class ContestsTest {
     String kept = "--results=" + directory.resolve("kept");
 
     assertThat(runToFailure("run", wrong, right, kept))
-        .contains("there is no store named 'postgres95'", "raw-log", "right took 0 min");
+        .contains("unknown store 'postgres95'", "raw-log", "right took 0 min");
     assertThat(directory.resolve("kept/wrong.json")).doesNotExist();
     assertThat(run("run", right, "--resume", kept)).doesNotContain("right took", "right  ");
   }
@@ -109,16 +109,16 @@ class ContestsTest {
     Path foreign = Files.writeString(directory.resolve("foreign.json"), "{\"speed\": 1}");
 
     assertThat(runToFailure("compare", "absent.json", "absent.json"))
-        .isEqualToIgnoringNewLines("levee perf compare: there is no file absent.json");
+        .isEqualToIgnoringNewLines("levee perf compare: no such file: absent.json");
     assertThat(runToFailure("compare", foreign.toString(), "absent.json"))
-        .startsWith("levee perf compare: " + foreign + " is not a run")
+        .startsWith("levee perf compare: " + foreign + " is not a result file")
         .hasLineCount(1);
   }
 
   @Test
   void theListNamesEveryWorkload() {
     assertThat(run("list"))
-        .contains("smoke", "store: levee, kahadb, levee-store, raw-log", "goals            all of");
+        .contains("smoke", "store: levee, kahadb, levee-store, raw-log", "goals                suite of");
   }
 
   private String run(String... arguments) {

@@ -28,7 +28,7 @@ class ReportTest {
 
     assertThat(report.allHeld()).isFalse();
     assertThat(printed.toString(StandardCharsets.UTF_8))
-        .containsSubsequence("speed", "holds", "wait", "DOES NOT HOLD", "rest", "holds");
+        .containsSubsequence("speed", ": met", "wait", ": NOT MET", "rest", ": met");
   }
 
   @Test

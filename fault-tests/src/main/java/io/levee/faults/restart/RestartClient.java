@@ -41,7 +41,7 @@ final class RestartClient {
         step.run();
       }
     } catch (JMSException e) {
-      throw new IllegalStateException("a client cannot go on", e);
+      throw new IllegalStateException("a client failed", e);
     }
   }
 

@@ -29,7 +29,7 @@ record Body(long order, int bytes) {
     long order = numbers.getLong();
     while (numbers.hasRemaining()) {
       if (numbers.getLong() != order) {
-        throw new IOException("a body of order " + order + " holds another number too");
+        throw new IOException("the body of order " + order + " is corrupt");
       }
     }
     return new Body(order, bytes);

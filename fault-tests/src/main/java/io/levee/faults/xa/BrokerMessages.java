@@ -93,7 +93,7 @@ final class BrokerMessages implements Messages {
     try {
       broker.stop(); // ends the connections too
     } catch (Exception e) {
-      throw new IOException("the broker does not stop", e);
+      throw new IOException("cannot stop the broker", e);
     }
   }
 

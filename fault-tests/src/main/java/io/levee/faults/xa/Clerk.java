@@ -78,7 +78,7 @@ final class Clerk implements Runnable {
         transactions.getTransaction().enlistResource(refusal);
         try {
           transactions.commit();
-          throw new IllegalStateException("committed although one resource voted no");
+          throw new IllegalStateException("committed although one resource voted to roll back");
         } catch (RollbackException expected) {
           // as it must be
         }

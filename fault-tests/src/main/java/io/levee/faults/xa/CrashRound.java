@@ -104,7 +104,7 @@ final class CrashRound {
     output.addAll(process.readAll());
     int ended = process.exitCode();
     if (ended != status) {
-      faults.add("a process ended with %d and not with %d".formatted(ended, status));
+      faults.add("a child JVM exited with status %d, expected %d".formatted(ended, status));
     }
   }
 }

@@ -100,7 +100,7 @@ final class Judge {
           };
       if (!asTold) {
         faults.add(
-            "order %d, told %s: offered %s, booked %s, in the database %s"
+            "order %d, client saw %s: orders queue %s, bookings queue %s, database %s"
                 .formatted(order, word, offered, booked, noted));
       }
     }

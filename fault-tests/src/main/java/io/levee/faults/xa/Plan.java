@@ -61,6 +61,6 @@ record Plan(Rig rig, long seed, Path directory) {
 
   @Override
   public String toString() {
-    return "%s, threads %d, passage %d".formatted(point(), threads(), passage());
+    return "%s, threads %d, occurrence %d".formatted(point(), threads(), passage());
   }
 }

@@ -32,7 +32,7 @@ final class Recovery {
         recovery.scan();
         passes++;
       } while (passes < MOST_PASSES && isAnythingLeft(plan, resources));
-      System.out.println("Recovered in " + passes);
+      System.out.println("Recovery scans: " + passes);
     }
   }
 

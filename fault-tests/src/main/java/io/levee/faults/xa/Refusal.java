@@ -20,7 +20,7 @@ final class Refusal implements XAResource {
 
   @Override
   public void commit(Xid xid, boolean onePhase) {
-    throw new IllegalStateException("it has voted no");
+    throw new IllegalStateException("commit was called after this resource voted to roll back");
   }
 
   @Override

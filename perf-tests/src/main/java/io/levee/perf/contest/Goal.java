@@ -55,7 +55,7 @@ public record Goal(
     boolean asked = !bound().isEmpty() && result.setting().has(when);
     if (asked && result.turns().containsKey(of) && result.figure(of, figure).isEmpty()) {
       throw new IllegalArgumentException(
-          "the goal '%s' is about '%s', which was not measured; there is %s"
+          "goal '%s' uses the metric '%s', which was not measured; available: %s"
               .formatted(name, figure, result.turns().get(of).get(0).figures().keySet()));
     }
   }

@@ -47,20 +47,20 @@ public record Trial(
   public Trial {
     choices = choices == null ? Map.of() : new LinkedHashMap<>(choices);
     if (name == null || work == null || contestants == null) {
-      throw new IllegalArgumentException("a trial has a name, a work and contestants");
+      throw new IllegalArgumentException("a trial needs 'name', 'work' and 'contestants'");
     }
     contestants = List.copyOf(contestants);
     between = between == null ? Between.NOTHING : between;
     if (between != Between.NOTHING && !Works.REOPENING.contains(work)) {
       throw new IllegalArgumentException(
-          "'%s' cannot go on in a new process; only %s can".formatted(work, Works.REOPENING));
+          "work '%s' does not support 'between'; only %s do".formatted(work, Works.REOPENING));
     }
     goals = goals == null ? List.of() : List.copyOf(goals);
     for (Goal goal : goals) {
       if (!contestants.contains(goal.of())
           || (goal.to() != null && !contestants.contains(goal.to()))) {
         throw new IllegalArgumentException(
-            "the goal '%s' is about somebody who does not take part; there are %s"
+            "goal '%s' names a peer that is not in the trial; its peers are %s"
                 .formatted(goal.name(), contestants));
       }
     }

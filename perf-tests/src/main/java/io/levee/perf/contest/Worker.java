@@ -113,7 +113,7 @@ final class Worker {
     new Thread(endless, "perf-work").start();
     try {
       endless.get((long) (seconds * 1_000), TimeUnit.MILLISECONDS);
-      throw new IllegalStateException("the work has ended before its process was killed");
+      throw new IllegalStateException("the workload ended before its process was killed");
     } catch (TimeoutException expected) {
       // It has not failed, and goes on.
     }

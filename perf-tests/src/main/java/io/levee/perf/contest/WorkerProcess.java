@@ -89,7 +89,7 @@ final class WorkerProcess implements AutoCloseable {
     }
     if (line == null) {
       throw new IOException(
-          "the process of %s ended; the last it printed:%n%s".formatted(contestant, tail()));
+          "the JVM of %s exited unexpectedly; its last output:%n%s".formatted(contestant, tail()));
     }
     return line.substring(Order.ANSWER.length());
   }

@@ -48,11 +48,12 @@ public record Workload(
     trials = trials == null ? List.of() : List.copyOf(trials);
     List<String> names = trials.stream().map(Trial::name).toList();
     if (names.stream().distinct().count() < names.size()) {
-      throw new IllegalArgumentException("each trial needs a name of its own; there are " + names);
+      throw new IllegalArgumentException("trial names must be unique, but are " + names);
     }
     if (rounds < 1 || seconds <= 0 || trials.isEmpty()) {
       throw new IllegalArgumentException(
-          "a workload has trials, and rounds with a length; %d trials, %d rounds of %s s"
+          ("a workload needs at least one trial and one round longer than 0 s; found %d trials"
+ + " and %d rounds of %s s")
               .formatted(trials.size(), rounds, seconds));
     }
   }
@@ -82,14 +83,14 @@ public record Workload(
       return JSON.readValue(Path.of(name).toFile(), Workload.class);
     }
     throw new IllegalArgumentException(
-        "there is no workload '%s', and no file of that name; there is %s"
+        "no workload or file named '%s'; available: %s"
             .formatted(name, String.join(", ", names())));
   }
 
   private static URL resource(String name) {
     URL found = Workload.class.getResource("/workloads/" + name);
     if (found == null) {
-      throw new IllegalStateException("the program lacks its workload " + name);
+      throw new IllegalStateException("missing workload resource: " + name);
     }
     return found;
   }

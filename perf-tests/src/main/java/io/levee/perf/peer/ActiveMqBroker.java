@@ -56,7 +56,7 @@ final class ActiveMqBroker implements BrokerPeer {
       broker.stop();
       broker.waitUntilStopped();
     } catch (Exception e) {
-      throw new IOException("the broker does not stop", e);
+      throw new IOException("cannot stop the broker", e);
     }
   }
 }

@@ -80,7 +80,7 @@ final class AdapterStore implements StorePeer {
     } catch (IOException | RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new IOException("the adapter does not stop", e);
+      throw new IOException("cannot stop the persistence adapter", e);
     }
   }
 }

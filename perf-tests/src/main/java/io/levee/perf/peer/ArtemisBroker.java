@@ -104,7 +104,7 @@ final class ArtemisBroker implements BrokerPeer {
     try {
       broker.stop();
     } catch (Exception e) {
-      throw new IOException("the broker does not stop", e);
+      throw new IOException("cannot stop the broker", e);
     }
   }
 }

@@ -58,7 +58,7 @@ final class LeveeStore implements StorePeer {
         load.send();
         if (store.browse(QUEUE, PageRequest.after(taken, 1)).items().isEmpty()) {
           throw new IllegalArgumentException(
-              "a backlog of %d is used up before more is committed; let 1,000 wait"
+              "a backlog of %d ran out before the next commit; set 'waiting' to at least 1000"
                   .formatted(messages));
         }
         load.acknowledge(++taken);

@@ -20,7 +20,7 @@ final class Named {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "there is no %s named '%s'; there are %s"
+                    "unknown %s '%s'; available: %s"
                         .formatted(kind, name, all.stream().map(Named::of).toList())));
   }
 }

@@ -26,7 +26,7 @@ public final class Participation {
   /** Why a contestant cannot take part; empty when he can. */
   public static Optional<String> obstacle(String contestant) {
     return isElsewhere(contestant) && System.getProperty(POSTGRESQL) == null
-        ? Optional.of("the system property " + POSTGRESQL + " does not name a database")
+        ? Optional.of("set the system property " + POSTGRESQL + " to a JDBC URL to include it")
         : Optional.empty();
   }
 

@@ -27,7 +27,7 @@ final class QpidBroker implements BrokerPeer {
 
   QpidBroker(Path directory, Transport transport) throws Exception {
     if (transport != Transport.TCP) {
-      throw new UnsupportedOperationException("Broker-J is only reached over a network");
+      throw new UnsupportedOperationException("Broker-J supports only TCP clients");
     }
     Path configuration = Files.createDirectories(directory).resolve("initial.json");
     JSON.writeValue(configuration.toFile(), configuration());
@@ -40,7 +40,7 @@ final class QpidBroker implements BrokerPeer {
             "startupLoggedToSystemOut", false,
             "context", Map.of("qpid.work_dir", directory.toString())));
     if (started == null) {
-      throw new IOException("Broker-J does not start; its log says why");
+      throw new IOException("Broker-J failed to start; see its log");
     }
     address = "amqp://127.0.0.1:" + port() + "?amqp.vhost=" + HOST;
   }
@@ -101,7 +101,7 @@ final class QpidBroker implements BrokerPeer {
 
   @Override
   public XAConnectionFactory xaClients() {
-    throw new UnsupportedOperationException("Broker-J's clients have no distributed transactions");
+    throw new UnsupportedOperationException("Broker-J's JMS client does not support XA");
   }
 
   @Override

@@ -54,8 +54,8 @@ final class Charts {
     List<View> views = new ArrayList<>();
     sweep.along(rows).forEach((others, results) -> views.add(bars(others, rows, results)));
     return chart(
-        "How much is done in a second",
-        "Longer bars are better. The thin line spans all rounds, the bar ends at their median.",
+        "Throughput",
+        "Higher is better. A bar is the median of the rounds, and its whisker is their range.",
         Kind.BARS,
         List.of("Setting"),
         views);
@@ -91,10 +91,10 @@ final class Charts {
           .forEach((others, results) -> views.add(growth(name, figure, others, results)));
     }
     return chart(
-        "Growth by " + Words.lowerFirst(Words.counted(name)),
-        "Each point is a median, and the thin line through it spans all rounds.",
+        "Metrics by " + Words.lowerFirst(Words.counted(name)),
+        "A point is the median of the rounds, and its whisker is their range.",
         Kind.LINES,
-        List.of("Figure", "Setting"),
+        List.of("Metric", "Setting"),
         views);
   }
 
@@ -125,14 +125,14 @@ final class Charts {
       views.add(
           new View(
               List.of(sweep.varied(result)),
-              new Axis("Share of the operations that were at least as fast", Scale.PERCENTILE),
-              new Axis("Time for an operation (ms)", Scale.LOGARITHMIC),
+              new Axis("Percentile", Scale.PERCENTILE),
+              new Axis("Latency (ms)", Scale.LOGARITHMIC),
               List.of(),
               lines));
     }
     return chart(
-        "How long an operation takes",
-        "Lower is better. To the left is the ordinary operation, to the right the rare slow one.",
+        "Latency distribution",
+        "Lower is better. All rounds are combined.",
         Kind.LINES,
         List.of("Setting"),
         views);
@@ -163,7 +163,7 @@ final class Charts {
     }
     return chart(
         Words.figure(name) + " over time",
-        "What was seen in the last round.",
+        "Sampled during the last round.",
         Kind.LINES,
         List.of("Setting"),
         views);

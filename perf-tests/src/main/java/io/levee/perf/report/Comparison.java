@@ -75,7 +75,7 @@ public final class Comparison {
     }
     if (pairs.isEmpty()) {
       throw new IllegalArgumentException(
-          "nobody did the same in both runs; the first has %s; the second has %s"
+          "the runs have no trial and peer in common; the first has %s; the second has %s"
               .formatted(content(before), content(after)));
     }
   }
@@ -93,11 +93,11 @@ public final class Comparison {
    */
   public String table(String figure) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of(figure, "contestant", "before", "after", "after to before"));
+    rows.add(List.of(figure, "peer", "before", "after", "after / before"));
     pairs.forEach(pair -> pair.row(figure).ifPresent(rows::add));
     if (rows.size() == 1) {
       throw new IllegalArgumentException(
-          "the runs do not both have the figure '%s'; both have %s".formatted(figure, common()));
+          "the metric '%s' is not in both runs; available: %s".formatted(figure, common()));
     }
     return Tables.table(rows);
   }
@@ -107,11 +107,11 @@ public final class Comparison {
     Map<String, String> then = before.environment().facts();
     Map<String, String> now = after.environment().facts();
     return sideBySide(
-        "what differs",
+        "environment",
         Stream.concat(then.keySet().stream(), now.keySet().stream())
             .distinct()
             .filter(name -> !Objects.equals(then.get(name), now.get(name)))
-            .map(name -> List.of(name, then.getOrDefault(name, ""), now.getOrDefault(name, "")))
+            .map(name -> List.of(Words.fact(name), then.getOrDefault(name, ""), now.getOrDefault(name, "")))
             .toList());
   }
 

@@ -19,10 +19,10 @@ import java.util.Set;
 final class Contents {
 
   /** How a goal that holds is marked. */
-  static final String HOLDS = "✓ holds";
+  static final String HOLDS = "✓ met";
 
   /** How one is that does not. */
-  static final String FAILS = "✗ does not hold";
+  static final String FAILS = "✗ not met";
 
   private final Map<String, Contestant> contestants;
   private final List<Block> blocks = new ArrayList<>();
@@ -49,25 +49,21 @@ final class Contents {
   }
 
   private void introduce() {
-    blocks.add(new Heading(1, "How fast Levee is"));
+    blocks.add(new Heading(1, "Levee benchmark report"));
     blocks.add(
         new Text(
-            "Levee keeps messages safe on the disk. Here it does the same work as the stores that"
-                + " one could take instead, on the same machine, in turn and round after round. A"
-                + " figure is the median of the rounds; behind it stand the lowest and the highest."
-                + " Some do less than others by default: \"Who is who\" says what."
-                + " Speeds differ from machine to machine, so what counts is how the contestants"
-                + " compare, and that within a workload: those with many sizes have turns of a"
-                + " second, after which a broker is not as fast yet as in longer ones."
-                + " `./levee perf run goals goals-long` measures the goals again, `./levee perf run all`"
-                + " everything, and `./levee perf report` makes this report of it; with `--html`, in charts."));
+            "Levee and its peers run the same workloads on one machine, in interleaved rounds. Each"
+                + " value is the median of the rounds, followed by their range. Peers differ in"
+                + " durability: see the table of peers. Compare peers only within one workload,"
+                + " because warm-up times differ between workloads. `./levee perf run` measures,"
+                + " and `./levee perf report` writes this report; `--html` adds charts."));
     blocks.add(
         new Text(
-            "Clients run in the process of their broker, and count in its processor time and memory."
-                + " Waits for the disk are those of the whole machine. A store may go on to rewrite its"
-                + " files after a turn: that counts in processor time and bytes written, and not in the"
-                + " operations a second. What it can keep up lies between these and the operations a second"
-                + " until it is at rest."));
+            "Clients run in their broker's JVM and count towards its CPU time and memory. Fsyncs"
+                + " are counted for the whole disk. Background work after a round, such as"
+                + " compaction, counts towards CPU time and bytes written, but not towards"
+                + " throughput. The sustainable rate is between the throughput with and without"
+                + " that work."));
   }
 
   private void goals(List<Run> runs) {
@@ -77,21 +73,21 @@ final class Contents {
       blocks.add(new Heading(2, "Goals"));
       blocks.add(
           new Text(
-              "%d of %d goals hold."
+              "%d of %d goals met."
                   .formatted(asked.stream().filter(Verdict::held).count(), asked.size())));
-      blocks.add(new Grid("What must hold", verdicts(runs, true), false));
+      blocks.add(new Grid("Goals and results", verdicts(runs, true), false));
       asked.stream().filter(each -> !each.held()).forEach(this::explain);
     }
     if (asked.size() < all.size()) {
-      blocks.add(new Heading(2, "At a glance"));
-      blocks.add(new Grid("How the contestants compare", verdicts(runs, false), false));
+      blocks.add(new Heading(2, "Summary"));
+      blocks.add(new Grid("Ratios and key metrics", verdicts(runs, false), false));
     }
   }
 
   private void explain(Verdict failed) {
     if (!failed.why().isEmpty()) {
       String what = Words.verdict(failed.about(), contestants);
-      blocks.add(new Text("%s does not hold. %s".formatted(what, failed.why())));
+      blocks.add(new Text("Not met: %s. %s".formatted(what, failed.why())));
     }
   }
 
@@ -99,8 +95,8 @@ final class Contents {
     List<List<String>> rows = new ArrayList<>();
     rows.add(
         asked
-            ? List.of("What", "Found", "Asked", "Result", "Run")
-            : List.of("What", "Found", "Run"));
+            ? List.of("Metric", "Measured", "Goal", "Result", "Run")
+            : List.of("Metric", "Measured", "Run"));
     for (Run run : runs) {
       run.verdicts().stream()
           .filter(each -> each.isAsked() == asked)
@@ -122,11 +118,11 @@ final class Contents {
   }
 
   private void whoIsWho() {
-    blocks.add(new Heading(2, "Who is who"));
+    blocks.add(new Heading(2, "Peers"));
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("Contestant", "What it is"));
+    rows.add(List.of("Peer", "Description"));
     contestants.values().forEach(each -> rows.add(List.of(each.title(), each.about())));
-    blocks.add(new Grid("The contestants", rows, false));
+    blocks.add(new Grid("Stores and brokers measured", rows, false));
   }
 
   private void run(Run run) {
@@ -146,9 +142,9 @@ final class Contents {
       trial(trial);
     }
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("Part", "What it is"));
-    run.environment().facts().forEach((name, value) -> rows.add(List.of(name, value)));
-    blocks.add(new Heading(3, "Where it was measured"));
+    rows.add(List.of("Item", "Value"));
+    run.environment().facts().forEach((name, value) -> rows.add(List.of(Words.fact(name), value)));
+    blocks.add(new Heading(3, "Environment"));
     blocks.add(new Grid("Machine and versions", rows, false));
   }
 
@@ -159,7 +155,7 @@ final class Contents {
     Charts.of(sweep).forEach(chart -> blocks.add(new Drawing(chart)));
     for (Result result : sweep.results()) {
       String setting = sweep.varied(result);
-      String title = setting.isEmpty() ? "All figures" : "All figures with " + setting;
+      String title = setting.isEmpty() ? "All metrics" : "All metrics with " + setting;
       blocks.add(new Grid(title, figures(result), true));
     }
     new Stalls(sweep, contestants).table().ifPresent(blocks::add);
@@ -167,7 +163,7 @@ final class Contents {
 
   private List<List<String>> figures(Result result) {
     List<List<String>> rows = new ArrayList<>();
-    List<String> head = new ArrayList<>(List.of("Figure"));
+    List<String> head = new ArrayList<>(List.of("Metric"));
     result.turns().keySet().forEach(who -> head.add(contestants.get(who).title()));
     rows.add(head);
     for (String figure : new Sweep(List.of(result)).figures()) {
@@ -191,7 +187,7 @@ final class Contents {
           Spread.of(values)
               .map(
                   all ->
-                      "%s at first, %s at last, at most %s"
+                      "start %s, end %s, peak %s"
                           .formatted(
                               Tables.number(values[0]),
                               Tables.number(values[values.length - 1]),

@@ -27,102 +27,103 @@ record Contestant(String name, String title, String about, int colour, boolean d
               new Contestant(
                   "levee",
                   "Levee",
-                  "this store, as ActiveMQ uses it: what is consumed at once is not written",
+                  "Levee as ActiveMQ uses it, with concurrent store and dispatch: a message that is"
+ + " acknowledged before its commit is not written",
                   0,
                   false),
               new Contestant(
                   "levee-store",
                   "Levee without adapter",
-                  "this store by its own interface, without the work for a broker",
+                  "the embedded store, without the ActiveMQ adapter",
                   5,
                   false),
               new Contestant(
                   "levee-direct",
                   "Levee called directly",
-                  "the adapter for ActiveMQ, called by the sending threads",
+                  "the ActiveMQ adapter, called synchronously by the producer threads",
                   0,
                   true),
               new Contestant(
                   "leveldb",
                   "LevelDB alone",
-                  "the library below this store, with our keys. One thread writes a message for each of the"
-                      + " threads asked for, and forces them together: the best case, in which nobody is woken",
+                  "plain LevelDB. One thread writes one message per configured producer in a"
+                      + " single synced batch: the best case, with no thread handoffs",
                   7,
                   false),
               new Contestant(
-                  "rocksdb", "RocksDB", "that library, written as LevelDB alone is", 3, true),
+                  "rocksdb", "RocksDB", "RocksDB, used in the same way as plain LevelDB", 3, true),
               new Contestant(
                   "h2-mvstore",
                   "H2 MVStore",
-                  "the map below the H2 database, written as LevelDB alone is",
+                  "H2's storage engine, used in the same way as plain LevelDB",
                   2,
                   true),
               new Contestant(
                   "kahadb",
                   "KahaDB",
-                  "the store that ActiveMQ comes with, as it comes: outside of transactions it forces each"
-                      + " message by itself, unless that was consumed before its turn came",
+                  "ActiveMQ's default store with default settings: outside transactions it syncs each"
+                      + " message separately, unless the message is consumed first",
                   1,
                   false),
               new Contestant(
                   "kahadb-direct",
                   "KahaDB called directly",
-                  "KahaDB, called by the sending threads",
+                  "KahaDB, called synchronously by the producer threads",
                   1,
                   true),
               new Contestant(
                   "kahadb-serial",
-                  "KahaDB store-first",
+                  "KahaDB tuned",
                   "KahaDB with concurrentStoreAndDispatchQueues=false: it stores each message before"
-                      + " a consumer gets it, and forces several together",
+                      + " dispatch, and concurrent sends share an fsync",
                   4,
                   false),
               new Contestant(
                   "kahadb-unsynced",
                   "KahaDB unsynced",
-                  "KahaDB that does not wait for the disk: a power cut takes messages",
+                  "KahaDB without fsync: a power cut loses messages",
                   3,
                   false),
               new Contestant(
                   "jdbc-h2",
                   "H2 database",
-                  "ActiveMQ with its tables in an H2 database, which does not wait for the disk: a power"
-                      + " cut takes messages",
+                  "ActiveMQ's JDBC store on H2, without fsync: a power"
+                      + " cut loses messages",
                   7,
                   true),
               new Contestant(
                   "jdbc-postgresql",
                   "PostgreSQL",
-                  "ActiveMQ with its tables in a PostgreSQL database",
+                  "ActiveMQ's JDBC store on PostgreSQL",
                   6,
                   true),
               new Contestant(
                   "artemis",
                   "Artemis",
-                  "ActiveMQ Artemis, another broker, with its journal on files",
+                  "the ActiveMQ Artemis broker with its NIO journal",
                   5,
                   false),
               new Contestant(
                   "qpid",
                   "Qpid Broker-J",
-                  "another broker, with its store on Berkeley DB",
+                  "the Qpid broker with its Berkeley DB store",
                   4,
                   true),
               new Contestant(
-                  "levee-packed", "Levee in packs", "a topic, 100 messages in a commit", 0, false),
+                  "levee-packed", "Levee batched", "a log topic, 100 messages per commit", 0, false),
               new Contestant(
-                  "levee-single", "Levee one by one", "a topic, a message in a commit", 5, true),
-              new Contestant("chronicle", "Chronicle Queue", "a log in mapped files", 4, true),
+                  "levee-single", "Levee unbatched", "a log topic, one message per commit", 5, true),
+              new Contestant("chronicle", "Chronicle Queue", "a log in memory-mapped files", 4, true),
               new Contestant(
                   "memory",
                   "Memory only",
-                  "nothing is stored on the disk: the most that the broker allows",
+                  "ActiveMQ's in-memory store: the upper bound set by the broker",
                   2,
                   false),
               new Contestant(
                   "raw-log",
                   "Plain file",
-                  "a file that is only appended to: the most that the disk allows",
+                  "an append-only file: the upper bound set by the disk",
                   6,
                   false))
           .stream()

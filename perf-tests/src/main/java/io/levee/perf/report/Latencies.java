@@ -63,7 +63,7 @@ final class Latencies {
       ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(text));
       return Histogram.decodeFromCompressedByteBuffer(bytes, 0);
     } catch (DataFormatException | RuntimeException e) {
-      throw new IllegalArgumentException("the file of the run is damaged: no latencies", e);
+      throw new IllegalArgumentException("the result file has a damaged latency histogram", e);
     }
   }
 }

@@ -124,10 +124,10 @@ public final class Page {
     <meta name=color-scheme content="light dark">
     <meta http-equiv=Content-Security-Policy
       content="default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'">
-    <title>How fast Levee is</title>
+    <title>Levee benchmark report</title>
     <style>
     %s</style>
-    <a class=skip href=#report>To the report</a>
+    <a class=skip href=#report>Skip to the report</a>
     <nav aria-label=Contents><ul>
     %s
     </ul></nav>
@@ -162,7 +162,7 @@ public final class Page {
   private static String resource(String name) throws IOException {
     try (InputStream in = Page.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IllegalStateException("the program lacks " + name);
+        throw new IllegalStateException("missing resource: " + name);
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }

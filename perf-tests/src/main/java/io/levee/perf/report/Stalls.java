@@ -53,12 +53,12 @@ final class Stalls {
       return Optional.empty();
     }
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("Contestant", "Lasted (ms)", "When", "What it did meanwhile"));
+    rows.add(List.of("Peer", "Duration (ms)", "When", "Running threads"));
     found.stream().limit(SHOWN).forEach(each -> rows.add(each.row()));
     String most = found.size() > SHOWN ? "; the longest " + SHOWN : "";
     return Optional.of(
         new Grid(
-            "Stalls: when nothing ended for 100 ms (%d)%s".formatted(found.size(), most),
+            "Stalls longer than 100 ms (%d)%s".formatted(found.size(), most),
             rows,
             true));
   }

@@ -33,7 +33,7 @@ public final class Tables {
   /** What was asked of a run, and what was found. */
   public static String verdicts(List<Verdict> verdicts) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("what", "goal", "median", "from", "to", "asked", ""));
+    rows.add(List.of("metric", "name", "median", "min", "max", "goal", ""));
     for (Verdict each : verdicts) {
       rows.add(
           List.of(
@@ -43,7 +43,7 @@ public final class Tables {
               number(each.value().min()),
               number(each.value().max()),
               each.bound(),
-              each.bound().isEmpty() ? "" : each.held() ? "holds" : "DOES NOT HOLD"));
+              each.bound().isEmpty() ? "" : each.held() ? "met" : "NOT MET"));
     }
     return table(rows);
   }

@@ -12,50 +12,57 @@ final class Words {
 
   private static final Map<String, String> FIGURES =
       Map.ofEntries(
-          Map.entry(Turn.PER_SECOND, "Operations a second"),
-          Map.entry("p50_ms", "Half of the operations took at most (ms)"),
-          Map.entry("p99_ms", "99 % of the operations took at most (ms)"),
-          Map.entry("p999_ms", "99.9 % of the operations took at most (ms)"),
-          Map.entry("max_ms", "The longest operation (ms)"),
-          Map.entry("processor_us", "Processor time for an operation (µs)"),
-          Map.entry("written_per_byte", "Bytes written to the disk for a byte of content"),
-          Map.entry("flushes_per_operation", "Waits for the disk (fsync) for an operation"),
-          Map.entry("settling_ms", "Time until it is at rest after a turn, up to 10 s (ms)"),
-          Map.entry("settled_per_second", "Operations a second until it is at rest"),
-          Map.entry("live_heap_mb", "Java heap without its garbage (MB)"),
-          Map.entry("native_mb", "Native memory, the JVM's included (MB)"),
-          Map.entry("heap_mb", "Java heap with its garbage (MB)"),
-          Map.entry("resident_mb", "Memory of the process (MB)"),
-          Map.entry("disk_mb", "Disk in use (MB)"),
-          Map.entry("commits_per_write", "Commits that share a write"),
-          Map.entry("disk_most_mb", "Disk in use at the most (MB)"),
-          Map.entry("first_delivery_ms", "Time until the first message is delivered (ms)"),
+          Map.entry(Turn.PER_SECOND, "Throughput (ops/s)"),
+          Map.entry("p50_ms", "p50 latency (ms)"),
+          Map.entry("p99_ms", "p99 latency (ms)"),
+          Map.entry("p999_ms", "p99.9 latency (ms)"),
+          Map.entry("max_ms", "Maximum latency (ms)"),
+          Map.entry("processor_us", "CPU time per operation (µs)"),
+          Map.entry("written_per_byte", "Write amplification (disk bytes per body byte)"),
+          Map.entry("flushes_per_operation", "Fsyncs per operation"),
+          Map.entry("settling_ms", "Background work after a round, up to 10 s (ms)"),
+          Map.entry("settled_per_second", "Throughput including background work (ops/s)"),
+          Map.entry("live_heap_mb", "Live heap (MB)"),
+          Map.entry("native_mb", "Native memory, including the JVM's (MB)"),
+          Map.entry("heap_mb", "Used heap (MB)"),
+          Map.entry("resident_mb", "Resident memory (MB)"),
+          Map.entry("disk_mb", "Disk use (MB)"),
+          Map.entry("commits_per_write", "Commits per group commit"),
+          Map.entry("disk_most_mb", "Peak disk use (MB)"),
+          Map.entry("first_delivery_ms", "Time to first delivery (ms)"),
           Map.entry("open_ms", "Time to open the store (ms)"),
-          Map.entry("gap_ms", "The longest time in which nothing ended (ms)"),
-          Map.entry("p999_to_p50", "Slow operations (99.9 %) to ordinary ones (50 %)"),
-          Map.entry("most_per_second", "The most operations in a second"),
-          Map.entry("caught_up_per_second", "Messages caught up with in a second"),
-          Map.entry("replayed_per_second", "Messages replayed in a second"));
+          Map.entry("gap_ms", "Longest stall (ms)"),
+          Map.entry("p999_to_p50", "p99.9 / p50 latency"),
+          Map.entry("most_per_second", "Peak throughput (ops/s)"),
+          Map.entry("caught_up_per_second", "Catch-up rate (msg/s)"),
+          Map.entry("replayed_per_second", "Replay rate (msg/s)"));
 
   /** What a setting counts, where its name alone does not say it. */
   private static final Map<String, String> COUNTED =
       Map.of(
-          "bytes", "Size of a message",
-          "waiting", "Messages waiting",
-          "together", "Messages in a transaction");
+          "bytes", "Message size",
+          "waiting", "Backlog",
+          "together", "Messages per transaction");
 
   /** Settings that are not told as a number and their name. */
   private static final Map<String, String> SETTINGS =
       Map.of(
           "writeBufferBytes", "a write buffer of %s",
-          "inlineBytes", "bodies in entries up to %s",
+          "inlineBytes", "an inline limit of %s",
           "chunkBytes", "chunks of %s",
           "bytes", "%s messages",
           "waiting", "a backlog of %s",
-          "together", "%s in a transaction",
-          "refuseOneIn", "1 message in %s refused",
-          "idleSeconds", "%s s of rest after it",
-          "percent", "%s %% of the highest speed");
+          "together", "%s per transaction",
+          "refuseOneIn", "1 message in %s dead-lettered",
+          "idleSeconds", "%s s idle afterwards",
+          "percent", "%s %% of peak throughput");
+
+  /** Labels for the keys of a result file's environment; other keys are shown as they are. */
+  private static final Map<String, String> FACTS =
+      Map.of(
+          "seed of the bodies", "payload seed",
+          "seconds of a turn", "seconds per round",
+          "seconds to warm up", "seconds of warm-up");
 
   private static final Map<String, String> UNITS =
       Map.of("us", "µs", "ms", "ms", "seconds", "s", "s", "s", "mb", "MB", "bytes", "bytes");
@@ -83,6 +90,11 @@ final class Words {
     return unit == null ? title : title + " (" + unit + ")";
   }
 
+  /** The label of an entry in a run's environment. */
+  static String fact(String key) {
+    return FACTS.getOrDefault(key, key);
+  }
+
   /** What a setting counts. */
   static String counted(String name) {
     return COUNTED.getOrDefault(name, figure(name));
@@ -91,7 +103,7 @@ final class Words {
   /** A setting, such as {@code 16 threads} or {@code 64 KiB messages}. */
   static String setting(String name, long value) {
     if (name.equals("vm")) {
-      return value == 1 ? "clients in the broker's process" : "clients over TCP";
+      return value == 1 ? "clients over vm://" : "clients over TCP";
     }
     String one = value == 1 && name.endsWith("s") ? name.substring(0, name.length() - 1) : name;
     return SETTINGS.getOrDefault(name, "%s " + one).formatted(value(name, value));

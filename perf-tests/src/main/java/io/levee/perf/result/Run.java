@@ -71,13 +71,13 @@ public record Run(
    */
   public static Run read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException("there is no file " + file);
+      throw new IOException("no such file: " + file);
     }
     try {
       return JSON.readValue(file.toFile(), Run.class);
     } catch (JsonProcessingException e) {
       throw new IOException(
-          file + " is not a run that 'levee perf run' wrote: " + e.getOriginalMessage(), e);
+          file + " is not a result file of 'levee perf run': " + e.getOriginalMessage(), e);
     }
   }
 }

@@ -94,7 +94,7 @@ abstract class BrokerWork implements Work {
         each.close();
       }
     } catch (JMSException e) {
-      throw new IOException("a connection does not close", e);
+      throw new IOException("cannot close a connection", e);
     } finally {
       if (broker != null) {
         broker.close();

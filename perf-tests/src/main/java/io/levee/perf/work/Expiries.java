@@ -59,7 +59,7 @@ final class Expiries extends BrokerWork {
       Message first = session.createConsumer(session.createQueue(QUEUE)).receive(PATIENCE_MILLIS);
       if (first == null || first.getJMSExpiration() != 0) {
         throw new IllegalStateException(
-            "the message that does not expire should come, not " + first);
+            "expected the message without an expiry time, got " + first);
       }
     }
   }

@@ -50,14 +50,14 @@ final class Receiver implements MessageListener {
     arrived++;
     received.increment();
     if (refuseOneIn > 0 && arrived % refuseOneIn == 0) {
-      throw new IllegalStateException("refused on purpose");
+      throw new IllegalStateException("rejected on purpose, to create a dead letter");
     }
     try {
       if (session.getTransacted() && arrived % together == 0) {
         session.commit();
       }
     } catch (JMSException e) {
-      throw new IllegalStateException("what was received cannot be committed", e);
+      throw new IllegalStateException("cannot commit the received messages", e);
     }
   }
 
@@ -71,7 +71,7 @@ final class Receiver implements MessageListener {
     while (received.sum() < messages) {
       if (System.nanoTime() > until) {
         throw new IllegalStateException(
-            "%d of %d messages arrived".formatted(received.sum(), messages));
+            "timed out after receiving %d of %d messages".formatted(received.sum(), messages));
       }
       Thread.sleep(1);
     }

@@ -70,7 +70,7 @@ final class Restarts extends BrokerWork {
 
   private static void take(MessageConsumer consumer) throws Exception {
     if (consumer.receive(PATIENCE_MILLIS) == null) {
-      throw new IllegalStateException("nothing comes from a queue in which messages wait");
+      throw new IllegalStateException("timed out receiving from a queue that has a backlog");
     }
   }
 }

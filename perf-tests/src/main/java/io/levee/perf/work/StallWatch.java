@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 final class StallWatch implements AutoCloseable {
 
   /** A collection of garbage, or a machine that was taken away, holds up the watch as well. */
-  private static final String UNSEEN = "not seen: it ended before the watch had its turn";
+  private static final String UNSEEN = "unknown: the stall ended before the threads were sampled";
 
   private static final long LOOK_MILLIS = 10;
   private static final double STALL_MILLIS = 100;
@@ -82,7 +82,7 @@ final class StallWatch implements AutoCloseable {
             .map(StallWatch::tellThread)
             .sorted()
             .collect(Collectors.joining("; "));
-    return busy.isEmpty() ? "every thread waits" : busy;
+    return busy.isEmpty() ? "all threads were waiting" : busy;
   }
 
   /** One in native code passes for running, even while it waits for the disk; that is wanted. */

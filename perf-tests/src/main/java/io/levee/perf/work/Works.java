@@ -51,7 +51,7 @@ public final class Works {
     Maker maker = ALL.get(name);
     if (maker == null) {
       throw new IllegalArgumentException(
-          "there is no work '%s'; there is %s".formatted(name, names()));
+          "unknown work '%s'; available: %s".formatted(name, names()));
     }
     return maker.make(contestant, directory, setting);
   }

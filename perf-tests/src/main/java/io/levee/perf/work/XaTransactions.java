@@ -69,7 +69,7 @@ final class XaTransactions extends BrokerWork {
         transaction.enlistResource(new VotingResource());
         transaction.enlistResource(session.getXAResource());
         if (hasSent && consumer.receive(WAIT_MILLIS) == null) {
-          throw new IllegalStateException("the message that was sent does not arrive");
+          throw new IllegalStateException("timed out receiving the message of the last transaction");
         }
         sender.send();
         hasSent = true;

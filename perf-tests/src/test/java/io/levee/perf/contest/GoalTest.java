@@ -112,6 +112,6 @@ class GoalTest {
   void nobodyIsJudgedWhoDoesNotTakePart() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> trial(goal("somebody", null, null)))
-        .withMessageContaining("does not take part");
+        .withMessageContaining("names a peer that is not in the trial");
   }
 }

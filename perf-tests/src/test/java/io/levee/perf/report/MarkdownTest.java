@@ -18,10 +18,10 @@ class MarkdownTest {
   @Test
   void goalsAreToldInPlainWordsWithWhatCameOfThem() {
     assertThat(markdown)
-        .contains("1 of 2 goals hold.")
-        .contains("Operations a second, Levee against KahaDB; store, 16 threads, 1 KiB messages")
-        .containsPattern("0\\.50× \\(0\\.45–0\\.60\\) *\\| *at least 0\\.4 *\\| *✓ holds")
-        .containsPattern("at least 0\\.6 *\\| *✗ does not hold");
+        .contains("1 of 2 goals met.")
+        .contains("Throughput (ops/s), Levee against KahaDB; store, 16 threads, 1 KiB messages")
+        .containsPattern("0\\.50× \\(0\\.45–0\\.60\\) *\\| *at least 0\\.4 *\\| *✓ met")
+        .containsPattern("at least 0\\.6 *\\| *✗ not met");
   }
 
   @Test
@@ -31,7 +31,7 @@ class MarkdownTest {
 
   @Test
   void onlyAGoalThatDoesNotHoldIsExplained() {
-    assertThat(markdown).containsOnlyOnce("1 KiB messages does not hold. The disk is slow.");
+    assertThat(markdown).containsOnlyOnce("Not met: ").containsOnlyOnce("1 KiB messages. The disk is slow.");
   }
 
   @Test
@@ -47,9 +47,9 @@ class MarkdownTest {
   @Test
   void aFigureHasItsMedianAndItsSpread() {
     assertThat(markdown)
-        .contains("With 1 KiB messages.", "All figures with 16 threads")
-        .containsPattern("Operations a second *\\| *1,600 \\(1,440–1,920\\) *\\| *3,200 ")
-        .contains("10.0 at first, 20.0 at last, at most 30.0");
+        .contains("With 1 KiB messages.", "All metrics with 16 threads")
+        .containsPattern("Throughput \\(ops/s\\) *\\| *1,600 \\(1,440–1,920\\) *\\| *3,200 ")
+        .contains("start 10.0, end 20.0, peak 30.0");
   }
 
   @Test
