@@ -78,7 +78,7 @@ final class ReportCommand implements Callable<Integer> {
    * The runs in these files and directories, judged by what their workloads ask by now. Those of a
    * directory are in the order of the workloads.
    */
-  static List<Run> runs(List<Path> places) throws IOException {
+  private static List<Run> runs(List<Path> places) throws IOException {
     List<Run> runs = new ArrayList<>();
     for (Path place : places) {
       for (Path file : Files.isDirectory(place) ? filesOf(place) : List.of(place)) {

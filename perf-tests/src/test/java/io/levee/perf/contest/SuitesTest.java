@@ -30,6 +30,16 @@ class SuitesTest {
   }
 
   @Test
+  void theHeadlineSuiteTakesAtMostTwelveMinutes() throws IOException {
+    Duration all = Duration.ZERO;
+    for (String name : Suites.all().get("headline")) {
+      all = all.plus(Workload.named(name).duration());
+    }
+
+    assertThat(all).isLessThanOrEqualTo(Duration.ofMinutes(12));
+  }
+
+  @Test
   void theGoalsFitIntoWhatSomebodyWaitsFor() throws IOException {
     Duration all = Duration.ZERO;
     for (String name : Suites.all().get("goals")) {
