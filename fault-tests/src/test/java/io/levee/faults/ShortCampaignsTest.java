@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -50,16 +51,25 @@ class ShortCampaignsTest {
   }
 
   @Test
+  void aFewKillsAndDamagedFiles() throws InterruptedException {
+    assertGood("kill=2");
+    assertGood("damage=8");
+  }
+
+  @Test
+  @Tag("slow")
   void kills() throws InterruptedException {
     assertGood("kill=10");
   }
 
   @Test
+  @Tag("slow")
   void damage() throws InterruptedException {
     assertGood("damage=80");
   }
 
   @Test
+  @Tag("slow")
   void ioErrors() throws InterruptedException {
     try {
       new IoErrorCampaign().checkPrerequisites();

@@ -13,15 +13,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Contests run as a user starts them; that they tell their figures, not what these are. */
 class ContestsTest {
 
+  /** These tests check what is reported, not speed, so the peers' JVMs should start quickly. */
+  static final String SMALL_JVM =
+      "--jvm=-Xms128m -Xmx128m -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+
   @TempDir private Path directory;
 
   @Test
+  @Tag("slow")
   void theSmokeRunEndsWithItsThreeRatios() throws IOException {
     String printed = run("run", "smoke", "--rounds=1", "--seconds=0.1", "--warm-up=0.1");
 
@@ -65,12 +71,13 @@ class ContestsTest {
   }
 
   @Test
+  @Tag("slow")
   void aBrokerThatIsKilledAtWorkHasAMessageForItsNextStart() throws IOException {
     Path workload =
         Files.writeString(
             directory.resolve("kills.json"),
             """
-            {"title": "own", "rounds": 1, "seconds": 0.9, "warmUpSeconds": 0, "restSeconds": 0,
+            {"title": "own", "rounds": 1, "seconds": 0.4, "warmUpSeconds": 0, "restSeconds": 0,
              "trials": [{"name": "killed", "work": "restarts", "between": "killed-at-work",
                          "contestants": ["levee"], "settings": {"waiting": [1], "bytes": [10]}}]}
             """);
@@ -102,6 +109,21 @@ class ContestsTest {
             """
                 .formatted(contestant, contestant))
         .toString();
+  }
+
+  @Test
+  void aReportIsWrittenAsHtmlAndMarkdownAndAsCompactResults() throws IOException {
+    Path results = directory.resolve("results");
+    Path html = directory.resolve("report.html");
+    Path markdown = directory.resolve("report.md");
+    Path compact = directory.resolve("compact");
+    run("run", workload("own", "raw-log"), "--results=" + results);
+
+    run("report", results.toString(), "--html=" + html, "--markdown=" + markdown, "--keep=" + compact);
+
+    assertThat(html).content().contains("<canvas", "p99 latency (ms)", "Plain file");
+    assertThat(markdown).content().contains("| p99 latency (ms)", "| seconds per round");
+    assertThat(run("report", compact.toString())).contains("| p99 latency (ms)", "Plain file");
   }
 
   @Test
@@ -155,6 +177,7 @@ class ContestsTest {
       return arguments;
     }
     List<String> more = new ArrayList<>(List.of(arguments));
+    more.add(SMALL_JVM);
     more.add("--dir=" + Path.of("target", "levee-perf"));
     if (more.stream().noneMatch(each -> each.startsWith("--results"))) {
       more.add("--results=" + directory);

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page of a run that was really made, opened by a real browser. */
+@Tag("slow")
 class ReportPageTest {
 
   private static final Pattern FOUND = Pattern.compile("<pre id=\"found\">(.*?)</pre>");
@@ -78,7 +80,7 @@ class ReportPageTest {
     Path kept = directory.resolve("kept");
     String results = "--results=" + kept;
     String stores = "--dir=" + Path.of("target", "levee-perf");
-    assertThat(Main.run("run", workload.toString(), results, stores)).isZero();
+    assertThat(Main.run("run", workload.toString(), results, stores, ContestsTest.SMALL_JVM)).isZero();
     assertThat(Main.run("report", kept.toString(), "--html=" + page)).isZero();
     try (InputStream probe = getClass().getResourceAsStream("/page-probe.js")) {
       String script = new String(probe.readAllBytes(), StandardCharsets.UTF_8);

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,23 @@ class WorkloadsTest {
   @TempDir private Path directory;
 
   @TestFactory
+  List<DynamicTest> everyKindOfWorkRuns() throws IOException {
+    Map<String, DynamicTest> tests = new LinkedHashMap<>();
+    for (String name : Workload.names()) {
+      for (Trial trial : Workload.named(name).trials()) {
+        Path place = directory.resolve(trial.work());
+        String contestant = trial.contestants().get(0);
+        tests.putIfAbsent(
+            trial.work(),
+            dynamicTest(trial.work(), () -> work(trial, contestant, place, smallest(trial))));
+      }
+    }
+    assertThat(tests.keySet()).hasSameElementsAs(Works.names());
+    return List.copyOf(tests.values());
+  }
+
+  @TestFactory
+  @Tag("slow")
   List<DynamicTest> everyContestantOfEveryWorkloadWorks() throws IOException {
     List<DynamicTest> tests = new ArrayList<>();
     Set<List<Object>> seen = new HashSet<>();
@@ -39,7 +57,9 @@ class WorkloadsTest {
         for (String contestant : trial.present()) {
           String title = name + " " + trial.name() + " " + contestant;
           Setting setting = smallest(trial);
-          if (seen.add(List.of(trial.work(), trial.between(), contestant, setting))) {
+          // This test closes the peer for every kind of restart.
+          boolean reopens = trial.between() != Trial.Between.NOTHING;
+          if (seen.add(List.of(trial.work(), reopens, contestant, setting))) {
             Path place = directory.resolve(title);
             tests.add(dynamicTest(title, () -> work(trial, contestant, place, setting)));
           }
