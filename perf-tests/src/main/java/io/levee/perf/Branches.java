@@ -29,14 +29,19 @@ import picocli.CommandLine.Option;
  * hold one that is stored. In a process of its own, for a page that a collection of garbage falls
  * into takes as long as that does, and a large heap makes it long.
  */
-@Command(name = "branches", description = "Measures opening a store with many in-doubt XA branches, and listing them.")
+@Command(
+    name = "branches",
+    description = "Measures opening a store with many in-doubt XA branches, and listing them.")
 final class Branches extends Scenario {
 
   private static final Destination QUEUE = Destination.queue("orders");
   private static final double OPENS_WITHIN_MILLIS = 10_000;
   private static final double PAGE_WITHIN_MILLIS = 100;
 
-  @Option(names = "--branches", description = "Number of in-doubt branches.", defaultValue = "100000")
+  @Option(
+      names = "--branches",
+      description = "Number of in-doubt branches.",
+      defaultValue = "100000")
   private int branches;
 
   @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
@@ -45,7 +50,10 @@ final class Branches extends Scenario {
   @Option(names = "--page", description = "Branches per page.", defaultValue = "1000")
   private int page;
 
-  @Option(names = "--threads", description = "Threads that prepare the branches.", defaultValue = "64")
+  @Option(
+      names = "--threads",
+      description = "Threads that prepare the branches.",
+      defaultValue = "64")
   private int threads;
 
   @Option(names = "--rounds", description = "Times that each store is opened.", defaultValue = "7")

@@ -27,7 +27,10 @@ final class DurableSubscriptions extends Scenario {
   private static final double HEAP_BYTES_EACH = 1024;
   private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
 
-  @Option(names = "--subscriptions", description = "Number of subscriptions.", defaultValue = "1000")
+  @Option(
+      names = "--subscriptions",
+      description = "Number of subscriptions.",
+      defaultValue = "1000")
   private int subscriptions;
 
   @Option(names = "--messages", description = "Messages per round.", defaultValue = "10000")

@@ -24,7 +24,10 @@ final class HeadLatency extends Scenario {
   private static final Destination QUEUE = Destination.queue("orders");
   private static final double MUST_BE_WITHIN_MILLIS = 1;
 
-  @Option(names = "--pairs", description = "Messages sent and acknowledged.", defaultValue = "1000000")
+  @Option(
+      names = "--pairs",
+      description = "Messages sent and acknowledged.",
+      defaultValue = "1000000")
   private long pairs;
 
   @Option(names = "--depth", description = "Queue depth.", defaultValue = "100")
@@ -39,7 +42,8 @@ final class HeadLatency extends Scenario {
   @Override
   void measure(Workplace workplace, Report report) throws Exception {
     Path directory = workplace.fresh("store");
-    report.line("Head read latency after %,d sends and acknowledgements at queue depth %d:", pairs, depth);
+    report.line(
+        "Head read latency after %,d sends and acknowledgements at queue depth %d:", pairs, depth);
     try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
       tell(report, "head_during", work(store));
       Histogram after = readHead(store);

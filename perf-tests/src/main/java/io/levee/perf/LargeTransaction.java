@@ -28,7 +28,9 @@ import picocli.CommandLine.Option;
  * until the commit. The figure is an upper bound for the store: it includes the broker's message
  * objects and the client. The live heap is sampled by full collections, so times mean nothing here.
  */
-@Command(name = "large-transaction", description = "Measures the extra heap that one large JMS transaction needs.")
+@Command(
+    name = "large-transaction",
+    description = "Measures the extra heap that one large JMS transaction needs.")
 final class LargeTransaction extends Scenario {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");

@@ -34,7 +34,10 @@ final class Reclaim extends Scenario {
   @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
-  @Option(names = "--keep-one-in", description = "Leaves one message in this many unconsumed.", defaultValue = "1000")
+  @Option(
+      names = "--keep-one-in",
+      description = "Leaves one message in this many unconsumed.",
+      defaultValue = "1000")
   private int keepOneIn;
 
   @Option(names = "--depth", description = "Queue depth while sending.", defaultValue = "1000")
@@ -42,11 +45,13 @@ final class Reclaim extends Scenario {
 
   @Option(
       names = "--reopen",
-      description =
-          "Reclaims space only after the store is reopened, as after a crash.")
+      description = "Reclaims space only after the store is reopened, as after a crash.")
   private boolean reopen;
 
-  @Option(names = "--within", description = "Seconds allowed for reclaiming the space.", defaultValue = "60")
+  @Option(
+      names = "--within",
+      description = "Seconds allowed for reclaiming the space.",
+      defaultValue = "60")
   private int withinSeconds;
 
   @Override

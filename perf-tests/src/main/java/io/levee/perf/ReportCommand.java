@@ -35,10 +35,7 @@ final class ReportCommand implements Callable<Integer> {
       defaultValue = "target/levee-perf/results")
   private List<Path> files;
 
-  @Option(
-      names = "--html",
-      paramLabel = "FILE",
-      description = "Writes a self-contained HTML page.")
+  @Option(names = "--html", paramLabel = "FILE", description = "Writes a self-contained HTML page.")
   private Optional<Path> html = Optional.empty();
 
   @Option(names = "--markdown", paramLabel = "FILE", description = "Writes the Markdown tables.")

@@ -43,10 +43,16 @@ final class TopicLogs extends Scenario {
   @Option(names = "--rounds", description = "Number of rounds.", defaultValue = "5")
   private int rounds;
 
-  @Option(names = "--backlog", description = "Messages in the large log topic.", defaultValue = "10000000")
+  @Option(
+      names = "--backlog",
+      description = "Messages in the large log topic.",
+      defaultValue = "10000000")
   private int backlog;
 
-  @Option(names = "--operations", description = "Timed operations per round.", defaultValue = "20000")
+  @Option(
+      names = "--operations",
+      description = "Timed operations per round.",
+      defaultValue = "20000")
   private int operations;
 
   @Override

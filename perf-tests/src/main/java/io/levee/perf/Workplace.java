@@ -21,7 +21,10 @@ final class Workplace implements AutoCloseable {
     String kind = Files.getFileStore(parent).type();
     if (kind.equals("tmpfs") || kind.equals("ramfs")) {
       throw new IOException(
-          parent.toAbsolutePath() + " is in memory (" + kind + "); set --dir to a directory on a disk");
+          parent.toAbsolutePath()
+              + " is in memory ("
+              + kind
+              + "); set --dir to a directory on a disk");
     }
     return new Workplace(Files.createTempDirectory(parent, "run-"));
   }

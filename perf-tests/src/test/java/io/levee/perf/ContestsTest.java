@@ -119,7 +119,12 @@ class ContestsTest {
     Path compact = directory.resolve("compact");
     run("run", workload("own", "raw-log"), "--results=" + results);
 
-    run("report", results.toString(), "--html=" + html, "--markdown=" + markdown, "--keep=" + compact);
+    run(
+        "report",
+        results.toString(),
+        "--html=" + html,
+        "--markdown=" + markdown,
+        "--keep=" + compact);
 
     assertThat(html).content().contains("<canvas", "p99 latency (ms)", "Plain file");
     assertThat(markdown).content().contains("| p99 latency (ms)", "| seconds per round");
@@ -140,7 +145,8 @@ class ContestsTest {
   @Test
   void theListNamesEveryWorkload() {
     assertThat(run("list"))
-        .contains("smoke", "store: levee, kahadb, levee-store, raw-log", "goals                suite of");
+        .contains(
+            "smoke", "store: levee, kahadb, levee-store, raw-log", "goals                suite of");
   }
 
   private String run(String... arguments) {

@@ -30,7 +30,10 @@ class PerformanceDocumentTest {
     assertThat(commands).isNotEmpty();
     for (String command : commands) {
       ParseResult parsed =
-          new CommandLine(new Main()).parseArgs(command.strip().split(" +", -1)).subcommand();
+          new CommandLine(Main.class)
+              .setCaseInsensitiveEnumValuesAllowed(true)
+              .parseArgs(command.strip().split(" +", -1))
+              .subcommand();
       assertThat(parsed).as(command).isNotNull();
       if (parsed.commandSpec().name().equals("run")) {
         List<String> names = parsed.matchedPositionalValue(0, List.of());

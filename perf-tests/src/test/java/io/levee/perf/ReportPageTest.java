@@ -80,7 +80,8 @@ class ReportPageTest {
     Path kept = directory.resolve("kept");
     String results = "--results=" + kept;
     String stores = "--dir=" + Path.of("target", "levee-perf");
-    assertThat(Main.run("run", workload.toString(), results, stores, ContestsTest.SMALL_JVM)).isZero();
+    assertThat(Main.run("run", workload.toString(), results, stores, ContestsTest.SMALL_JVM))
+        .isZero();
     assertThat(Main.run("report", kept.toString(), "--html=" + page)).isZero();
     try (InputStream probe = getClass().getResourceAsStream("/page-probe.js")) {
       String script = new String(probe.readAllBytes(), StandardCharsets.UTF_8);

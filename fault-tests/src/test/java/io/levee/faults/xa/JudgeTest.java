@@ -127,7 +127,10 @@ class JudgeTest {
   @Test
   void anOutcomeOtherThanTheOneThatWasToldIsSeen() throws Exception {
     tell(Word.COMMITTED, 2);
-    assertThat(Judge.faults(plan)).singleElement().asString().startsWith("order 2, client saw COMMITTED");
+    assertThat(Judge.faults(plan))
+        .singleElement()
+        .asString()
+        .startsWith("order 2, client saw COMMITTED");
   }
 
   @Test

@@ -53,7 +53,7 @@ public record Workload(
     if (rounds < 1 || seconds <= 0 || trials.isEmpty()) {
       throw new IllegalArgumentException(
           ("a workload needs at least one trial and one round longer than 0 s; found %d trials"
- + " and %d rounds of %s s")
+                  + " and %d rounds of %s s")
               .formatted(trials.size(), rounds, seconds));
     }
   }

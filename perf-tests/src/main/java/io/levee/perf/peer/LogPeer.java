@@ -32,7 +32,8 @@ public interface LogPeer extends AutoCloseable {
    * @throws UnsupportedOperationException when the log has no groups
    */
   default GroupMember member() {
-    throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support consumer groups");
+    throw new UnsupportedOperationException(
+        getClass().getSimpleName() + " does not support consumer groups");
   }
 
   /** Stops it. */

@@ -20,7 +20,8 @@ public interface StorePeer extends AutoCloseable {
    * @throws UnsupportedOperationException when it is only measured with producers
    */
   default Backlog backlog(long messages) {
-    throw new UnsupportedOperationException(getClass().getSimpleName() + " does not support backlog workloads");
+    throw new UnsupportedOperationException(
+        getClass().getSimpleName() + " does not support backlog workloads");
   }
 
   /** What it tells of itself since the last call, by name; empty when it tells nothing. */

@@ -111,7 +111,10 @@ public final class Comparison {
         Stream.concat(then.keySet().stream(), now.keySet().stream())
             .distinct()
             .filter(name -> !Objects.equals(then.get(name), now.get(name)))
-            .map(name -> List.of(Words.fact(name), then.getOrDefault(name, ""), now.getOrDefault(name, "")))
+            .map(
+                name ->
+                    List.of(
+                        Words.fact(name), then.getOrDefault(name, ""), now.getOrDefault(name, "")))
             .toList());
   }
 

@@ -28,7 +28,7 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   "levee",
                   "Levee",
                   "Levee as ActiveMQ uses it, with concurrent store and dispatch: a message that is"
- + " acknowledged before its commit is not written",
+                      + " acknowledged before its commit is not written",
                   0,
                   false),
               new Contestant(
@@ -87,16 +87,11 @@ record Contestant(String name, String title, String about, int colour, boolean d
               new Contestant(
                   "jdbc-h2",
                   "H2 database",
-                  "ActiveMQ's JDBC store on H2, without fsync: a power"
-                      + " cut loses messages",
+                  "ActiveMQ's JDBC store on H2, without fsync: a power" + " cut loses messages",
                   7,
                   true),
               new Contestant(
-                  "jdbc-postgresql",
-                  "PostgreSQL",
-                  "ActiveMQ's JDBC store on PostgreSQL",
-                  6,
-                  true),
+                  "jdbc-postgresql", "PostgreSQL", "ActiveMQ's JDBC store on PostgreSQL", 6, true),
               new Contestant(
                   "artemis",
                   "Artemis",
@@ -104,16 +99,21 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   5,
                   false),
               new Contestant(
-                  "qpid",
-                  "Qpid Broker-J",
-                  "the Qpid broker with its Berkeley DB store",
-                  4,
+                  "qpid", "Qpid Broker-J", "the Qpid broker with its Berkeley DB store", 4, true),
+              new Contestant(
+                  "levee-packed",
+                  "Levee batched",
+                  "a log topic, 100 messages per commit",
+                  0,
+                  false),
+              new Contestant(
+                  "levee-single",
+                  "Levee unbatched",
+                  "a log topic, one message per commit",
+                  5,
                   true),
               new Contestant(
-                  "levee-packed", "Levee batched", "a log topic, 100 messages per commit", 0, false),
-              new Contestant(
-                  "levee-single", "Levee unbatched", "a log topic, one message per commit", 5, true),
-              new Contestant("chronicle", "Chronicle Queue", "a log in memory-mapped files", 4, true),
+                  "chronicle", "Chronicle Queue", "a log in memory-mapped files", 4, true),
               new Contestant(
                   "memory",
                   "Memory only",

@@ -57,9 +57,6 @@ final class Stalls {
     found.stream().limit(SHOWN).forEach(each -> rows.add(each.row()));
     String most = found.size() > SHOWN ? "; the longest " + SHOWN : "";
     return Optional.of(
-        new Grid(
-            "Stalls longer than 100 ms (%d)%s".formatted(found.size(), most),
-            rows,
-            true));
+        new Grid("Stalls longer than 100 ms (%d)%s".formatted(found.size(), most), rows, true));
   }
 }

@@ -64,7 +64,8 @@ final class Logs implements Work {
       begin = System.nanoTime();
       long read = log.replay();
       if (read != messages) {
-        throw new IllegalStateException("replayed %d messages, expected %d".formatted(read, messages));
+        throw new IllegalStateException(
+            "replayed %d messages, expected %d".formatted(read, messages));
       }
     }
     return (System.nanoTime() - begin) / 1e9;

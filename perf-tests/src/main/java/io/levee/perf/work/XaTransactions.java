@@ -69,7 +69,8 @@ final class XaTransactions extends BrokerWork {
         transaction.enlistResource(new VotingResource());
         transaction.enlistResource(session.getXAResource());
         if (hasSent && consumer.receive(WAIT_MILLIS) == null) {
-          throw new IllegalStateException("timed out receiving the message of the last transaction");
+          throw new IllegalStateException(
+              "timed out receiving the message of the last transaction");
         }
         sender.send();
         hasSent = true;

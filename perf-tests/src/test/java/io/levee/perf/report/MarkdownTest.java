@@ -31,7 +31,9 @@ class MarkdownTest {
 
   @Test
   void onlyAGoalThatDoesNotHoldIsExplained() {
-    assertThat(markdown).containsOnlyOnce("Not met: ").containsOnlyOnce("1 KiB messages. The disk is slow.");
+    assertThat(markdown)
+        .containsOnlyOnce("Not met: ")
+        .containsOnlyOnce("1 KiB messages. The disk is slow.");
   }
 
   @Test
