@@ -219,7 +219,7 @@ final class DamagedMessageTest {
     assertThat(broker.isStarted()).isTrue();
     assertThat(handler.failures()).isEmpty();
     assertThat(log.lines())
-        .filteredOn(line -> line.contains("cannot be read and is passed over. It stays"))
+        .filteredOn(line -> line.matches(".* Skipping .*unreadable .*It remains in the store.*"))
         .hasSize(1);
 
     // Now nothing but the damage is left, where every reader begins. LevelDB may have merged the

@@ -59,7 +59,7 @@ final class RunningFaultsTest extends FaultCase {
     takeTheDiskAway();
     assertThatThrownBy(() -> send("not confirmed")).isInstanceOf(JMSException.class);
     await().atMost(Duration.ofSeconds(30)).until(broker::isStopped);
-    assertThat(log.has("The store stops: ")).isTrue();
+    assertThat(log.has("The store has stopped: ")).isTrue();
     assertThat(log.has("The store has failed (STORE_FAILED). See the log, then restart")).isTrue();
 
     stop();

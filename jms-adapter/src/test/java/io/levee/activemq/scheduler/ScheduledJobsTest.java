@@ -206,7 +206,9 @@ final class ScheduledJobsTest {
 
       await().until(() -> scheduler.getAllJobs().isEmpty());
       assertThat(fired).containsExactly("poison", "good", "poison", "poison");
-      assertThat(log.lines()).filteredOn(line -> line.contains("job poison is")).hasSize(1);
+      assertThat(log.lines())
+          .filteredOn(line -> line.contains("scheduled job poison, will retry"))
+          .hasSize(1);
       assertThat(orders.getMessageCount()).isOne();
       jobs.stop();
     }

@@ -115,7 +115,7 @@ final class XaBrokerTest extends XaBrokerCase {
     assertThat(codeOf(() -> resource.forget(xid(2)))).isEqualTo(XAException.XAER_NOTA);
     assertThatThrownBy(() -> manage("forgetBranch", 1))
         .hasRootCauseMessage(
-            "BRANCH_IN_DOUBT: the branch 7:01:01 is prepared and nobody has ended it. Commit it or"
+            "BRANCH_IN_DOUBT: Cannot forget XA branch 7:01:01: it is still in doubt. Commit it or"
                 + " roll it back.");
     resource.commit(xid(1), false);
     assertThat(drain()).containsExactly("first");

@@ -344,7 +344,7 @@ final class XaContractTest {
     transactions.prepare(xid(1));
     assertThatThrownBy(() -> started.adapter().deleteAllMessages())
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("BRANCH_IN_DOUBT: queue://orders");
+        .hasMessageContaining("BRANCH_IN_DOUBT: Cannot remove or purge queue://orders");
     assertThat(other.getMessageCount()).isZero();
     assertThat(next(queue, 10)).containsExactly(2L);
   }
