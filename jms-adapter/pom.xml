@@ -21,7 +21,7 @@
     <!-- ActiveMQ's JUnit 3 and 4 suites cannot carry the tag "slow". The profile ci runs these. -->
     <levee.ci.tests>**/*RecoveryOnLeveeTest.java,**/QueueTransactionOnLeveeTest.java,**/XaCompletionOnLeveeTest.java,**/JobTransactionOnLeveeTest.java,**/JobManagementByJmxOnLeveeTest.java,**/JobSchedulerShutdownOnLeveeTest.java,**/PListOnLeveeTest.java,**/StoreSizeStatisticsOnLeveeTest.java</levee.ci.tests>
     <levee.newer.tests>none</levee.newer.tests>
-    <levee.test.forks>2</levee.test.forks>
+    <levee.test.forks>3</levee.test.forks>
   </properties>
 
   <dependencies>
@@ -233,6 +233,7 @@
               <target>
                 <mkdir dir="${project.build.directory}/fork-1/activemq-data" />
                 <mkdir dir="${project.build.directory}/fork-2/activemq-data" />
+                <mkdir dir="${project.build.directory}/fork-3/activemq-data" />
               </target>
             </configuration>
           </execution>
@@ -299,6 +300,8 @@
       <id>ci</id>
       <properties>
         <levee.ci.tests>none</levee.ci.tests>
+        <!-- The slow tests start brokers in further JVMs. -->
+        <levee.test.forks>2</levee.test.forks>
       </properties>
     </profile>
     <profile>
@@ -317,6 +320,7 @@
       <properties>
         <levee.ci.tests>none</levee.ci.tests>
         <levee.test.excludedTags />
+        <levee.test.forks>2</levee.test.forks>
         <!-- They are about what only newer versions have. -->
         <levee.newer.tests>**/RangeRecoveryTest.java,**/OldestActiveMqTest.java,**/LoggedTopicRefusalTest.java</levee.newer.tests>
       </properties>

@@ -296,6 +296,7 @@ final class StoreCopyTest extends FaultCase {
 
   /** KahaDB keeps to the version of OpenWire with which it began, and the broker to that. */
   @Test
+  @Tag("slow")
   void whatAnOldBrokerHasScheduledIsReadAlsoWithoutItsStore() throws Exception {
     oldOpenWire = true;
     BrokerService former = startFormer(kahaDb());

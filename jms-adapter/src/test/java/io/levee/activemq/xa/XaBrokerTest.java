@@ -11,6 +11,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
@@ -255,6 +256,7 @@ final class XaBrokerTest extends XaBrokerCase {
 
   @Test
   void anOperatorAndAManagerWhoEndABranchAtOnceAgree() throws Exception {
+    List<String> committed = new ArrayList<>();
     for (int number = 1; number <= 20; number++) {
       int current = number;
       prepareSend(current, "m" + current);
@@ -265,12 +267,12 @@ final class XaBrokerTest extends XaBrokerCase {
       if (operator.get()) {
         assertThat(((XAException) refused).errorCode).isEqualTo(XAException.XA_HEURRB);
         resource.forget(xid(current));
-        assertThat(drain()).isEmpty();
       } else {
         assertThat(refused).isNull();
-        assertThat(drain()).containsExactly("m" + current);
+        committed.add("m" + current);
       }
     }
+    assertThat(drain()).isEqualTo(committed);
     assertThat(listed()).isEmpty();
   }
 
