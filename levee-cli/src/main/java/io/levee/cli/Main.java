@@ -1,5 +1,16 @@
 package io.levee.cli;
 
+import io.levee.cli.admin.CheckCommand;
+import io.levee.cli.admin.ShellCommand;
+import io.levee.cli.admin.StatsCommand;
+import io.levee.cli.broker.BrokerCommand;
+import io.levee.cli.client.ReceiveCommand;
+import io.levee.cli.client.SendCommand;
+import io.levee.cli.console.BrokenOff;
+import io.levee.cli.console.ErrorLine;
+import io.levee.cli.console.Exit;
+import io.levee.cli.demo.DemoCommand;
+import io.levee.cli.xa.XaCommand;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +52,7 @@ import picocli.CommandLine.Spec;
       "Exit status: 0 done, 1 done with a bad result (damage, a loss, too few messages, a broker",
       "that went away in the middle), 2 wrong command line, 3 could not be done."
     })
-final class Main implements Callable<Integer> {
+public final class Main implements Callable<Integer> {
 
   /** What {@code simplelogger.properties} switches off. */
   private static final List<String> SILENCED =

@@ -1,7 +1,10 @@
 /**
- * The {@code levee} command: it runs a broker on a Levee store and looks into a store on disk.
+ * The entry point of the {@code levee} command. The subcommands are in the subpackages.
  *
- * <p>It reads arguments, calls the other modules and prints. Nothing else may depend on it, and it
- * holds no rule of the store.
+ * <p>The command parses arguments, calls the other modules and prints. It holds no rule of the
+ * store, and no other module may depend on it.
  */
+@Internal
 package io.levee.cli;
+
+import io.levee.store.Internal;

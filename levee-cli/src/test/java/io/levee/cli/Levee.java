@@ -5,7 +5,7 @@ import java.io.StringWriter;
 import java.util.List;
 
 /** Runs the command in this process and keeps what it prints. */
-final class Levee {
+public final class Levee {
 
   /**
    * What a run printed and ended with.
@@ -14,20 +14,20 @@ final class Levee {
    * @param out the lines on the standard output
    * @param err the lines on the standard error
    */
-  record Result(int status, List<String> out, List<String> err) {
+  public record Result(int status, List<String> out, List<String> err) {
 
-    String text() {
+    public String text() {
       return String.join("\n", out);
     }
 
-    String lastLine() {
+    public String lastLine() {
       return out.get(out.size() - 1);
     }
   }
 
   private Levee() {}
 
-  static Result run(Object... args) {
+  public static Result run(Object... args) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     String[] texts = List.of(args).stream().map(String::valueOf).toArray(String[]::new);

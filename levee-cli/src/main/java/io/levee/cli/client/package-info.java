@@ -1,0 +1,5 @@
+/** {@code levee send} and {@code levee receive}: JMS clients of a running broker. */
+@Internal
+package io.levee.cli.client;
+
+import io.levee.store.Internal;
