@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
 /** The {@code levee} command: reads the command line and runs one of its subcommands. */
 @Command(
     name = "levee",
-    description = "Runs a broker on a Levee store, tries it out, and looks into a store.",
+    description = "Runs an ActiveMQ broker on a Levee store, and inspects stores on disk.",
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
     subcommands = {
@@ -47,10 +47,14 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Measurements are a program of their own: levee perf --help.",
+      "For benchmarks, run 'levee perf --help'.",
       "",
-      "Exit status: 0 done, 1 done with a bad result (damage, a loss, too few messages, a broker",
-      "that went away in the middle), 2 wrong command line, 3 could not be done."
+      "Exit status:",
+      "  0  success",
+      "  1  a problem was found (corruption, lost or missing messages),",
+      "     or the command failed after doing part of its work",
+      "  2  invalid command line",
+      "  3  the command could not run"
     })
 public final class Main implements Callable<Integer> {
 
@@ -63,7 +67,7 @@ public final class Main implements Callable<Integer> {
   @Option(
       names = "--verbose",
       scope = ScopeType.INHERIT,
-      description = "Show what the broker and the store log, and stack traces of errors.")
+      description = "Print INFO logs of the broker and the store, and stack traces.")
   private boolean verbose;
 
   @Spec private CommandSpec spec;
@@ -92,7 +96,8 @@ public final class Main implements Callable<Integer> {
     try {
       return command.getAsInt();
     } catch (OutOfMemoryError e) {
-      err.println("levee: there is too little memory; set LEVEE_JAVA_OPTS=-Xmx4g, or more");
+      err.println(
+          "levee: Out of memory. Raise the heap limit, for example LEVEE_JAVA_OPTS=-Xmx4g.");
       return Exit.FAILED;
     } catch (Error e) {
       err.println("levee: " + e);
@@ -136,7 +141,8 @@ public final class Main implements Callable<Integer> {
   private static int explain(ParameterException e, String[] args) {
     CommandLine command = e.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    command.getErr().printf("%s: %s (%s --help shows the options)%n", name, firstLine(e), name);
+    String problem = firstLine(e).replaceFirst("\\.$", "");
+    command.getErr().printf("%s: %s. Run '%s --help' for usage.%n", name, problem, name);
     return Exit.USAGE;
   }
 

@@ -33,7 +33,7 @@ final class WrongInputTest {
   @MethodSource
   void aWrongCommandLineIsRefusedWithAHint(String line, String said) {
     Levee.Result result = Levee.run((Object[]) line.split(" "));
-    assertOneLine(result, Exit.USAGE, said, "--help shows the options");
+    assertOneLine(result, Exit.USAGE, said, "--help' for usage.");
   }
 
   static Stream<Object[]> aWrongCommandLineIsRefusedWithAHint() {
@@ -41,10 +41,10 @@ final class WrongInputTest {
         new Object[] {"send --queue q --cuont 3", "Unknown option"},
         new Object[] {"send", "--queue"},
         new Object[] {"send --queue q --topic t", "mutually exclusive"},
-        new Object[] {"send --queue q --count 0", "'0' is not a number from 1 on"},
+        new Object[] {"send --queue q --count 0", "'0' is not an integer between 1 and"},
         new Object[] {"send --queue q --size big", "'big' is not a size"},
-        new Object[] {"send --queue q --size 3gb", "a body has at most"},
-        new Object[] {"broker --port 70000", "a port is from 0 to 65535"},
+        new Object[] {"send --queue q --size 3gb", "'3gb' exceeds the maximum body size"},
+        new Object[] {"broker --port 70000", "--port must be between 0 and 65535"},
         new Object[] {"broker --disk-reserve much", "'much' is not a size"},
         new Object[] {"broker --memory-limit 0", "'--memory-limit'"},
         new Object[] {"broker --store-limit 0kb", "'0kb' is too small"},
@@ -52,14 +52,14 @@ final class WrongInputTest {
         new Object[] {"receive --topic=", "'--topic'"},
         new Object[] {"receive --topic t --subscription=", "'--subscription'"},
         new Object[] {"receive --queue q --ack never", "never"},
-        new Object[] {"receive --queue q --subscription s", "--subscription goes with --topic"},
+        new Object[] {"receive --queue q --subscription s", "--subscription requires --topic"},
         new Object[] {"receive --topic t --subscription s --consumers 2", "one consumer"},
-        new Object[] {"demo --kills -1", "'-1' is not a number from 0 on"},
+        new Object[] {"demo --kills -1", "'-1' is not an integer between 0 and"},
         new Object[] {"xa list --jsn", "Unknown option"},
         new Object[] {"xa lst", "Unmatched argument"},
         new Object[] {"xa show d", "'ID'"},
         new Object[] {"xa forget", "'DIR'"},
-        new Object[] {"xa commit d --al --yes", "not --al"},
+        new Object[] {"xa commit d --al --yes", "Invalid XA branch id --al"},
         new Object[] {"stast", "Unmatched argument"});
   }
 

@@ -16,12 +16,15 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "check",
-    description = "Checks every record of a store that no broker has open; repairs nothing.",
+    description = "Verifies every record of a store that is not in use. Changes nothing.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Exit status: 0 the store is sound, 1 it is damaged, 2 wrong command line,",
-      "3 it could not be checked."
+      "Exit status:",
+      "  0  no faults found",
+      "  1  the store is damaged",
+      "  2  invalid command line",
+      "  3  the store could not be checked"
     })
 public final class CheckCommand implements Callable<Integer> {
 
@@ -29,7 +32,7 @@ public final class CheckCommand implements Callable<Integer> {
       paramLabel = "DIR",
       arity = "0..1",
       defaultValue = "levee-data",
-      description = "The directory of the broker or of the store (default: ${DEFAULT-VALUE}).")
+      description = "Broker data directory or store directory (default: ${DEFAULT-VALUE}).")
   private Path directory;
 
   @Spec private CommandSpec spec;

@@ -21,30 +21,33 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "shell",
-    description = "Runs statements on the topics and collections of a store that nobody has open.",
+    description =
+        "Runs statements on the log topics and collections of a store that is not in use.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Reads a script from the standard input, or asks for statements at a terminal. Each answer is"
-          + " a",
-      "line of JSON. A store is made where the directory is missing or empty.",
+      "Reads a script from standard input, or prompts for statements at a terminal.",
+      "Each result is one line of JSON. Creates a store if DIR is missing or empty.",
       "",
-      "Exit status: 0 every statement was answered, 1 one was refused, 2 wrong command line,",
-      "3 the store could not be opened."
+      "Exit status:",
+      "  0  every statement succeeded",
+      "  1  a statement failed",
+      "  2  invalid command line",
+      "  3  the store could not be opened"
     })
 public final class ShellCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
-      description = "The directory of the store, or of a broker that is not running.")
+      description = "Store directory, or the data directory of a stopped broker.")
   private Path directory;
 
-  @Option(names = "--keep-going", description = "Go on after a statement that was refused.")
+  @Option(names = "--keep-going", description = "Continue after a statement fails.")
   private boolean keepGoing;
 
   @Option(
       names = "--anonymous",
-      description = "Do only what a topic declared PUBLIC lets anybody do.")
+      description = "Run as an anonymous client, which may only append to PUBLIC topics.")
   private boolean anonymous;
 
   @Spec private CommandSpec spec;

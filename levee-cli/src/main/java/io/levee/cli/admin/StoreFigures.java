@@ -95,7 +95,7 @@ public record StoreFigures(
         deadLetters(store, destination));
   }
 
-  private static String kind(Kind kind) {
+  static String kind(Kind kind) {
     return switch (kind) {
       case QUEUE -> "queue";
       case TOPIC -> "topic";

@@ -103,7 +103,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   static void requireRoom(long usableBytes) throws IOException {
     if (usableBytes < LOOKING_BYTES) {
       throw new IOException(
-          "%d bytes are free on the disk and %d are needed to look into a store; free some space"
+          "Cannot open the store: %d bytes are free and %d are needed. Free some disk space."
               .formatted(usableBytes, LOOKING_BYTES));
     }
   }

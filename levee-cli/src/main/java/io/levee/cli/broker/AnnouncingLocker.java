@@ -31,9 +31,9 @@ final class AnnouncingLocker extends SharedFileLocker {
     try {
       super.doStart();
     } catch (IOException locked) {
-      String why = "another broker has " + place;
+      String why = place + " is locked by another broker";
       if (whenLocked == null) {
-        throw new IOException(why, locked);
+        throw new IOException(why + ". Stop that broker, or omit --no-wait.", locked);
       }
       whenLocked.accept(why);
       // The file that could not be locked is still in place, and would pass for a locked one.

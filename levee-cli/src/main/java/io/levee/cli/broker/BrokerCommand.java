@@ -24,9 +24,13 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Ctrl-C and SIGTERM close the store in order; the exit status is then 130 or",
-      "143, that of the signal. 2 is a wrong command line, 3 a broker that did not",
-      "start or stopped by itself."
+      "Ctrl-C and SIGTERM shut the broker down cleanly.",
+      "",
+      "Exit status:",
+      "  130  stopped by Ctrl-C",
+      "  143  stopped by SIGTERM",
+      "  2    invalid command line",
+      "  3    the broker failed to start or stopped unexpectedly"
     })
 public final class BrokerCommand implements Callable<Integer> {
 
@@ -36,26 +40,26 @@ public final class BrokerCommand implements Callable<Integer> {
       names = "--directory",
       paramLabel = "DIR",
       defaultValue = "levee-data",
-      description = "Where the messages are kept (default: ${DEFAULT-VALUE}).")
+      description = "Data directory (default: ${DEFAULT-VALUE}).")
   private Path directory;
 
   @Option(
       names = "--host",
       defaultValue = "127.0.0.1",
-      description = "The address to listen on (default: ${DEFAULT-VALUE}, this machine only).")
+      description = "Address to listen on (default: ${DEFAULT-VALUE}, local clients only).")
   private String host;
 
   @Option(
       names = "--port",
       defaultValue = "61616",
-      description = "The port for OpenWire; 0 for a free one (default: ${DEFAULT-VALUE}).")
+      description = "OpenWire port; 0 picks a free port (default: ${DEFAULT-VALUE}).")
   private int port;
 
   @Option(
       names = "--memory-limit",
       paramLabel = "SIZE",
       converter = SizeConverter.NotZero.class,
-      description = "Memory for messages, such as 256mb (default: 60 %% of the heap).")
+      description = "Memory limit for messages, such as 256mb (default: 60%% of the heap).")
   private Long memoryLimitBytes;
 
   @Option(
@@ -63,7 +67,8 @@ public final class BrokerCommand implements Callable<Integer> {
       paramLabel = "SIZE",
       converter = SizeConverter.NotZero.class,
       description =
-          "Disk for the store: producers wait at it, 10 s at most (default: what is free).")
+          "Store size limit. At the limit, a send blocks for up to 10 s and then fails"
+              + " (default: the store's size plus free disk space, at most 100gb).")
   private Long storeLimitBytes;
 
   @Option(
@@ -72,22 +77,23 @@ public final class BrokerCommand implements Callable<Integer> {
       converter = SizeConverter.class,
       defaultValue = "512mb",
       description =
-          "Disk to leave free: at it sends are refused, acknowledgements are not"
+          "Disk space to keep free. Below it, sends fail but acknowledgements succeed"
               + " (default: ${DEFAULT-VALUE}).")
   private long diskReserveBytes;
 
-  @Option(names = "--jmx", description = "Register the broker's management beans.")
+  @Option(names = "--jmx", description = "Register the broker's JMX MBeans.")
   private boolean jmx;
 
   @Option(
       names = "--no-wait",
-      description = "Fail when another broker has the directory, instead of taking over from it.")
+      description =
+          "Fail if another broker has locked the directory, instead of waiting on standby.")
   private boolean noWait;
 
   @Option(
       names = "--stop-with-stdin",
       hidden = true,
-      description = "Stop when the standard input ends, so that a parent leaves no broker behind.")
+      description = "Stop when standard input closes, so the broker exits with its parent.")
   private boolean stopWithStdin;
 
   @Spec private CommandSpec spec;
@@ -98,7 +104,7 @@ public final class BrokerCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     requireSensible();
     PrintWriter out = spec.commandLine().getOut();
-    Consumer<String> whenLocked = reason -> out.println("levee broker waits as slave: " + reason);
+    Consumer<String> whenLocked = reason -> out.println("levee broker on standby: " + reason);
     StoreBroker broker = new StoreBroker(settings(), noWait ? null : whenLocked);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(broker), "levee-stop"));
     if (stopWithStdin) {
@@ -115,7 +121,7 @@ public final class BrokerCommand implements Callable<Integer> {
       }
     }
     if (stopping.compareAndSet(false, true)) {
-      throw new IOException("the broker stopped by itself; --verbose shows why");
+      throw new IOException("The broker stopped unexpectedly. Run with --verbose to see why.");
     }
     return Exit.DONE;
   }
@@ -123,7 +129,7 @@ public final class BrokerCommand implements Callable<Integer> {
   private void requireSensible() throws IOException {
     if (port < 0 || port > MAX_PORT) {
       throw new ParameterException(
-          spec.commandLine(), "a port is from 0 to " + MAX_PORT + ", not " + port);
+          spec.commandLine(), "--port must be between 0 and " + MAX_PORT + ", but is " + port);
     }
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new IOException(directory + " is not a directory");

@@ -73,7 +73,7 @@ final class StoreBroker {
     limit(broker.getSystemUsage());
     broker.start();
     if (!broker.waitUntilStarted()) {
-      throw new IOException("the broker did not start");
+      throw new IOException("The broker failed to start. Run with --verbose to see why.");
     }
   }
 

@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "receive",
     description = {
-      "Takes messages off a destination until none come any more, and shows how many.",
-      "What was in them is gone."
+      "Consumes messages from a queue or JMS topic and counts them.",
+      "The messages are acknowledged and their contents discarded."
     },
     mixinStandardHelpOptions = true)
 public final class ReceiveCommand implements Callable<Integer> {
@@ -43,20 +43,22 @@ public final class ReceiveCommand implements Callable<Integer> {
   @Option(
       names = "--count",
       converter = Counts.class,
-      description = "How many to receive; fewer are exit status 1 (default: all there are).")
+      description = "Number of messages to consume; exits with 1 if fewer arrive (default: all).")
   private Integer count;
 
   @Option(
       names = "--consumers",
       converter = Counts.class,
       defaultValue = "1",
-      description = "How many connections receive at the same time (default: ${DEFAULT-VALUE}).")
+      description = "Number of concurrent consumers (default: ${DEFAULT-VALUE}).")
   private int consumers;
 
   @Option(
       names = "--ack",
       defaultValue = "transacted",
-      description = "auto, individual, client or transacted (default: ${DEFAULT-VALUE}).")
+      description =
+          "Acknowledgement mode: auto, individual, client or transacted"
+              + " (default: ${DEFAULT-VALUE}).")
   private AckMode ack;
 
   @Option(
@@ -64,7 +66,8 @@ public final class ReceiveCommand implements Callable<Integer> {
       converter = Counts.class,
       defaultValue = "100",
       description =
-          "Messages in an acknowledgement of client or transacted (default: ${DEFAULT-VALUE}).")
+          "Messages per acknowledgement in client and transacted mode"
+              + " (default: ${DEFAULT-VALUE}).")
   private int batch;
 
   @Option(
@@ -72,14 +75,14 @@ public final class ReceiveCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       converter = Counts.class,
       defaultValue = "2",
-      description = "So long without a message is the end (default: ${DEFAULT-VALUE}).")
+      description = "Stop after this many seconds without a message (default: ${DEFAULT-VALUE}).")
   private int idleSeconds;
 
   @Option(
       names = "--subscription",
       paramLabel = "NAME",
       converter = NameConverter.class,
-      description = "Receive a topic as the durable subscription of this name.")
+      description = "Consume the topic through this durable subscription.")
   private String subscription;
 
   @Spec private CommandSpec spec;
@@ -119,11 +122,12 @@ public final class ReceiveCommand implements Callable<Integer> {
   private void requireSensible() {
     if (subscription != null && !target.destination().isTopic()) {
       throw new ParameterException(
-          spec.commandLine(), "--subscription goes with --topic, not with --queue");
+          spec.commandLine(), "--subscription requires --topic, not --queue");
     }
     if (subscription != null && consumers > 1) {
       throw new ParameterException(
-          spec.commandLine(), "a durable subscription has one consumer, not " + consumers);
+          spec.commandLine(),
+          "A durable subscription allows one consumer, but --consumers is " + consumers);
     }
   }
 

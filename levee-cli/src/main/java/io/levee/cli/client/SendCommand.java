@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "send",
-    description = "Sends messages to a broker and waits until each is confirmed.",
+    description = "Sends test messages to a broker and waits for its confirmations.",
     mixinStandardHelpOptions = true)
 public final class SendCommand implements Callable<Integer> {
 
@@ -34,31 +34,33 @@ public final class SendCommand implements Callable<Integer> {
       names = "--count",
       converter = Counts.class,
       defaultValue = "1000",
-      description = "How many in all (default: ${DEFAULT-VALUE}).")
+      description = "Total number of messages (default: ${DEFAULT-VALUE}).")
   private int count;
 
   @Option(
       names = "--size",
       converter = BodySizes.class,
       defaultValue = "1kb",
-      description = "The bytes of each body (default: ${DEFAULT-VALUE}).")
+      description = "Body size of each message (default: ${DEFAULT-VALUE}).")
   private int size;
 
   @Option(
       names = "--producers",
       converter = Counts.class,
       defaultValue = "1",
-      description = "How many connections send at the same time (default: ${DEFAULT-VALUE}).")
+      description = "Number of concurrent producers (default: ${DEFAULT-VALUE}).")
   private int producers;
 
   @Option(
       names = "--transacted",
       paramLabel = "N",
       converter = Counts.class,
-      description = "Commit after every N messages instead of confirming each.")
+      description = "Send in transactions of N messages.")
   private Integer transacted;
 
-  @Option(names = "--non-persistent", description = "Send messages that need not survive.")
+  @Option(
+      names = "--non-persistent",
+      description = "Send non-persistent messages, which a broker restart discards.")
   private boolean nonPersistent;
 
   @Spec private CommandSpec spec;

@@ -14,7 +14,7 @@ public final class Target {
   @Option(
       names = "--url",
       defaultValue = "tcp://127.0.0.1:61616",
-      description = "The broker (default: ${DEFAULT-VALUE}).")
+      description = "Broker URL (default: ${DEFAULT-VALUE}).")
   private String url;
 
   @ArgGroup(multiplicity = "1")
@@ -27,7 +27,7 @@ public final class Target {
         paramLabel = "NAME",
         converter = NameConverter.class,
         required = true,
-        description = "A queue.")
+        description = "Queue name.")
     private String queue;
 
     @Option(
@@ -35,7 +35,7 @@ public final class Target {
         paramLabel = "NAME",
         converter = NameConverter.class,
         required = true,
-        description = "A topic.")
+        description = "JMS topic name.")
     private String topic;
   }
 

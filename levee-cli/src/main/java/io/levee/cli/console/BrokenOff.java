@@ -31,7 +31,8 @@ public final class BrokenOff extends Exception {
    * @param done what the broker has confirmed, in words
    */
   public static BrokenOff of(JMSException failure, String url, String done) {
-    String what = isLoss(failure) ? "the connection to " + url + " was lost" : "the broker refused";
+    String what =
+        isLoss(failure) ? "Lost the connection to " + url : "The broker rejected a request";
     return new BrokenOff(what + " after " + done + ": " + ErrorLine.of(failure), failure);
   }
 
@@ -41,7 +42,7 @@ public final class BrokenOff extends Exception {
    * @param done what is done and stays so, in words
    */
   public static BrokenOff of(StoreException failure, String done) {
-    return new BrokenOff(done + ", then: " + ErrorLine.of(failure), failure);
+    return new BrokenOff(done + " before this error: " + ErrorLine.of(failure), failure);
   }
 
   /** What a broker refuses is told in its words; a lost connection fails on this side. */

@@ -19,7 +19,7 @@ public final class Confirmation {
 
   /** Asks, and answers whether the next line of {@code in} is a yes; the end of it is none. */
   public static boolean given(String question, InputStream in, PrintWriter out) throws IOException {
-    out.print(question + " Type yes to go on: ");
+    out.print(question + " Type yes to continue: ");
     out.flush();
     String answer =
         new BufferedReader(new InputStreamReader(in, Charset.defaultCharset())).readLine();

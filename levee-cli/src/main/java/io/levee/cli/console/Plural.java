@@ -13,7 +13,7 @@ public final class Plural {
   }
 
   /** The same for a word that does not just take an s. */
-  static String of(long count, String one, String many) {
+  public static String of(long count, String one, String many) {
     return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? one : many);
   }
 

@@ -46,7 +46,7 @@ final class BrokerProcess implements AutoCloseable {
         return new BrokerProcess(process, ready);
       }
     }
-    throw new IOException("the broker does not start: " + lastLine(log));
+    throw new IOException("The broker failed to start: " + lastLine(log));
   }
 
   private static List<String> command(Path directory, int port) {
@@ -65,7 +65,7 @@ final class BrokerProcess implements AutoCloseable {
 
   private static String lastLine(Path log) throws IOException {
     List<String> lines = Files.readAllLines(log);
-    return lines.isEmpty() ? "it says nothing" : lines.get(lines.size() - 1);
+    return lines.isEmpty() ? log + " is empty" : lines.get(lines.size() - 1);
   }
 
   String address() {
@@ -91,13 +91,14 @@ final class BrokerProcess implements AutoCloseable {
     process.getOutputStream().close();
     awaitExit();
     if (process.exitValue() != Exit.DONE) {
-      throw new IOException("the broker ended with status " + process.exitValue());
+      throw new IOException("The broker exited with status " + process.exitValue());
     }
   }
 
   private void awaitExit() throws IOException, InterruptedException {
     if (!process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS)) {
-      throw new IOException("the broker's process " + process.pid() + " does not end");
+      throw new IOException(
+          "Broker process " + process.pid() + " did not exit within " + EXIT_SECONDS + " s.");
     }
   }
 

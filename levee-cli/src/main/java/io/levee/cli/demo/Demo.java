@@ -144,12 +144,13 @@ final class Demo {
         since = new Stopwatch();
       }
       if (!broker.isAlive()) {
-        throw new IOException("the broker has died by itself; see " + directory);
+        throw new IOException("The broker exited unexpectedly. See broker.log in " + directory);
       }
       producers.throwFailure();
       consumers.throwFailure();
       if (since.seconds() > PATIENCE.toSeconds()) {
-        throw new TimeoutException("nothing happens any more; see " + directory);
+        throw new TimeoutException(
+            "No progress for " + PATIENCE.toSeconds() + " s. See broker.log in " + directory);
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
@@ -159,8 +160,7 @@ final class Demo {
     long lost = ledger.lostCount();
     long duplicated = ledger.duplicatedCount();
     out.printf(
-        "acknowledged without the broker's confirmation, and not delivered again: %,d%n",
-        ledger.acknowledgedInDoubtCount());
+        "consumed in commits whose reply was lost: %,d%n", ledger.acknowledgedInDoubtCount());
     boolean whole = checkStore();
     out.printf(
         "sent=%d received=%d lost=%d duplicated=%d%n",

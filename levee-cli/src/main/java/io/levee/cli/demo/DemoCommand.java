@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "demo",
     description = {
-      "Kills a broker while durable messages are sent and received, and counts what was lost.",
-      "Its last line is 'sent=<n> received=<n> lost=<n> duplicated=<n>'."
+      "Kills a broker under load, restarts it, and counts lost and duplicated messages.",
+      "The last line of output is 'sent=<n> received=<n> lost=<n> duplicated=<n>'."
     },
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
@@ -29,42 +29,42 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--messages",
       converter = Counts.class,
       defaultValue = "100000",
-      description = "How many messages to send (default: ${DEFAULT-VALUE}).")
+      description = "Number of persistent messages to send (default: ${DEFAULT-VALUE}).")
   private int messages;
 
   @Option(
       names = "--size",
       converter = BodySizes.class,
       defaultValue = "1kb",
-      description = "The bytes of each body (default: ${DEFAULT-VALUE}).")
+      description = "Body size of each message (default: ${DEFAULT-VALUE}).")
   private int size;
 
   @Option(
       names = "--producers",
       converter = Counts.class,
       defaultValue = "16",
-      description = "How many connections send at the same time (default: ${DEFAULT-VALUE}).")
+      description = "Number of concurrent producers (default: ${DEFAULT-VALUE}).")
   private int producers;
 
   @Option(
       names = "--consumers",
       converter = Counts.class,
       defaultValue = "4",
-      description = "How many connections receive at the same time (default: ${DEFAULT-VALUE}).")
+      description = "Number of concurrent consumers (default: ${DEFAULT-VALUE}).")
   private int consumers;
 
   @Option(
       names = "--kills",
       converter = Counts.OrNone.class,
       defaultValue = "1",
-      description = "How often the broker is killed (default: ${DEFAULT-VALUE}).")
+      description = "Number of times to kill the broker (default: ${DEFAULT-VALUE}).")
   private int kills;
 
   @Option(
       names = "--directory",
       paramLabel = "DIR",
       description =
-          "A new or empty directory for the store, which is kept (default: a temporary one).")
+          "New or empty data directory, kept after the run (default: a temporary directory).")
   private Path directory;
 
   @Spec private CommandSpec spec;
@@ -77,7 +77,7 @@ public final class DemoCommand implements Callable<Integer> {
         .getOut()
         .printf(
             "%s of %s, %s, %s, %s%n",
-            Plural.of(messages, "durable message"),
+            Plural.of(messages, "persistent message"),
             Plural.of(size, "byte"),
             Plural.of(producers, "producer"),
             Plural.of(consumers, "consumer"),
@@ -97,7 +97,7 @@ public final class DemoCommand implements Callable<Integer> {
     Files.createDirectories(directory);
     try (Stream<Path> files = Files.list(directory)) {
       if (files.findAny().isPresent()) {
-        throw new IOException(directory + " is not empty");
+        throw new IOException(directory + " is not empty. Choose a new or empty directory.");
       }
     }
     return directory;

@@ -108,7 +108,7 @@ final class DemoConsumer implements Crew.Work {
     byte[] body = new byte[(int) message.getBodyLength()];
     message.readBytes(body);
     if (!Payload.isOf(id, body, plan.sizeBytes())) {
-      throw new IllegalStateException("message " + id + " came back with another body");
+      throw new IllegalStateException("The body of message " + id + " differs from the one sent.");
     }
     return id;
   }

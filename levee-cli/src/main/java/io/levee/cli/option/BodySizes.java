@@ -12,7 +12,7 @@ public final class BodySizes implements ITypeConverter<Integer> {
   public Integer convert(String text) {
     long bytes = new SizeConverter().convert(text);
     if (bytes > MAX_BYTES) {
-      throw new TypeConversionException("a body has at most 64mb here, not '" + text + "'");
+      throw new TypeConversionException("'" + text + "' exceeds the maximum body size of 64mb");
     }
     return (int) bytes;
   }

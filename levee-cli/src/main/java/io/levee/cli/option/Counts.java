@@ -33,6 +33,7 @@ public class Counts implements ITypeConverter<Integer> {
     } catch (NumberFormatException e) {
       // Refused below, like a number that is too small.
     }
-    throw new TypeConversionException("'" + text + "' is not a number from " + least + " on");
+    throw new TypeConversionException(
+        "'" + text + "' is not an integer between " + least + " and " + Integer.MAX_VALUE);
   }
 }

@@ -9,7 +9,7 @@ public final class NameConverter implements ITypeConverter<String> {
   @Override
   public String convert(String text) {
     if (text.isBlank()) {
-      throw new TypeConversionException("'" + text + "' is no name");
+      throw new TypeConversionException("the name must not be blank");
     }
     return text;
   }

@@ -29,7 +29,7 @@ public class SizeConverter implements ITypeConverter<Long> {
     long bytes = bytes(text);
     if (bytes < least) {
       throw new TypeConversionException(
-          "'" + text + "' is too small; it has to be " + least + " at least");
+          "'" + text + "' is too small; the minimum is " + least + " byte");
     }
     return bytes;
   }

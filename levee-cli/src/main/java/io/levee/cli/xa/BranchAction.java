@@ -55,7 +55,7 @@ enum BranchAction {
 
   /** What the branches are that this is for. */
   String subject() {
-    return this == FORGET ? "ended by an operator" : "in doubt";
+    return this == FORGET ? "heuristically completed" : "in-doubt";
   }
 
   /** Says why this is not for {@code branch}, and what is. */
@@ -63,10 +63,10 @@ enum BranchAction {
     return this == FORGET
         ? new StoreException(
             Code.BRANCH_IN_DOUBT,
-            "the branch %s is in doubt; commit it or roll it back first".formatted(branch.id()))
+            "Branch %s is still in doubt. Commit it or roll it back first.".formatted(branch.id()))
         : new StoreException(
             Code.BRANCH_FORCED,
-            "the branch %s was %s at %s; when its transaction manager knows, forget it"
+            "Branch %s was %s at %s. Forget it once its transaction manager knows the outcome."
                 .formatted(
                     branch.id(),
                     BranchLine.state(branch.state()),

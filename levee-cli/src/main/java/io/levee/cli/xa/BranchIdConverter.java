@@ -12,7 +12,8 @@ final class BranchIdConverter implements ITypeConverter<BranchId> {
     try {
       return BranchId.parse(text);
     } catch (IllegalArgumentException e) {
-      throw new TypeConversionException(e.getMessage() + "; levee xa list prints the names");
+      throw new TypeConversionException(
+          e.getMessage().replaceFirst("\\.$", "") + ". Use an ID printed by 'levee xa list'");
     }
   }
 }

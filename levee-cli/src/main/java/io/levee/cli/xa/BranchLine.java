@@ -31,8 +31,8 @@ final class BranchLine {
   static String state(BranchInfo.State state) {
     return switch (state) {
       case PREPARED -> "in doubt";
-      case FORCED_COMMIT -> "committed by an operator";
-      case FORCED_ROLLBACK -> "rolled back by an operator";
+      case FORCED_COMMIT -> "heuristically committed";
+      case FORCED_ROLLBACK -> "heuristically rolled back";
     };
   }
 

@@ -23,17 +23,17 @@ final class ChosenBranches {
   @Parameters(
       paramLabel = "DIR",
       index = "0",
-      description = "The directory of the broker or of the store.")
+      description = "Broker data directory or store directory.")
   private Path directory;
 
   @Parameters(
       paramLabel = "ID",
       index = "1..*",
       arity = "0..*",
-      description = "The branches, as levee xa list prints them.")
+      description = "Branch IDs, as printed by 'levee xa list'.")
   private List<String> names = List.of();
 
-  @Option(names = "--all", description = "Every branch that it can be done to.")
+  @Option(names = "--all", description = "Select every branch that this command applies to.")
   private boolean all;
 
   private final Set<BranchId> ids = new LinkedHashSet<>();
@@ -46,8 +46,7 @@ final class ChosenBranches {
   /** Either names or all of them, so that a variable that was unset does not mean all. */
   void requireSensible(CommandSpec spec) {
     if (all != names.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(), "name branches, or give --all for every one: one of both");
+      throw new ParameterException(spec.commandLine(), "Specify either branch IDs or --all");
     }
     try {
       names.forEach(name -> ids.add(new BranchIdConverter().convert(name)));
@@ -92,8 +91,8 @@ final class ChosenBranches {
             () ->
                 new StoreException(
                     Code.UNKNOWN_BRANCH,
-                    "no branch %s in %s: it was never prepared there, or was ended;"
+                    "No branch %s in %s: it was never prepared there or is already complete."
                             .formatted(id, path)
-                        + " levee xa list shows which there are"));
+                        + " Run 'levee xa list' to see the branches."));
   }
 }

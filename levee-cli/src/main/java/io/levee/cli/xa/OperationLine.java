@@ -38,9 +38,6 @@ final class OperationLine {
         .orElseGet(
             () ->
                 String.format(
-                    Locale.ROOT,
-                    ", header %,d and body %,d",
-                    header.size(),
-                    bytes - header.size()));
+                    Locale.ROOT, " (header %,d, body %,d)", header.size(), bytes - header.size()));
   }
 }

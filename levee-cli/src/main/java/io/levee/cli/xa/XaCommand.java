@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "xa",
-    description = "Shows and ends branches of distributed transactions that are in doubt.",
+    description = "Lists and resolves in-doubt XA branches.",
     mixinStandardHelpOptions = true,
     subcommands = {
       XaListCommand.class,
@@ -17,7 +17,7 @@ import picocli.CommandLine.Spec;
       XaRollbackCommand.class,
       XaForgetCommand.class
     },
-    footer = {"", "All of them need a store that no broker has open."})
+    footer = {"", "Stop the broker first: these commands open the store directly."})
 public final class XaCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;

@@ -19,8 +19,11 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Exit status: 0 done, 1 done to some and then refused, 2 wrong command line,",
-      "3 nothing was done."
+      "Exit status:",
+      "  0  success",
+      "  1  failed after processing some of the branches",
+      "  2  invalid command line",
+      "  3  failed or cancelled; no branch was changed"
     })
 abstract class XaEndCommand implements Callable<Integer> {
 
@@ -48,14 +51,14 @@ abstract class XaEndCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     long count = chosen.count(branches, action, path);
     if (count == 0) {
-      out.println("no branches " + action.subject() + " in " + path);
+      out.println("no " + action.subject() + " branches in " + path);
       return Exit.DONE;
     }
-    String question =
-        "%s %s %s in %s?"
-            .formatted(action.verb(), Plural.ofBranches(count), action.subject(), path);
+    String branchCount =
+        Plural.of(count, action.subject() + " branch", action.subject() + " branches");
+    String question = "%s %s in %s?".formatted(action.verb(), branchCount, path);
     if (!hasWord(question, spec.commandLine().getErr())) {
-      spec.commandLine().getErr().println("nothing was done");
+      spec.commandLine().getErr().println("Cancelled. No branch was changed.");
       return Exit.FAILED;
     }
     XaEnding ending = new XaEnding(action, branches, path, out);

@@ -48,12 +48,7 @@ final class XaEnding {
         Plural.of(branch.operations(), "operation") + ", " + Plural.of(branch.bytes(), "byte");
     out.println(action.done() + "  " + branch.id() + "  " + size);
     log.atLevel(action == BranchAction.FORGET ? Level.INFO : Level.WARN)
-        .log(
-            "Branch {} {} on an operator's word: {}, in {}",
-            branch.id(),
-            action.done(),
-            size,
-            path);
+        .log("Branch {} {} by an operator: {}, in {}", branch.id(), action.done(), size, path);
   }
 
   /** How many it was done to, in words. */

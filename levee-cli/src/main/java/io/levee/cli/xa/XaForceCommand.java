@@ -11,10 +11,10 @@ import picocli.CommandLine.ParameterException;
 abstract class XaForceCommand extends XaEndCommand {
 
   private static final String CAUTION =
-      "The transaction manager may decide otherwise. The outcome is remembered until it is"
-          + " forgotten.";
+      "This heuristic decision may conflict with the transaction manager's. The store keeps the"
+          + " outcome until the branch is forgotten.";
 
-  @Option(names = "--yes", description = "Do not ask. Needed where there is no terminal.")
+  @Option(names = "--yes", description = "Skip the confirmation. Required without a terminal.")
   private boolean yes;
 
   XaForceCommand(BranchAction action) {
@@ -25,7 +25,8 @@ abstract class XaForceCommand extends XaEndCommand {
   final void requireWord(CommandSpec command) {
     if (!yes && !Confirmation.isPossible()) {
       throw new ParameterException(
-          command.commandLine(), "there is no terminal to ask at; give --yes. " + CAUTION);
+          command.commandLine(),
+          "Cannot ask for confirmation without a terminal. Pass --yes. " + CAUTION);
     }
   }
 

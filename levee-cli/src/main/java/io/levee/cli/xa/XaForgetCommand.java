@@ -5,8 +5,8 @@ import picocli.CommandLine.Command;
 @Command(
     name = "forget",
     description =
-        "Forgets branches that an operator ended. Their transaction manager is told from then on"
-            + " that they never were.")
+        "Forgets heuristically completed branches. The store then reports them to the"
+            + " transaction manager as unknown.")
 final class XaForgetCommand extends XaEndCommand {
   XaForgetCommand() {
     super(BranchAction.FORGET);

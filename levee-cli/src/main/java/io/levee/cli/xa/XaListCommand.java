@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "list",
-    description = "Lists the branches in doubt, and those that an operator ended.",
+    description = "Lists in-doubt and heuristically completed branches.",
     mixinStandardHelpOptions = true)
 final class XaListCommand implements Callable<Integer> {
 
@@ -30,10 +30,10 @@ final class XaListCommand implements Callable<Integer> {
       paramLabel = "DIR",
       arity = "0..1",
       defaultValue = "levee-data",
-      description = "The directory of the broker or of the store (default: ${DEFAULT-VALUE}).")
+      description = "Broker data directory or store directory (default: ${DEFAULT-VALUE}).")
   private Path directory;
 
-  @Option(names = "--json", description = "Print them as a JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   @Spec private CommandSpec spec;
@@ -60,7 +60,7 @@ final class XaListCommand implements Callable<Integer> {
     out.println(
         all == 0
             ? "no branches in " + path
-            : "%s in %s: %,d in doubt, %,d ended by an operator"
+            : "%s in %s: %,d in doubt, %,d heuristically completed"
                 .formatted(Plural.ofBranches(all), path, inDoubt, all - inDoubt));
   }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "show",
-    description = "Shows a branch and each of its operations.",
+    description = "Shows a branch and its operations.",
     mixinStandardHelpOptions = true)
 final class XaShowCommand implements Callable<Integer> {
 
@@ -30,14 +30,14 @@ final class XaShowCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "DIR",
       index = "0",
-      description = "The directory of the broker or of the store.")
+      description = "Broker data directory or store directory.")
   private Path directory;
 
   @Parameters(
       paramLabel = "ID",
       index = "1",
       converter = BranchIdConverter.class,
-      description = "The branch, as levee xa list prints it.")
+      description = "Branch ID, as printed by 'levee xa list'.")
   private BranchId id;
 
   @Spec private CommandSpec spec;
@@ -52,7 +52,7 @@ final class XaShowCommand implements Callable<Integer> {
       if (branch.state() == State.PREPARED) {
         printOperations(store.dtx(), out);
       } else {
-        out.println("it holds nothing any more");
+        out.println("The branch is complete; its operations are no longer stored.");
       }
     }
     return Exit.DONE;

@@ -72,7 +72,7 @@ final class CheckTest {
     }
     Levee.Result result = Levee.run("check", directory);
     assertThat(result.out()).hasSize(2);
-    assertThat(result.out().get(0)).contains("of no known family");
+    assertThat(result.out().get(0)).contains("belongs to an unknown key family");
     assertThat(result.lastLine()).isEqualTo("1 fault in " + directory);
     assertThat(result.status()).isEqualTo(Exit.BAD);
   }
@@ -93,7 +93,8 @@ final class CheckTest {
     Files.write(table, bytes);
 
     Levee.Result result = Levee.run("check", directory);
-    assertThat(result.out().get(0)).contains(" is lost: ", table + " cannot be read: Corruption");
+    assertThat(result.out().get(0))
+        .contains(" are unreadable: ", table + " cannot be read: Corruption");
     assertThat(result.lastLine()).endsWith(" in " + directory);
     assertThat(result.status()).isEqualTo(Exit.BAD);
   }
@@ -205,7 +206,16 @@ final class CheckTest {
   @Test
   void deadLettersAreCountedByTheirOrigin() {
     assertThat(Levee.run("stats", directory).text())
-        .contains("queue        orders: 2 of 14 bytes, 3 ever")
-        .contains("dead letters dead: 1 of 7 bytes, 1 ever\n  from queue://orders: 1");
+        .contains(
+            """
+            Queue   Messages  Bytes  Enqueued
+            orders         2     14         3
+
+            Dead-letter channel  Messages  Bytes  Enqueued
+            dead                        1      7         1
+
+            Dead letters from  Channel  Messages
+            queue://orders     dead            1
+            """);
   }
 }

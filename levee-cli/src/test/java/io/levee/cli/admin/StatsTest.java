@@ -31,14 +31,25 @@ class StatsTest {
     assertThat(Levee.run("stats", directory).text())
         .contains(
             """
-            held by
-              destination                      34  queue://orders
-              destination                      14  topic://news
-              subscription                     14  topic://news desk
-              collection                        9  effects
-              branch in doubt                   7  7:747831:62
+            Largest disk users  Type             Bytes
+            queue://orders      destination         34
+            topic://news        destination         14
+            topic://news desk   subscription        14
+            effects             collection           9
+            7:747831:62         branch in doubt      7
             """)
-        .contains("collection   effects: 1 of 9 bytes");
+        .contains(
+            """
+            JMS topic  Messages  Bytes  Enqueued
+            news              1     14         1
+
+            Subscription  JMS topic  Pending messages  Pending bytes
+            desk          news                      1             14
+
+            Collection  Items  Bytes
+            effects         1      9
+            """)
+        .doesNotContain("Dead-letter channel");
   }
 
   @Test

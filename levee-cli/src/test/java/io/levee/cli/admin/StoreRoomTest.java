@@ -13,7 +13,7 @@ final class StoreRoomTest {
     assertThatIOException()
         .isThrownBy(() -> StorePlace.requireRoom(1_000_000))
         .withMessageContaining("1000000 bytes are free")
-        .withMessageContaining("free some space");
+        .withMessageContaining("Free some disk space");
   }
 
   @Test

@@ -102,7 +102,9 @@ final class BrokerTest {
     assertThat(stats.at("/holders").findValuesAsText("name"))
         .contains("queue://q", "topic://t", "topic://t levee:s");
     assertThat(Levee.run("stats", directory).text())
-        .contains("queue        q: 20 of ", "subscription levee:s: 5 of ", "native library");
+        .containsPattern("Queue +Messages +Bytes +Enqueued\nq +20 +[\\d,]+ +20\n")
+        .containsPattern("\nlevee:s +t +5 +[\\d,]+\n")
+        .contains("native library");
   }
 
   @Test
@@ -128,7 +130,7 @@ final class BrokerTest {
     try (ForkedJvm master = start()) {
       String url = url(master);
       try (ForkedJvm slave = start()) {
-        slave.awaitLine("levee broker waits as slave: another broker has " + directory);
+        slave.awaitLine("levee broker on standby: " + directory + " is locked by another broker");
         // Longer than the slave takes from one try to the next.
         assertDone(
             Levee.run("receive", "--url", url, "--queue", "q", "--idle", 3), "received 0 in ");
@@ -147,7 +149,7 @@ final class BrokerTest {
     try (ForkedJvm master = start()) {
       url(master);
       try (ForkedJvm slave = start()) {
-        String reason = "levee broker waits as slave: another broker has " + directory;
+        String reason = "levee broker on standby: " + directory + " is locked by another broker";
         slave.awaitLine(reason);
         terminate(slave);
         assertThat(slave.readAll()).containsExactly(reason);
@@ -161,7 +163,10 @@ final class BrokerTest {
       url(master);
       try (ForkedJvm second = start("--no-wait")) {
         assertThat(second.readAll())
-            .containsExactly("levee broker: another broker has " + directory);
+            .containsExactly(
+                "levee broker: "
+                    + directory
+                    + " is locked by another broker. Stop that broker, or omit --no-wait.");
         assertThat(second.exitCode()).isEqualTo(Exit.FAILED);
       }
     }

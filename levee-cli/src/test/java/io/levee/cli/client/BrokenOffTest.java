@@ -48,7 +48,7 @@ final class BrokenOffTest {
         broker.kill();
         assertLastLine(
             sender,
-            "levee send: the connection to " + url + " was lost after [\\d,]+ confirmed sends: .*");
+            "levee send: Lost the connection to " + url + " after [\\d,]+ confirmed sends: .*");
       }
     }
   }
@@ -64,9 +64,9 @@ final class BrokenOffTest {
         broker.kill();
         assertLastLine(
             receiver,
-            "levee receive: the connection to "
+            "levee receive: Lost the connection to "
                 + url
-                + " was lost after 5 confirmed acknowledgements: .*");
+                + " after 5 confirmed acknowledgements: .*");
       }
     }
   }
@@ -82,7 +82,7 @@ final class BrokenOffTest {
       assertThat(refused.err())
           .singleElement()
           .asString()
-          .startsWith("levee send: the broker refused after 0 confirmed sends: ")
+          .startsWith("levee send: The broker rejected a request after 0 confirmed sends: ")
           .contains("Persistent store is Full");
       assertThat(refused.status()).isEqualTo(Exit.BAD);
     }

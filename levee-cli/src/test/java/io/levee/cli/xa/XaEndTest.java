@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class XaEndTest {
 
   private static final String CAUTION =
-      "The transaction manager may decide otherwise. The outcome is remembered until it is"
-          + " forgotten.";
+      "This heuristic decision may conflict with the transaction manager's. The store keeps the"
+          + " outcome until the branch is forgotten.";
 
   @TempDir private Path directory;
   private BranchStore branches;
@@ -116,7 +116,7 @@ final class XaEndTest {
             "2 branches committed in " + directory);
     assertThat(branches.bodies()).containsExactly("a", "c");
     Levee.Result again = Levee.run("xa", "commit", directory, "--all", "--yes");
-    assertThat(again.out()).containsExactly("no branches in doubt in " + directory);
+    assertThat(again.out()).containsExactly("no in-doubt branches in " + directory);
     assertThat(again.status()).isEqualTo(Exit.DONE);
   }
 
@@ -146,7 +146,7 @@ final class XaEndTest {
     assertThat(Levee.run("xa", "forget", directory, "--all").lastLine())
         .isEqualTo("2 branches forgotten in " + directory);
     Levee.Result none = Levee.run("xa", "forget", directory, "--all");
-    assertThat(none.out()).containsExactly("no branches ended by an operator in " + directory);
+    assertThat(none.out()).containsExactly("no heuristically completed branches in " + directory);
     assertThat(none.status()).isEqualTo(Exit.DONE);
   }
 
@@ -155,8 +155,7 @@ final class XaEndTest {
   void withoutATerminalTheWordMustBeGiven(String command) {
     Levee.Result result = Levee.run("xa", command, directory, "--all");
 
-    assertRefused(
-        result, Exit.USAGE, "there is no terminal to ask at; give --yes", "may decide otherwise");
+    assertRefused(result, Exit.USAGE, "without a terminal. Pass --yes", "may conflict with");
     assertInDoubt(3);
   }
 
@@ -166,14 +165,17 @@ final class XaEndTest {
     String[] yes = command.matches("commit|rollback") ? new String[] {"--yes"} : new String[0];
 
     assertRefused(
-        run(yes, "xa", command, directory, "7:74"), Exit.USAGE, "7:74", "levee xa list prints");
+        run(yes, "xa", command, directory, "7:74"),
+        Exit.USAGE,
+        "7:74",
+        "printed by 'levee xa list'");
     assertRefused(
-        run(yes, "xa", command, directory, "7:xyz:"), Exit.USAGE, "7:xyz: is not a branch");
+        run(yes, "xa", command, directory, "7:xyz:"), Exit.USAGE, "Invalid XA branch id 7:xyz:");
     assertRefused(
         run(yes, "xa", command, directory, branch(9)),
         Exit.FAILED,
-        "no branch 7:747839:62 in " + directory,
-        "levee xa list shows which there are");
+        "No branch 7:747839:62 in " + directory,
+        "Run 'levee xa list' to see the branches");
     assertInDoubt(3);
   }
 
@@ -188,29 +190,29 @@ final class XaEndTest {
     assertRefused(
         Levee.run("xa", "commit", directory, branch(1), branch(9), "--yes"),
         Exit.FAILED,
-        "no branch 7:747839:62");
+        "No branch 7:747839:62");
     Levee.run("xa", "rollback", directory, branch(2), "--yes");
     assertRefused(
         Levee.run("xa", "commit", directory, branch(1), branch(2), "--yes"),
         Exit.FAILED,
-        "the branch 7:747832:62 was rolled back by an operator at 20",
-        "forget it");
+        "Branch 7:747832:62 was heuristically rolled back at 20",
+        "Forget it");
     assertRefused(
         Levee.run("xa", "forget", directory, branch(2), branch(1)),
         Exit.FAILED,
-        "the branch 7:747831:62 is in doubt; commit it or roll it back first");
+        "Branch 7:747831:62 is still in doubt. Commit it or roll it back first");
     assertInDoubt(2);
   }
 
   @Test
   void eitherNamesOrAllAreGiven() {
     assertRefused(
-        Levee.run("xa", "commit", directory, "--yes"), Exit.USAGE, "name branches, or give --all");
+        Levee.run("xa", "commit", directory, "--yes"), Exit.USAGE, "either branch IDs or --all");
     assertRefused(
         Levee.run("xa", "rollback", directory, branch(1), "--all", "--yes"),
         Exit.USAGE,
-        "name branches, or give --all");
-    assertRefused(Levee.run("xa", "forget", directory), Exit.USAGE, "name branches");
+        "either branch IDs or --all");
+    assertRefused(Levee.run("xa", "forget", directory), Exit.USAGE, "either branch IDs or --all");
     assertThat(Levee.run("xa").err()).anyMatch(line -> line.contains("rollback"));
     assertThat(Levee.run("xa").status()).isEqualTo(Exit.USAGE);
     assertInDoubt(3);
@@ -229,7 +231,7 @@ final class XaEndTest {
     assertThat(result.out()).containsExactly("committed  7:747831:62  1 operation, 772 bytes");
     assertThat(result.err()).hasSize(2);
     assertThat(result.err().get(1))
-        .startsWith("levee xa commit: 1 branch committed, then: ")
+        .startsWith("levee xa commit: 1 branch committed before this error: ")
         .contains("PREPARED 2");
     assertThat(result.status()).isEqualTo(Exit.BAD);
     Levee.Result again = Levee.run("xa", "commit", directory, branch(2), "--yes");
@@ -266,7 +268,7 @@ final class XaEndTest {
           .anyMatch(
               line ->
                   line.endsWith(
-                      "WARN XaCommand - Branch 7:747831:62 committed on an operator's word:"
+                      "WARN XaCommand - Branch 7:747831:62 committed by an operator:"
                           + " 1 operation, 772 bytes, in "
                           + directory));
       assertThat(levee.exitCode()).isEqualTo(Exit.DONE);
@@ -287,7 +289,8 @@ final class XaEndTest {
             "--all")) {
       levee.awaitLine(CAUTION);
       levee.sendLine(answer);
-      String question = "Roll back 3 branches in doubt in " + directory + "? Type yes to go on: ";
+      String question =
+          "Roll back 3 in-doubt branches in " + directory + "? Type yes to continue: ";
       assertThat(levee.readAll()).anyMatch(line -> line.startsWith(question));
       assertThat(levee.exitCode()).isEqualTo(answer.equals("yes") ? Exit.DONE : Exit.FAILED);
     }

@@ -83,11 +83,11 @@ final class XaListTest {
             "7:747831:62  in doubt since " + ISO + " \\(3 h 12 min ago\\), 1 operation, 772 bytes");
     assertThat(list.out().get(1))
         .matches(
-            "7:747832:62  rolled back by an operator since "
+            "7:747832:62  heuristically rolled back since "
                 + ISO
                 + " \\(3 h 12 min ago\\), 1 operation, 0 bytes");
     assertThat(list.lastLine())
-        .isEqualTo("2 branches in %s: 1 in doubt, 1 ended by an operator", directory);
+        .isEqualTo("2 branches in %s: 1 in doubt, 1 heuristically completed", directory);
   }
 
   @Test
@@ -137,7 +137,7 @@ final class XaListTest {
         .containsExactly(
             "operations  7",
             "bytes       1,811",
-            "  0  enqueue queue://orders, 10 bytes, header 4 and body 6",
+            "  0  enqueue queue://orders, 10 bytes (header 4, body 6)",
             "  2  acknowledge queue://orders at 1/0/1, 5 bytes",
             "  3  move queue://orders at 1/0/2 to queue://bills, 5 bytes",
             "  4  dead-letter queue://orders at 1/0/3 to dlc://dead, 5 bytes",
@@ -221,9 +221,9 @@ final class XaListTest {
     branches.open(store -> store.dtx().forceCommit(branch(1), receipt -> {}));
 
     assertThat(done("xa", "show", directory, branch(1)).text())
-        .contains("state       committed by an operator")
+        .contains("state       heuristically committed")
         .containsPattern("ended       " + ISO + " \\(3 h 12 min ago\\)")
-        .endsWith("it holds nothing any more");
+        .endsWith("The branch is complete; its operations are no longer stored.");
   }
 
   @Test

@@ -1,0 +1,91 @@
+package io.levee.cli.admin;
+
+import io.levee.cli.admin.StoreFigures.Place;
+import io.levee.cli.admin.StoreFigures.Subscription;
+import io.levee.cli.console.Plural;
+import io.levee.store.Destination.Kind;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+
+/** The text output of {@code levee stats}: totals, then one table per kind of content. */
+final class StatsReport {
+  private final StoreFigures figures;
+
+  StatsReport(StoreFigures figures) {
+    this.figures = figures;
+  }
+
+  void print(PrintWriter out) {
+    out.println("Store     " + figures.directory());
+    out.printf(
+        Locale.ROOT,
+        "Messages  %,d (%s)%n",
+        figures.messageCount(),
+        Plural.of(figures.messageBytes(), "byte"));
+    out.println("Disk      " + Plural.of(figures.diskBytes(), "byte"));
+    List.of(
+            destinations("Queue", Kind.QUEUE),
+            destinations("JMS topic", Kind.TOPIC),
+            subscriptions(),
+            destinations("Dead-letter channel", Kind.DEAD_LETTER_CHANNEL),
+            deadLetterOrigins(),
+            collections(),
+            diskUsers(),
+            files())
+        .forEach(table -> table.print(out));
+  }
+
+  private TextTable destinations(String heading, Kind kind) {
+    TextTable table = new TextTable(heading, "Messages", "Bytes", "Enqueued");
+    for (Place place : figures.destinations()) {
+      if (place.kind().equals(StoreFigures.kind(kind))) {
+        table.add(place.name(), place.messageCount(), place.messageBytes(), place.lastSequence());
+      }
+    }
+    return table;
+  }
+
+  private TextTable subscriptions() {
+    TextTable table =
+        new TextTable("Subscription", "JMS topic", "Pending messages", "Pending bytes");
+    for (Place topic : figures.destinations()) {
+      for (Subscription each : topic.subscriptions()) {
+        table.add(each.name(), topic.name(), each.pendingCount(), each.pendingBytes());
+      }
+    }
+    return table;
+  }
+
+  private TextTable deadLetterOrigins() {
+    TextTable table = new TextTable("Dead letters from", "Channel", "Messages");
+    for (Place channel : figures.destinations()) {
+      channel
+          .deadLettersByOrigin()
+          .forEach((origin, count) -> table.add(origin, channel.name(), count));
+    }
+    return table;
+  }
+
+  private TextTable collections() {
+    TextTable table = new TextTable("Collection", "Items", "Bytes");
+    figures.collections().forEach(each -> table.add(each.name(), each.count(), each.bytes()));
+    return table;
+  }
+
+  private TextTable diskUsers() {
+    TextTable table = new TextTable("Largest disk users", "Type", "Bytes");
+    for (HolderFigures holder : figures.holders()) {
+      // In the JSON output a log topic is a "topic" and a JMS topic is a "destination".
+      String type = holder.kind().equals("topic") ? "log topic" : holder.kind();
+      table.add(holder.name().isEmpty() ? "-" : holder.name(), type, holder.bytes());
+    }
+    return table;
+  }
+
+  private TextTable files() {
+    TextTable table = new TextTable("Files", "Bytes");
+    figures.disk().forEach((type, bytes) -> table.add(type, bytes));
+    return table;
+  }
+}

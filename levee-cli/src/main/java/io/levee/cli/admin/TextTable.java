@@ -1,0 +1,54 @@
+package io.levee.cli.admin;
+
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** A plain-text table. Numbers are grouped by thousands and right-aligned; text is left-aligned. */
+final class TextTable {
+  private static final String GAP = "  ";
+
+  private final List<String> headings;
+  private final List<List<Object>> rows = new ArrayList<>();
+
+  TextTable(String... headings) {
+    this.headings = List.of(headings);
+  }
+
+  /** Adds a row with one cell per heading. */
+  void add(Object... cells) {
+    rows.add(List.of(cells));
+  }
+
+  /** Prints a blank line and the table, or nothing if it has no rows. */
+  void print(PrintWriter out) {
+    if (rows.isEmpty()) {
+      return;
+    }
+    int[] widths = new int[headings.size()];
+    for (int column = 0; column < widths.length; column++) {
+      widths[column] = headings.get(column).length();
+      for (List<Object> row : rows) {
+        widths[column] = Math.max(widths[column], text(row.get(column)).length());
+      }
+    }
+    out.println();
+    out.println(line(headings, widths));
+    rows.forEach(row -> out.println(line(row, widths)));
+  }
+
+  private String line(List<?> cells, int[] widths) {
+    List<String> padded = new ArrayList<>();
+    for (int column = 0; column < widths.length; column++) {
+      String text = text(cells.get(column));
+      String padding = " ".repeat(widths[column] - text.length());
+      padded.add(rows.get(0).get(column) instanceof Number ? padding + text : text + padding);
+    }
+    return String.join(GAP, padded).stripTrailing();
+  }
+
+  private static String text(Object cell) {
+    return cell instanceof Number ? String.format(Locale.ROOT, "%,d", cell) : cell.toString();
+  }
+}
