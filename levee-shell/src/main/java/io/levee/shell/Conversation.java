@@ -40,7 +40,7 @@ final class Conversation {
   }
 
   void run() {
-    terminal.writer().println("A statement ends with a semicolon. Tab completes, Ctrl-D leaves.");
+    terminal.writer().println("End each statement with a semicolon. Tab completes; Ctrl-D exits.");
     boolean more = true;
     while (more) {
       try {

@@ -31,7 +31,7 @@ final class Databases {
   private ObjectNode define(Kind kind, String name, boolean ifAbsent, Refusal exists) {
     boolean there = catalogue.contains(kind, name);
     if (there && !ifAbsent) {
-      throw exists.because("there is %s".formatted(name));
+      throw exists.because("%s already exists. Add IF NOT EXISTS to ignore this.".formatted(name));
     }
     if (!there) {
       catalogue.add(kind, name);
@@ -51,14 +51,15 @@ final class Databases {
 
   private static void requireEmpty(String name, List<String> held) {
     if (!held.isEmpty()) {
-      throw Refusal.NOT_EMPTY.because("%s holds %s; drop that first".formatted(name, held.get(0)));
+      throw Refusal.NOT_EMPTY.because(
+          "Cannot drop %s: it contains %s. Drop that first.".formatted(name, held.get(0)));
     }
   }
 
   private ObjectNode drop(Kind kind, String name, boolean ifPresent, Refusal absent) {
     boolean there = catalogue.contains(kind, name);
     if (!there && !ifPresent) {
-      throw absent.because("there is no %s".formatted(name));
+      throw absent.because("%s does not exist. Add IF EXISTS to ignore this.".formatted(name));
     }
     catalogue.remove(kind, name);
     return Definitions.dropped(there);

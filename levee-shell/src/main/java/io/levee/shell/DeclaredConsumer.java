@@ -51,7 +51,7 @@ record DeclaredConsumer(
   static Bytes key(String identity, JsonNode name) {
     if (!(name.isTextual() && !name.textValue().isEmpty()) && !name.isIntegralNumber()) {
       throw Refusal.WRONG_OPTION.because(
-          "the identity %s of a record must be a string or a whole number, not '%s'"
+          "The identity field %s must be a string or an integer, but is '%s'."
               .formatted(identity, name));
     }
     return Bytes.utf8(name.asText());

@@ -39,7 +39,8 @@ final class Definitions {
       if (ifAbsent) {
         return defined(false);
       }
-      throw new StoreException(Code.TOPIC_EXISTS, "there is a topic " + name + ". Drop it first.");
+      throw new StoreException(
+          Code.TOPIC_EXISTS, "Topic " + name + " already exists. Drop it first.");
     }
     shell.keepRules(name, rules); // before the topic: none is ever without its rules
     store.topics().create(name, options);
@@ -49,7 +50,7 @@ final class Definitions {
   private void requireNoCollection(String name) {
     if (store.collections().find(name).isPresent()) {
       throw Refusal.COLLECTION_EXISTS.because(
-          "there is a collection %s; drop it first".formatted(name));
+          "Collection %s already exists. Drop it first.".formatted(name));
     }
   }
 
@@ -82,7 +83,8 @@ final class Definitions {
   ObjectNode collection(TableName table, boolean ifAbsent) {
     String name = session.nameOf(table);
     if (store.topics().find(name).isPresent()) {
-      throw new StoreException(Code.TOPIC_EXISTS, "there is a topic " + name + ". Drop it first.");
+      throw new StoreException(
+          Code.TOPIC_EXISTS, "Topic " + name + " already exists. Drop it first.");
     }
     boolean there = store.collections().find(name).isPresent();
     if (!ifAbsent) {
@@ -96,7 +98,7 @@ final class Definitions {
     String name = session.nameOf(table);
     boolean there = store.collections().remove(name);
     if (!there && !ifPresent) {
-      throw new StoreException(Code.UNKNOWN_COLLECTION, "there is no collection " + name + ".");
+      throw new StoreException(Code.UNKNOWN_COLLECTION, "Collection " + name + " does not exist.");
     }
     return dropped(there);
   }
@@ -139,7 +141,8 @@ final class Definitions {
 
   private static Topic requireGroup(Topic topic, String name) {
     if (!Read.isGroup(topic, name)) {
-      throw Refusal.NO_SUCH_GROUP.because("%s has no group %s".formatted(topic.name(), name));
+      throw Refusal.NO_SUCH_GROUP.because(
+          "Topic %s has no group %s.".formatted(topic.name(), name));
     }
     return topic;
   }
@@ -148,7 +151,7 @@ final class Definitions {
     boolean there = session.topic(table).reader(name).remove();
     if (!there && !ifPresent) {
       throw Refusal.NO_SUCH_CONSUMER.because(
-          "%s has no reader %s".formatted(session.nameOf(table), name));
+          "Topic %s has no consumer %s.".formatted(session.nameOf(table), name));
     }
     return dropped(there);
   }
@@ -159,7 +162,7 @@ final class Definitions {
         return defined(false);
       }
       throw Refusal.CONSUMER_EXISTS.because(
-          "there is a consumer %s; drop it first".formatted(consumer.name()));
+          "Topic consumer %s already exists. Drop it first.".formatted(consumer.name()));
     }
     GroupOptions group =
         store.topics().get(consumer.topic()).group(consumer.group()).info().options();
@@ -168,7 +171,8 @@ final class Definitions {
     }
     if (store.collections().find(consumer.collection()).isEmpty()) {
       throw new StoreException(
-          Code.UNKNOWN_COLLECTION, "there is no collection " + consumer.collection() + ".");
+          Code.UNKNOWN_COLLECTION,
+          "Collection " + consumer.collection() + " does not exist. Define it first.");
     }
     shell.consumers().add(consumer);
     return defined(true);
@@ -178,7 +182,7 @@ final class Definitions {
   private static void requireDeadLetters(GroupOptions group) {
     if (group.deadLetterTopic().isEmpty()) {
       throw Refusal.WRONG_OPTION.because(
-          "a consumer with ON FAILURE QUARANTINE needs a group with DELIVERIES and DEAD LETTER TO");
+          "ON FAILURE QUARANTINE requires a group with DELIVERIES and DEAD LETTER TO.");
     }
   }
 
@@ -186,7 +190,7 @@ final class Definitions {
     String name = session.inDatabase(shortName);
     boolean there = shell.consumers().find(name).isPresent();
     if (!there && !ifPresent) {
-      throw Refusal.NO_SUCH_CONSUMER.because("there is no consumer %s".formatted(name));
+      throw Refusal.NO_SUCH_CONSUMER.because("Topic consumer %s does not exist.".formatted(name));
     }
     shell.consumers().remove(name);
     return dropped(there);

@@ -29,11 +29,11 @@ final class GroupClauses extends ShellBaseVisitor<GroupClauses> {
     }
     if (all.ackDeadlineMillis == 0) {
       throw Refusal.WRONG_OPTION.because(
-          "a group needs ACK DEADLINE: how long a worker has before his message goes to another");
+          "A group requires ACK DEADLINE, after which an unacknowledged message is redelivered.");
     }
     if (all.deadLetter.isPresent() && all.deliveries == 0) {
       throw Refusal.WRONG_OPTION.because(
-          "DEAD LETTER TO needs DELIVERIES: otherwise nothing would ever go there");
+          "DEAD LETTER TO requires DELIVERIES, the maximum number of delivery attempts.");
     }
     return all;
   }

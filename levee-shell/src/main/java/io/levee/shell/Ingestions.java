@@ -19,7 +19,7 @@ final class Ingestions {
 
   private static final Logger log = LoggerFactory.getLogger(Ingestions.class);
 
-  private static final String STOPPED = "The consumer {} has stopped. {}";
+  private static final String STOPPED = "Topic consumer {} has stopped. {}";
 
   private final MessageStore store;
   private final Catalogue catalogue;
@@ -87,7 +87,7 @@ final class Ingestions {
       catalogue.put(Kind.CONSUMER, consumer.name(), consumer);
     } catch (StoreException e) {
       if (e.category() != Category.FATAL) {
-        log.warn("The reason could not be kept.", e);
+        log.warn("Could not store the reason why topic consumer {} stopped.", consumer.name(), e);
       }
     }
   }

@@ -105,7 +105,7 @@ record Insert(TableName table, List<Row> rows) implements Statement {
     if (tx.get(collection, key).isPresent()) {
       throw new StoreException(
           Code.IDENTITY_EXISTS,
-          "%s holds a record of identity %s. UPDATE or UPSERT it."
+          "Collection %s already has a record %s. Use UPDATE or UPSERT to change it."
               .formatted(collection, row.identity()));
     }
     tx.put(collection, key, Json.bytes(row.value()));

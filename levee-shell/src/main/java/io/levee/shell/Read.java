@@ -34,7 +34,7 @@ record Read(TableName table, Optional<String> consumer, Optional<Long> after, in
   private Deliveries handOut(Session session, ConsumerGroup group) {
     if (after.isPresent()) {
       throw Refusal.AFTER_ON_GROUP.because(
-          "%s is a group, and a member cannot skip its work; ALTER GROUP … START AT does"
+          "AFTER is not allowed because %s is a group. To move it, use ALTER GROUP with START AT."
               .formatted(group.name()));
     }
     Optional<OpenTransaction> transaction = session.transaction();

@@ -26,7 +26,8 @@ record Rewrite(TableName table, String identity, UnaryOperator<JsonNode> change,
           Optional<JsonNode> before = tx.get(collection, key).map(Json::parsed);
           if (mustExist && before.isEmpty()) {
             throw Refusal.NO_SUCH_RECORD.because(
-                "%s holds no record %s".formatted(collection, identity));
+                "Collection %s has no record %s. Use UPSERT to create it."
+                    .formatted(collection, identity));
           }
           JsonNode value = change.apply(before.orElseGet(Json::object));
           tx.put(collection, key, Json.bytes(value));
@@ -41,7 +42,7 @@ record Rewrite(TableName table, String identity, UnaryOperator<JsonNode> change,
     String name = session.nameOf(table);
     if (session.shell().store().topics().find(name).isPresent()) {
       throw Refusal.TOPIC_IS_APPEND_ONLY.because(
-          "%s is a topic, and its messages are never changed; append a correction"
+          "Messages in topic %s cannot be changed or deleted. Append a new message instead."
               .formatted(table.text()));
     }
     return name;

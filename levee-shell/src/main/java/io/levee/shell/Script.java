@@ -71,7 +71,7 @@ final class Script {
     line = statement.get(0).getLine();
     answers.println(session.run(statement));
     if (answers.checkError()) {
-      tell(line, "nobody takes the answers any more; the script ends here");
+      tell(line, "Cannot write to the output. The script was stopped.");
       return false;
     }
     return true;

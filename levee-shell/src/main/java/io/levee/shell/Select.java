@@ -49,7 +49,7 @@ record Select(TableName table, Optional<String> identity, int limit) implements 
       bytes += page.items().stream().mapToLong(item -> item.value().size()).sum();
       if (bytes > MOST_BYTES) {
         throw Refusal.WRONG_OPTION.because(
-            "%d records have more than %d bytes, which are not answered at once; LIMIT them"
+            "The first %d records exceed the result limit of %d bytes. Use a smaller LIMIT."
                 .formatted(items.size(), MOST_BYTES));
       }
       left = page.more() || items.size() > limit;

@@ -63,18 +63,20 @@ final class Session {
     }
     if (transaction.isPresent() && !statement.fitsIntoTransaction()) {
       throw Refusal.NOT_IN_TRANSACTION.because(
-          "this happens at once and cannot be cancelled; COMMIT or CANCEL first");
+          "This statement cannot run inside a transaction. Run COMMIT or CANCEL first.");
     }
   }
 
   static ShellException signInRequired() {
-    return Refusal.SIGN_IN_REQUIRED.because("the store requires a signed-in user for this");
+    return Refusal.SIGN_IN_REQUIRED.because(
+        "This statement requires a signed-in user. Anonymous clients may only append to PUBLIC"
+            + " topics, without an identity or DELAY.");
   }
 
   ObjectNode begin() {
     if (transaction.isPresent()) {
       throw Refusal.NOT_IN_TRANSACTION.because(
-          "a transaction has begun; COMMIT or CANCEL it first");
+          "A transaction is already open. Run COMMIT or CANCEL first.");
     }
     transaction = Optional.of(new OpenTransaction(shell.store().begin()));
     return Json.object().put("transaction", "begun");
@@ -97,7 +99,8 @@ final class Session {
 
   private OpenTransaction endTransaction() {
     OpenTransaction ended =
-        transaction.orElseThrow(() -> Refusal.NO_TRANSACTION.because("BEGIN begins one"));
+        transaction.orElseThrow(
+            () -> Refusal.NO_TRANSACTION.because("No transaction is open. Run BEGIN first."));
     transaction = Optional.empty();
     return ended;
   }
@@ -105,7 +108,7 @@ final class Session {
   private static void requireSound(OpenTransaction open) {
     if (open.isGivenUp()) {
       throw Refusal.TRANSACTION_CANCELLED.because(
-          "an error came before this in the transaction, and nothing of it happened");
+          "The transaction was rolled back after an earlier error.");
     }
   }
 
@@ -122,7 +125,7 @@ final class Session {
   ObjectNode useNamespace(String name) {
     if (!shell.catalogue().contains(Kind.NAMESPACE, name)) {
       throw Refusal.NO_SUCH_NAMESPACE.because(
-          "there is no namespace %s; define it first".formatted(name));
+          "Namespace %s does not exist. Run DEFINE NAMESPACE first.".formatted(name));
     }
     namespace = name;
     database = "";
@@ -133,7 +136,7 @@ final class Session {
     String full = inNamespace(name);
     if (!shell.catalogue().contains(Kind.DATABASE, full)) {
       throw Refusal.NO_SUCH_DATABASE.because(
-          "there is no database %s; define it first".formatted(full));
+          "Database %s does not exist. Run DEFINE DATABASE first.".formatted(full));
     }
     database = name;
     return Json.object().put("using", full);
@@ -142,7 +145,7 @@ final class Session {
   /** The full name of a database in the namespace that is in use. */
   String inNamespace(String name) {
     if (namespace.isEmpty()) {
-      throw Refusal.NO_SUCH_NAMESPACE.because("no namespace is in use; USE NAMESPACE chooses one");
+      throw Refusal.NO_SUCH_NAMESPACE.because("No namespace is selected. Run USE NAMESPACE first.");
     }
     return namespace + "/" + name;
   }
@@ -150,7 +153,7 @@ final class Session {
   /** The full name of something in the database that is in use. */
   String inDatabase(String name) {
     if (database.isEmpty()) {
-      throw Refusal.NO_SUCH_DATABASE.because("no database is in use; USE DATABASE chooses one");
+      throw Refusal.NO_SUCH_DATABASE.because("No database is selected. Run USE DATABASE first.");
     }
     return inNamespace(database) + "/" + name;
   }
@@ -192,7 +195,7 @@ final class Session {
     if (transaction.isPresent()) {
       cancel();
       throw Refusal.TRANSACTION_CANCELLED.because(
-          "it was not ended by a COMMIT, and nothing of it happened");
+          "The session ended without COMMIT, so the open transaction was rolled back.");
     }
   }
 }

@@ -249,7 +249,7 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   private static Row row(List<String> fields, TupleContext tuple) {
     if (tuple.value().size() != fields.size()) {
       throw Refusal.WRONG_OPTION.because(
-          "%s has %d values for %d fields"
+          "The row %s has %d values for %d fields."
               .formatted(tuple.getText(), tuple.value().size(), fields.size()));
     }
     ObjectNode object = Json.object();
@@ -290,7 +290,7 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   private static JsonNode withFields(JsonNode before, Map<String, JsonNode> fields) {
     if (!(before instanceof ObjectNode object)) {
       throw Refusal.WRONG_OPTION.because(
-          "SET changes the fields of an object, and the record is none; UPDATE … = replaces it");
+          "SET requires a record that is a JSON object. Use = instead of SET to replace the value.");
     }
     return object.setAll(fields);
   }

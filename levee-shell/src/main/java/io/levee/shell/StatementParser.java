@@ -32,7 +32,7 @@ final class StatementParser {
     try {
       return new StatementBuilder().visit(parser.statement());
     } catch (StackOverflowError e) {
-      throw Refusal.SYNTAX_ERROR.because("the value is nested too deeply");
+      throw Refusal.SYNTAX_ERROR.because("The value is nested too deeply.");
     }
   }
 
@@ -55,7 +55,7 @@ final class StatementParser {
         RecognitionException cause) {
       int at = tokens.indexOf(offending);
       String what =
-          at < 0 ? "the statement is not complete" : "'" + tokens.get(at).getText() + "' is wrong";
+          at < 0 ? "Incomplete statement" : "Unexpected '" + tokens.get(at).getText() + "'";
       throw new ShellException(
           Refusal.SYNTAX_ERROR, what + expected(at < 0 ? tokens : tokens.subList(0, at)), line);
     }

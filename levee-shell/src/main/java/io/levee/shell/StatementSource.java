@@ -51,7 +51,7 @@ final class StatementSource {
     } catch (RuntimeException e) {
       if (e.getCause() instanceof CharacterCodingException) {
         ended = true;
-        throw Refusal.SYNTAX_ERROR.because("the script is not in UTF-8 from here on");
+        throw Refusal.SYNTAX_ERROR.because("The rest of the script is not valid UTF-8.");
       }
       throw e;
     }

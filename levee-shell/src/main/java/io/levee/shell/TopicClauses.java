@@ -73,7 +73,7 @@ final class TopicClauses extends ShellBaseVisitor<TopicClauses> {
   @Override
   public TopicClauses visitDeduplicate(ShellParser.DeduplicateContext clause) {
     if (clause.field() == null) {
-      throw Refusal.WRONG_OPTION.because("DEDUPLICATE needs the field to look at: ON field");
+      throw Refusal.WRONG_OPTION.because("DEDUPLICATE requires a key field. Add ON <field>.");
     }
     options = options.deduplicatingMillis(Words.millis(clause.duration(), "DEDUPLICATE", 1));
     rules = rules.deduplicatingOn(Words.text(clause.field()));

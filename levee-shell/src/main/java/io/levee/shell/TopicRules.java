@@ -57,7 +57,7 @@ record TopicRules(String deduplicateOn, String compactOn) {
       return Bytes.utf8("number " + value.bigIntegerValue());
     }
     throw Refusal.DEDUPLICATION_KEY.because(
-        "%s is %s; a repetition is recognized by a string or a whole number"
+        "The deduplication field %s must be a string or an integer, but is %s."
             .formatted(deduplicateOn, value));
   }
 }

@@ -24,7 +24,7 @@ final class Words {
   static String text(ConsumerContext consumer) {
     String name = text(consumer, consumer.STRING());
     if (name.isEmpty()) {
-      throw Refusal.WRONG_OPTION.because("the name of a consumer has at least one character");
+      throw Refusal.WRONG_OPTION.because("A consumer name must not be empty.");
     }
     return name;
   }
@@ -32,7 +32,7 @@ final class Words {
   static String text(IdentityContext identity) {
     String text = text(identity, identity.STRING());
     if (text.isEmpty()) {
-      throw Refusal.WRONG_OPTION.because("an identity has at least one character");
+      throw Refusal.WRONG_OPTION.because("An identity must not be empty.");
     }
     return text;
   }
@@ -66,8 +66,7 @@ final class Words {
       // told below, like the others
     }
     throw Refusal.WRONG_OPTION.because(
-        "%s takes a whole number from %d%s, not %s"
-            .formatted(what, least, most == Long.MAX_VALUE ? " on" : " to " + most, digits));
+        "%s must be an integer between %d and %d, but is %s.".formatted(what, least, most, digits));
   }
 
   static long millis(DurationContext duration, String what, long leastMillis) {
@@ -83,7 +82,7 @@ final class Words {
       // told below, like the others
     }
     throw Refusal.WRONG_OPTION.because(
-        "%s takes a time from %dms to 365000d, not %s"
+        "%s must be a duration between %dms and 365000d, but is %s."
             .formatted(what, leastMillis, duration.getText()));
   }
 
@@ -91,7 +90,7 @@ final class Words {
   static void requireOnce(Set<Class<?>> seen, ParserRuleContext clause) {
     if (!seen.add(clause.getClass())) {
       throw Refusal.WRONG_OPTION.because(
-          "%s stands there twice".formatted(clause.getStart().getText()));
+          "The %s clause is given more than once.".formatted(clause.getStart().getText()));
     }
   }
 }

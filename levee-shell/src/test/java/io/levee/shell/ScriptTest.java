@@ -56,25 +56,26 @@ final class ScriptTest extends ShellCase {
   @Test
   void aSyntaxErrorSaysWhatWasExpected() {
     assertThat(errorsOf("DEFINE TOPIC t\n  RETAINS 1d;"))
-        .startsWith("line 3: SyntaxError: 'RETAINS' is wrong");
+        .startsWith("line 3: SyntaxError: Unexpected 'RETAINS'");
   }
 
   @Test
   void fewWordsThatCouldFollowAreNamed() {
     assertThat(errorsOf("USE orders;"))
-        .isEqualTo("line 2: SyntaxError: 'orders' is wrong; expected: DATABASE, NAMESPACE");
+        .isEqualTo("line 2: SyntaxError: Unexpected 'orders'; expected: DATABASE, NAMESPACE");
   }
 
   @Test
   void aStatementWithoutItsEndIsNotComplete() {
     assertThat(errorsOf("READ"))
-        .isEqualTo("line 2: SyntaxError: the statement is not complete; expected: FROM");
+        .isEqualTo("line 2: SyntaxError: Incomplete statement; expected: FROM");
   }
 
   @Test
   void aStatementThatWasCutOffIsNotRun() {
     does("DEFINE TOPIC events; DEFINE TOPIC events_2023;");
-    assertThat(errorsOf("DROP TOPIC events")).startsWith("line 2: SyntaxError: the statement is");
+    assertThat(errorsOf("DROP TOPIC events"))
+        .startsWith("line 2: SyntaxError: Incomplete statement");
     assertThat(reads("READ FROM events;")).isEmpty();
   }
 
@@ -143,7 +144,7 @@ final class ScriptTest extends ShellCase {
         new InputStreamReader(
             new ByteArrayInputStream(script), StandardCharsets.UTF_8.newDecoder());
     assertThat(run(reader, true)).isFalse();
-    assertThat(errors.toString()).contains("not in UTF-8");
+    assertThat(errors.toString()).contains("not valid UTF-8");
   }
 
   @Test
@@ -154,7 +155,7 @@ final class ScriptTest extends ShellCase {
     Reader script = new StringReader(USE + "CREATE t = 1;");
 
     assertThat(shell.run(script, true, true, closed, new PrintWriter(errors))).isFalse();
-    assertThat(errors.toString()).startsWith("line 1: nobody takes the answers");
+    assertThat(errors.toString()).startsWith("line 1: Cannot write to the output");
     assertThat(reads("READ FROM t;")).isEmpty();
   }
 

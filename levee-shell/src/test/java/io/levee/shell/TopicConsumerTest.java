@@ -56,10 +56,12 @@ final class TopicConsumerTest extends ShellCase {
     does(CONSUMER + "; CREATE sales = { id: 1 }; CREATE sales = { nothing: 2 };");
     await()
         .untilAsserted(
-            () -> assertThat(info("sales", "ingested_by/rows_in/stopped")).contains("identity id"));
+            () ->
+                assertThat(info("sales", "ingested_by/rows_in/stopped"))
+                    .contains("identity field id"));
     reopen();
     assertThat(info("sales", "ingested_by/rows_in/running")).isEqualTo("false");
-    assertThat(info("sales", "ingested_by/rows_in/stopped")).contains("identity id");
+    assertThat(info("sales", "ingested_by/rows_in/stopped")).contains("identity field id");
     assertThat(rows()).isEqualTo(1);
   }
 
