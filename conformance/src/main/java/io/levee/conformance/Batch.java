@@ -39,7 +39,7 @@ final class Batch {
         one.get();
       }
     } catch (ExecutionException e) {
-      throw new IOException("a test class could not be run", e.getCause());
+      throw new IOException("Could not run a test class", e.getCause());
     } finally {
       processes.shutdownNow();
     }

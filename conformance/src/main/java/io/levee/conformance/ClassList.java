@@ -51,7 +51,8 @@ record ClassList(List<ListedClass> classes, Map<String, String> leftOut) {
   private static ListedClass listed(String[] words) {
     Set<String> marks = new HashSet<>(List.of(words).subList(1, words.length));
     if (!Set.of("quick", "memory", "cast").containsAll(marks)) {
-      throw new IllegalArgumentException(words[0] + " has an unknown mark in " + marks);
+      throw new IllegalArgumentException(
+          "Class " + words[0] + " has an unknown marker in " + marks);
     }
     return new ListedClass(
         words[0],
@@ -63,13 +64,13 @@ record ClassList(List<ListedClass> classes, Map<String, String> leftOut) {
 
   private static void requireNew(boolean isNew, String entry) {
     if (!isNew) {
-      throw new IllegalArgumentException("listed twice: " + entry);
+      throw new IllegalArgumentException("Duplicate entry: " + entry);
     }
   }
 
   private static ListedClass requireKnown(ListedClass listed, String entry) {
     if (listed == null) {
-      throw new IllegalArgumentException("the class has to be listed before: " + entry);
+      throw new IllegalArgumentException("List the class before its excluded test: " + entry);
     }
     return listed;
   }

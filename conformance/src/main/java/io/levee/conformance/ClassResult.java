@@ -51,14 +51,14 @@ record ClassResult(List<TestOutcome> tests, boolean ended, int storesOpened, lon
     return tests.stream().filter(test -> test.kind() == kind).count();
   }
 
-  /** The tests that did not pass; and the class itself when it has no test or did not end. */
+  /** The tests that did not pass; and the class itself when it has no tests or did not end. */
   List<TestOutcome> failures() {
     List<TestOutcome> failures = new ArrayList<>();
     tests.stream().filter(test -> test.kind() == Kind.FAILED).forEach(failures::add);
     if (!ended) {
-      failures.add(new TestOutcome(Kind.FAILED, "(class)", "did not come to its end"));
+      failures.add(new TestOutcome(Kind.FAILED, "(class)", "timed out or its JVM exited"));
     } else if (tests.isEmpty()) {
-      failures.add(new TestOutcome(Kind.FAILED, "(class)", "has no test"));
+      failures.add(new TestOutcome(Kind.FAILED, "(class)", "has no tests"));
     }
     return failures;
   }

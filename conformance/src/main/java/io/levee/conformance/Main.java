@@ -16,66 +16,70 @@ import picocli.CommandLine.Parameters;
 /** The program behind {@code scripts/activemq-conformance}. */
 @Command(
     name = "activemq-conformance",
-    description = "Runs test classes of ActiveMQ, unmodified, on KahaDB and on Levee.",
+    description = "Runs ActiveMQ's own test classes, unmodified, on KahaDB and on Levee.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Exit status: 0 what passes on KahaDB passes on Levee, 1 something does not or a class never",
-      "used Levee, 2 wrong command line, 3 the classes could not be run."
+      "Exit status:",
+      "  0  every test that passes on KahaDB passes on Levee",
+      "  1  a test fails only on Levee, or a class never opened a Levee store",
+      "  2  invalid command line",
+      "  3  the classes could not be run"
     })
 final class Main implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "CLASS",
-      description = "Only classes whose name contains one of these (default: all that are listed).")
+      description =
+          "Run only classes whose name contains one of these strings (default: all listed).")
   private List<String> wanted = List.of();
 
-  @Option(names = "--quick", description = "Only the short set.")
+  @Option(names = "--quick", description = "Run only the classes marked quick.")
   private boolean quick;
 
   @Option(
       names = "--on",
       paramLabel = "STORE",
       description =
-          "kahadb or levee only; the other keeps its last results. Without kept results,"
-              + " KahaDB's are read from the report.")
+          "Run on one store only, kahadb or levee, and reuse the other's saved results."
+              + " If KahaDB has none, they are read from the report.")
   private List<Store> stores = List.of(Store.values());
 
   @Option(
       names = "--jobs",
       paramLabel = "N",
-      description = "How many classes run side by side (default: one for each processor).")
+      description = "Number of classes to run in parallel (default: one per processor).")
   private int jobs = Runtime.getRuntime().availableProcessors();
 
   @Option(
       names = "--limit",
       paramLabel = "MINUTES",
       defaultValue = "15",
-      description = "When a class is stopped (default: ${DEFAULT-VALUE}).")
+      description = "Timeout per class (default: ${DEFAULT-VALUE}).")
   private int limitMinutes;
 
   @Option(
       names = "--results",
       paramLabel = "DIR",
       defaultValue = "conformance/target/results",
-      description = "Where results are kept (default: ${DEFAULT-VALUE}).")
+      description = "Directory for saved results (default: ${DEFAULT-VALUE}).")
   private Path results;
 
   @Option(
       names = "--report",
       paramLabel = "FILE",
-      description = "The document whose rows are renewed, of the classes that were run.")
+      description = "Markdown report to update with the classes that were run.")
   private Path report;
 
   @Option(
       names = "--report-only",
-      description = "Run nothing; renew the rows from the results that are kept.")
+      description = "Run no tests; update the report from saved results.")
   private boolean reportOnly;
 
   @Option(
       names = "--commit",
       paramLabel = "ID",
-      description = "The Levee commit that is run, for the report. The script fills it in.")
+      description = "Levee commit to record in the report. Set by the script.")
   private String commit = LeveeCommits.UNKNOWN;
 
   private Main() {}
@@ -140,7 +144,7 @@ final class Main implements Callable<Integer> {
 
   private static void print(ListedClass test, Store store, ClassResult result) {
     System.out.printf(
-        "%-8s %-60s %3d of %3d in %3d s%n",
+        "%-8s %-60s %3d of %3d passed in %3d s%n",
         store.id(),
         test.name(),
         result.count(Kind.PASSED),
@@ -157,7 +161,7 @@ final class Main implements Callable<Integer> {
         bad = true;
       }
       if (comparison.isVacuous()) {
-        System.out.printf("VACUOUS  %s%n", comparison.test().name());
+        System.out.printf("VACUOUS  %s: never opened a Levee store%n", comparison.test().name());
         bad = true;
       }
     }

@@ -34,10 +34,10 @@ class ClassListTest {
   @Test
   void aLineThatNobodyUnderstandsIsRefused() {
     assertThatThrownBy(() -> ClassList.parse(List.of("a.B slow")))
-        .hasMessageContaining("a.B has an unknown mark");
+        .hasMessageContaining("a.B has an unknown marker");
     assertThatThrownBy(() -> ClassList.parse(List.of("a.B", "a.B")))
-        .hasMessageContaining("listed twice: a.B");
+        .hasMessageContaining("Duplicate entry: a.B");
     assertThatThrownBy(() -> ClassList.parse(List.of("a.B#testC -- asks for D")))
-        .hasMessageContaining("has to be listed before");
+        .hasMessageContaining("List the class before its excluded test");
   }
 }

@@ -56,7 +56,7 @@ final class ActiveBranch {
     if (!suspended.remove(session)) {
       throw XaErrors.of(
           XAException.XAER_PROTO,
-          "the branch " + id + " was not suspended by this session and cannot be resumed.");
+          "Cannot resume branch " + id + ": this session did not suspend it.");
     }
     working.add(session);
   }
@@ -87,7 +87,7 @@ final class ActiveBranch {
   void expire(long nowMillis) {
     if (nowMillis >= deadlineMillis) {
       markRollbackOnly(
-          XAException.XA_RBTIMEOUT, "the branch " + id + " was not prepared in its time.");
+          XAException.XA_RBTIMEOUT, "Branch " + id + " timed out before it was prepared.");
     }
   }
 

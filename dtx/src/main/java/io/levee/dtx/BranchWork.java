@@ -153,26 +153,27 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
 
   @Override
   public void beforeVisible(Consumer<Receipt> action) {
-    throw notHere("actions before a commit");
+    throw notHere("beforeVisible()");
   }
 
   @Override
   public Receipt commit(CommitDurability durability) {
-    throw notHere("the commit");
+    throw notHere("commit()");
   }
 
   @Override
   public CompletableFuture<Receipt> commitAsync(CommitDurability durability) {
-    throw notHere("the commit");
+    throw notHere("commitAsync()");
   }
 
   @Override
   public void rollback() {
-    throw notHere("the rollback");
+    throw notHere("rollback()");
   }
 
   private static IllegalStateException notHere(String what) {
     return new IllegalStateException(
-        what + " of a branch is its transaction manager's; commit or roll back there");
+        what
+            + " is not allowed in an XA branch. Commit or roll back through the transaction manager.");
   }
 }

@@ -14,7 +14,7 @@ record BranchXid(BranchId branch) implements Xid {
   /** The branch that {@code xid} names, byte for byte. */
   static BranchId branch(Xid xid) throws XAException {
     if (xid == null) {
-      throw XaErrors.of(XAException.XAER_INVAL, "the xid is null.");
+      throw XaErrors.of(XAException.XAER_INVAL, "The Xid is null.");
     }
     try {
       return new BranchId(
@@ -22,7 +22,7 @@ record BranchXid(BranchId branch) implements Xid {
           Bytes.copyOf(xid.getGlobalTransactionId()),
           Bytes.copyOf(xid.getBranchQualifier()));
     } catch (IllegalArgumentException e) {
-      throw XaErrors.of(XAException.XAER_INVAL, "the xid names no branch: " + e.getMessage());
+      throw XaErrors.of(XAException.XAER_INVAL, "Invalid Xid: " + e.getMessage());
     }
   }
 

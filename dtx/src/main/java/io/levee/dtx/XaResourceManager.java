@@ -70,7 +70,7 @@ public final class XaResourceManager {
       throws XAException {
     expireOthers();
     if (active.containsKey(id) || find(id).isPresent()) {
-      throw XaErrors.of(XAException.XAER_DUPID, "the branch " + id + " is known here already.");
+      throw XaErrors.of(XAException.XAER_DUPID, "Branch " + id + " already exists.");
     }
     long deadlineMillis =
         timeoutSeconds == 0 ? Long.MAX_VALUE : clock.millis() + timeoutSeconds * 1000L;
@@ -122,11 +122,11 @@ public final class XaResourceManager {
       branch.suspend(session);
     } else if (!branch.leave(session)) {
       throw XaErrors.of(
-          XAException.XAER_PROTO, "this session does not work in the branch " + id + ".");
+          XAException.XAER_PROTO, "The session is not associated with branch " + id + ".");
     }
     if (flags == XAResource.TMFAIL) {
       branch.markRollbackOnly(
-          XAException.XA_RBROLLBACK, "the work in the branch " + id + " was reported as failed.");
+          XAException.XA_RBROLLBACK, "Branch " + id + " was ended with TMFAIL.");
     }
     branch.requireCommittable();
   }
@@ -145,7 +145,8 @@ public final class XaResourceManager {
       boolean worked = branch.leave(session);
       if (worked && branch.isAssociated()) {
         branch.markRollbackOnly(
-            XAException.XA_RBROLLBACK, "a session was closed before it ended its work.");
+            XAException.XA_RBROLLBACK,
+            "A session was closed while still associated with branch " + branch.id() + ".");
       } else if (worked) {
         branch.work().rollback();
         all.remove();
@@ -205,7 +206,8 @@ public final class XaResourceManager {
     if (branch.isAssociated()) {
       throw XaErrors.of(
           XAException.XAER_PROTO,
-          "the branch " + id + " cannot be " + what + " while a session works in it.");
+          "Branch %s cannot be %s while a session is associated with it. Call end() first."
+              .formatted(id, what));
     }
     branch.expire(clock.millis());
     active.remove(id);
@@ -218,7 +220,7 @@ public final class XaResourceManager {
     return known.isPresent()
         ? XaErrors.of(
             XAException.XAER_PROTO,
-            "the branch %s is %s and cannot be %s.".formatted(id, known.get().state(), what))
+            "Branch %s is in state %s and cannot be %s.".formatted(id, known.get().state(), what))
         : unknown(id);
   }
 
@@ -239,7 +241,7 @@ public final class XaResourceManager {
     if (active.containsKey(id)) {
       throw XaErrors.of(
           XAException.XAER_PROTO,
-          "the branch " + id + " was not prepared; only then it has a second phase.");
+          "Branch " + id + " is not prepared. Call prepare() first, or commit in one phase.");
     }
   }
 
@@ -264,7 +266,8 @@ public final class XaResourceManager {
     if (branch.isAssociated()) {
       throw XaErrors.of(
           XAException.XAER_PROTO,
-          "the branch " + id + " cannot be rolled back while a session works in it.");
+          "Branch %s cannot be rolled back while a session is associated with it. Call end() first."
+              .formatted(id));
     }
     active.remove(id);
     branch.work().rollback();
@@ -284,7 +287,8 @@ public final class XaResourceManager {
 
   private synchronized XAException notForgettable(BranchId id) {
     return active.containsKey(id)
-        ? XaErrors.of(XAException.XAER_PROTO, "the branch " + id + " has no outcome to forget.")
+        ? XaErrors.of(
+            XAException.XAER_PROTO, "Branch " + id + " has no heuristic outcome to forget.")
         : unknown(id);
   }
 
@@ -307,7 +311,7 @@ public final class XaResourceManager {
   private ActiveBranch requireActive(BranchId id) throws XAException {
     ActiveBranch branch = active.get(id);
     if (branch == null) {
-      throw notActive(id, "worked in");
+      throw notActive(id, "joined, resumed or ended");
     }
     return branch;
   }
@@ -326,7 +330,8 @@ public final class XaResourceManager {
 
   private static XAException unknown(BranchId id) {
     return XaErrors.of(
-        XAException.XAER_NOTA, "no branch " + id + " is known here, or not any more.");
+        XAException.XAER_NOTA,
+        "Unknown branch " + id + ": it was never started or is already complete.");
   }
 
   private static XAException refusal(StoreException e) {

@@ -42,8 +42,8 @@ public final class XaSession implements AutoCloseable {
   public synchronized StoreTransaction transaction() {
     if (branch == null) {
       throw new IllegalStateException(
-          "this session works in no branch; enlist its resource, or begin a transaction of the"
-              + " store for work of its own");
+          "The session is not associated with an XA branch. Enlist its XAResource, or call"
+              + " MessageStore.begin() for a local transaction.");
     }
     try {
       manager.requireInTime(branch);
@@ -67,7 +67,7 @@ public final class XaSession implements AutoCloseable {
     if (branch != null) {
       throw XaErrors.of(
           XAException.XAER_PROTO,
-          "this session works in the branch " + branch.id() + "; end that first.");
+          "The session is already associated with branch " + branch.id() + ". Call end() first.");
     }
     branch =
         switch (flags) {
@@ -88,7 +88,7 @@ public final class XaSession implements AutoCloseable {
     boolean here = branch != null && branch.id().equals(id);
     if (!here && flags == XAResource.TMSUSPEND) {
       throw XaErrors.of(
-          XAException.XAER_PROTO, "this session does not work in the branch " + id + ".");
+          XAException.XAER_PROTO, "The session is not associated with branch " + id + ".");
     }
     try {
       manager.leave(id, this, flags);
@@ -99,13 +99,13 @@ public final class XaSession implements AutoCloseable {
 
   private synchronized void requireOpen() throws XAException {
     if (closed) {
-      throw XaErrors.of(XAException.XAER_RMFAIL, "the session was closed.");
+      throw XaErrors.of(XAException.XAER_RMFAIL, "The session is closed.");
     }
   }
 
   private static XAException badFlags(String call, int flags) {
     return XaErrors.of(
-        XAException.XAER_INVAL, "%s does not take the flags 0x%08x.".formatted(call, flags));
+        XAException.XAER_INVAL, "Invalid flags for %s: 0x%08x.".formatted(call, flags));
   }
 
   /** The manager's side of the session. */
@@ -164,7 +164,7 @@ public final class XaSession implements AutoCloseable {
         boolean starts = (flags & TMSTARTRSCAN) != 0;
         if (!starts && scan == null) {
           throw XaErrors.of(
-              XAException.XAER_INVAL, "no scan is open; start one with TMSTARTRSCAN.");
+              XAException.XAER_INVAL, "No recovery scan is open. Start one with TMSTARTRSCAN.");
         }
         scan = starts ? manager.recover() : List.of();
         Xid[] found = scan.stream().map(BranchXid::new).toArray(Xid[]::new);
@@ -194,7 +194,8 @@ public final class XaSession implements AutoCloseable {
     public boolean setTransactionTimeout(int seconds) throws XAException {
       if (seconds < 0) {
         throw XaErrors.of(
-            XAException.XAER_INVAL, "a timeout must be 0 for none, or seconds, not " + seconds);
+            XAException.XAER_INVAL,
+            "Invalid timeout: " + seconds + " s. Use a positive value, or 0 for no timeout.");
       }
       synchronized (XaSession.this) {
         timeoutSeconds = seconds;

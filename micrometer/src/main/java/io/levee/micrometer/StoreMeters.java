@@ -75,26 +75,26 @@ public final class StoreMeters implements MeterBinder {
 
   private static void bindWork(Binding levee) {
     levee
-        .about("Transactions of the store, its upkeep included")
+        .about("Store transactions, including housekeeping")
         .counter("transactions", m -> m.status().transactions(), "outcome", "committed")
         .counter("transactions", StoreMetrics::refusals, "outcome", "refused");
     levee
-        .about("Messages that came into a destination, or left one")
+        .about("Messages added to or removed from destinations")
         .counter("messages", m -> m.in().messages(), "direction", "in")
         .counter("messages", m -> m.out().messages(), "direction", "out");
     levee
-        .about("The bytes of messages that came into a destination, or left one")
+        .about("Bytes of messages added to or removed from destinations")
         .byteCounter("traffic", m -> m.in().bytes(), "direction", "in")
         .byteCounter("traffic", m -> m.out().bytes(), "direction", "out");
-    levee.about("Commits, until their answer").latency("commit", StoreMetrics::commits);
-    levee.about("Writes that were forced to the disk").latency("sync", StoreMetrics::syncs);
-    levee.about("Pages of messages that were read").latency("page", StoreMetrics::pages);
-    levee.about("Pages that are being read").gauge("pages.open", StoreMetrics::openPages);
+    levee.about("Commit latency").latency("commit", StoreMetrics::commits);
+    levee.about("Latency of synced writes (fsync)").latency("sync", StoreMetrics::syncs);
+    levee.about("Latency of reading a page of messages").latency("page", StoreMetrics::pages);
+    levee.about("Page reads in progress").gauge("pages.open", StoreMetrics::openPages);
     levee
-        .about("Prepared branches that wait for their outcome")
+        .about("Prepared XA branches awaiting commit or rollback")
         .gauge("branches.in.doubt", StoreMetrics::branchesInDoubt);
     levee
-        .about("1 when the store refuses everything until it is opened again")
+        .about("1 if the store has failed and must be reopened")
         .gauge("failed", m -> m.status().failure().isEmpty() ? 0 : 1);
   }
 
@@ -102,7 +102,7 @@ public final class StoreMeters implements MeterBinder {
     for (Cause cause : Cause.values()) {
       String name = cause.name().toLowerCase(Locale.ROOT);
       levee
-          .about("The time that senders stood still")
+          .about("Write stalls and the time producers were blocked by them")
           .timer(
               "stall",
               m -> m.stallTimes().get(cause).count(),
@@ -110,32 +110,30 @@ public final class StoreMeters implements MeterBinder {
               "cause",
               name);
       levee
-          .about("1 while senders stand still")
+          .about("1 while producers are blocked by a write stall")
           .gauge("stalled", m -> m.stallTimes().get(cause).now() ? 1 : 0, "cause", name);
     }
   }
 
   private static void bindDisk(Binding levee) {
+    levee.about("Size of the store's files").byteGauge("disk.used", m -> m.status().diskBytes());
     levee
-        .about("What the files of the store take")
-        .byteGauge("disk.used", m -> m.status().diskBytes());
-    levee
-        .about("What is free on the disk of the store")
+        .about("Free space on the store's disk")
         .byteGauge("disk.free", m -> m.status().usableDiskBytes());
     levee
-        .about("What sends leave free on that disk")
+        .about("Disk reserve: the free space below which sends are rejected")
         .byteGauge("disk.reserve", m -> m.status().reserveBytes());
     levee
-        .about("Compactions that the store asked for")
+        .about("Compactions requested by the store")
         .timer(
             "compaction",
             m -> m.compactions().count(),
             m -> TimeUnit.MILLISECONDS.toNanos(m.compactions().millis()));
     levee
-        .about("1 while the store gives disk space back")
+        .about("1 while a compaction is reclaiming disk space")
         .gauge("compacting", m -> m.compactions().running() ? 1 : 0);
     levee
-        .about("What the compacted ranges took before")
+        .about("Size of the compacted key ranges before compaction")
         .byteCounter("compacted", m -> m.compactions().bytes());
   }
 }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     showDefaultValues = true,
     exitCodeOnExecutionException = 3,
     footer =
-        "%nExit status: 0 no difference, 1 a difference, 2 wrong command line, 3 could not run.")
+        "%nExit status: 0 no difference, 1 a difference, 2 invalid command line, 3 could not run.")
 final class Main implements Callable<Integer> {
 
   @Option(

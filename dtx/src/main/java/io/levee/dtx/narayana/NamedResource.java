@@ -39,7 +39,7 @@ public class NamedResource implements XAResourceWrapper {
   public NamedResource(String name, XAResource resource) {
     if (name.isBlank()) {
       throw new IllegalArgumentException(
-          "the name of a resource is blank; give it one that no other resource has");
+          "The resource name is blank. Give each resource a unique name.");
     }
     this.name = name;
     this.resource = Objects.requireNonNull(resource, "resource");
