@@ -2,7 +2,6 @@ package io.levee.cli.demo;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.levee.cli.Main;
 import io.levee.cli.console.Exit;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,6 +18,10 @@ final class BrokerProcess implements AutoCloseable {
 
   private static final Pattern READY =
       Pattern.compile("levee broker ready on (tcp://\\S+:(\\d+)).*");
+
+  /** By name, because the root package depends on this one. */
+  private static final String MAIN_CLASS = "io.levee.cli.Main";
+
   private static final int FIRST_JAVA_THAT_ASKS_FOR_NATIVE_ACCESS = 24;
   private static final int EXIT_SECONDS = 60;
 
@@ -57,7 +60,7 @@ final class BrokerProcess implements AutoCloseable {
     if (Runtime.version().feature() >= FIRST_JAVA_THAT_ASKS_FOR_NATIVE_ACCESS) {
       command.add("--enable-native-access=ALL-UNNAMED");
     }
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
     command.addAll(List.of("broker", "--directory", directory.toString()));
     command.addAll(List.of("--port", String.valueOf(port), "--stop-with-stdin"));
     return command;

@@ -1,0 +1,44 @@
+package io.levee.cli;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Test;
+
+/** The dependency directions between the command's packages. */
+final class LayeringTest {
+  private static final JavaClasses CLI =
+      new ClassFileImporter()
+          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+          .importPackages("io.levee.cli");
+
+  @Test
+  void theSubpackagesHaveNoCycles() {
+    slices().matching("io.levee.cli.(*)..").should().beFreeOfCycles().check(CLI);
+  }
+
+  @Test
+  void noSubpackageDependsOnTheRoot() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.levee.cli")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.levee.cli")
+        .check(CLI);
+  }
+
+  @Test
+  void sharedPackagesDependOnNoCommand() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.levee.cli.console", "io.levee.cli.option")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.levee.cli.(admin|broker|client|demo|xa)")
+        .check(CLI);
+  }
+}
