@@ -6,21 +6,25 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
 import io.levee.cli.Main;
+import io.levee.cli.broker.StoreBroker.Settings;
 import io.levee.cli.console.Exit;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker in a process of its own, and the commands that work with it and with its store. */
+/** A broker, and the commands that work with it and with its store. */
 final class BrokerTest {
 
   private static final int STATUS_OF_SIGTERM = 143;
 
   @TempDir private Path directory;
+  private StoreBroker inProcess;
 
   private ForkedJvm start(String... options) throws IOException {
     List<String> args = new ArrayList<>();
@@ -31,6 +35,23 @@ final class BrokerTest {
 
   private static String url(ForkedJvm broker) throws IOException {
     return broker.awaitLine("levee broker ready on ").replaceFirst(",.*", "");
+  }
+
+  /** A broker in this JVM, for tests that neither signal it nor need its process id. */
+  private StoreBroker startInProcess() throws Exception {
+    StoreBroker broker =
+        new StoreBroker(new Settings(directory, "127.0.0.1", 0, 0, 0, 0, false), null);
+    inProcess = broker;
+    broker.start();
+    return broker;
+  }
+
+  @AfterEach
+  void stopInProcess() throws Exception {
+    if (inProcess != null) {
+      inProcess.stop();
+      inProcess = null;
+    }
   }
 
   private static void terminate(ForkedJvm broker) {
@@ -51,36 +72,33 @@ final class BrokerTest {
   }
 
   @Test
-  void whatIsSentIsReceivedOnceHoweverItIsAcknowledged() throws IOException {
-    try (ForkedJvm broker = start()) {
-      String url = url(broker);
-      for (String ack : List.of("auto", "individual", "client", "transacted")) {
-        assertDone(
-            Levee.run("send", "--url", url, "--queue", "q", "--count", 120, "--producers", 3),
-            "sent 120 in ");
-        Levee.Result few =
-            Levee.run("receive", "--url", url, "--queue", "q", "--ack", ack, "--count", 50);
-        assertDone(few, "received 50 in ");
-        Levee.Result rest =
-            Levee.run("receive", "--url", url, "--queue", "q", "--ack", ack, "--idle", 1);
-        assertDone(rest, "received 70 in ");
-      }
-      terminate(broker);
+  void whatIsSentIsReceivedOnceHoweverItIsAcknowledged() throws Exception {
+    String url = startInProcess().address();
+    for (String ack : List.of("auto", "individual", "client", "transacted")) {
+      assertDone(
+          Levee.run("send", "--url", url, "--queue", "q", "--count", 120, "--producers", 3),
+          "sent 120 in ");
+      Levee.Result few =
+          Levee.run("receive", "--url", url, "--queue", "q", "--ack", ack, "--count", 50);
+      assertDone(few, "received 50 in ");
+      Levee.Result rest =
+          Levee.run("receive", "--url", url, "--queue", "q", "--ack", ack, "--idle", 1);
+      assertDone(rest, "received 70 in ");
     }
+    stopInProcess();
+
     assertThat(stats().get("messageCount").asLong()).isZero();
     assertThat(Levee.run("check", directory).lastLine()).startsWith("no faults in ");
   }
 
   @Test
-  void fewerMessagesThanWantedAreABadResult() throws IOException {
-    try (ForkedJvm broker = start()) {
-      String url = url(broker);
-      assertDone(Levee.run("send", "--url", url, "--queue", "q", "--count", 3), "sent 3 in ");
-      Levee.Result result =
-          Levee.run("receive", "--url", url, "--queue", "q", "--count", 4, "--idle", 1);
-      assertThat(result.lastLine()).startsWith("received 3 in ");
-      assertThat(result.status()).isEqualTo(Exit.BAD);
-    }
+  void fewerMessagesThanWantedAreABadResult() throws Exception {
+    String url = startInProcess().address();
+    assertDone(Levee.run("send", "--url", url, "--queue", "q", "--count", 3), "sent 3 in ");
+    Levee.Result result =
+        Levee.run("receive", "--url", url, "--queue", "q", "--count", 4, "--idle", 1);
+    assertThat(result.lastLine()).startsWith("received 3 in ");
+    assertThat(result.status()).isEqualTo(Exit.BAD);
   }
 
   @Test
@@ -126,6 +144,7 @@ final class BrokerTest {
   }
 
   @Test
+  @Tag("slow")
   void aSecondBrokerTakesOverWhenTheFirstIsKilled() throws IOException {
     try (ForkedJvm master = start()) {
       String url = url(master);
@@ -145,30 +164,26 @@ final class BrokerTest {
   }
 
   @Test
-  void aSlaveThatIsTerminatedWhileItWaitsHasNothingToComplainAbout() throws IOException {
-    try (ForkedJvm master = start()) {
-      url(master);
-      try (ForkedJvm slave = start()) {
-        String reason = "levee broker on standby: " + directory + " is locked by another broker";
-        slave.awaitLine(reason);
-        terminate(slave);
-        assertThat(slave.readAll()).containsExactly(reason);
-      }
+  void aSlaveThatIsTerminatedWhileItWaitsHasNothingToComplainAbout() throws Exception {
+    startInProcess();
+    try (ForkedJvm slave = start()) {
+      String reason = "levee broker on standby: " + directory + " is locked by another broker";
+      slave.awaitLine(reason);
+      terminate(slave);
+      assertThat(slave.readAll()).containsExactly(reason);
     }
   }
 
   @Test
-  void aBrokerThatShallNotWaitFailsWhereAnotherOneIs() throws IOException {
-    try (ForkedJvm master = start()) {
-      url(master);
-      try (ForkedJvm second = start("--no-wait")) {
-        assertThat(second.readAll())
-            .containsExactly(
-                "levee broker: "
-                    + directory
-                    + " is locked by another broker. Stop that broker, or omit --no-wait.");
-        assertThat(second.exitCode()).isEqualTo(Exit.FAILED);
-      }
+  void aBrokerThatShallNotWaitFailsWhereAnotherOneIs() throws Exception {
+    startInProcess();
+    try (ForkedJvm second = start("--no-wait")) {
+      assertThat(second.readAll())
+          .containsExactly(
+              "levee broker: "
+                  + directory
+                  + " is locked by another broker. Stop that broker, or omit --no-wait.");
+      assertThat(second.exitCode()).isEqualTo(Exit.FAILED);
     }
   }
 }

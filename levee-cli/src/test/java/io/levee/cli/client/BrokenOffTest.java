@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ final class BrokenOffTest {
   }
 
   @Test
+  @Tag("slow")
   void aSenderTellsHowMuchWasConfirmedBeforeItsBrokerDied() throws IOException {
     try (ForkedJvm broker = broker()) {
       String url = url(broker);
@@ -72,6 +74,7 @@ final class BrokenOffTest {
   }
 
   @Test
+  @Tag("slow")
   void aSenderTellsThatItsBrokerRefusesAndWhy() throws IOException {
     try (ForkedJvm broker = broker()) {
       Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 5);
