@@ -73,35 +73,50 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
     List<Long> gone = List.copyOf(group.inFlight.headMap(first).keySet());
     gone.forEach(group.inFlight::remove);
     long lapsed = gone.size();
-    List<Delivery> out = new ArrayList<>();
+    PollResult out = new PollResult(limit);
     for (long position : List.copyOf(group.inFlight.keySet())) {
       Flight flight = group.inFlight.get(position);
       boolean free = !next.isHeld(List.of("flight", topic, name, position));
-      if (free && flight.dueAtMillis() <= model.nowMillis() && hasRoom(out, limit)) {
+      if (free && flight.dueAtMillis() <= model.nowMillis() && out.hasRoom()) {
         again(next, group, log, position, out);
       }
     }
     lapsed += log.lapsedBehind(group.position, model.nowMillis());
     group.position = Math.max(group.position, first - 1);
-    while (hasRoom(out, limit)
+    while (out.hasRoom()
         && group.inFlight.size() < group.options.maxInFlight()
         && group.position < log.last) {
       group.position = log.nextBehind(group.position);
-      message(log, group.position).ifPresent(message -> handOut(group, message, 1, out));
+      log.messageAt(group.position).ifPresent(message -> handOut(group, message, 1, out));
     }
-    out.sort(Comparator.comparing(Delivery::position));
-    return new Deliveries(out, lapsed);
+    out.deliveries.sort(Comparator.comparing(Delivery::position));
+    return new Deliveries(out.deliveries, lapsed);
   }
 
-  private static boolean hasRoom(List<Delivery> out, int limit) {
-    return out.size() < limit
-        && ModelTopic.isPageOpen(out.stream().map(Delivery::message).toList());
+  /** The deliveries of one poll, limited by count and by the size of a page. */
+  private static final class PollResult {
+    private final List<Delivery> deliveries = new ArrayList<>();
+    private final int limit;
+    private long bytes;
+
+    PollResult(int limit) {
+      this.limit = limit;
+    }
+
+    boolean hasRoom() {
+      return deliveries.size() < limit && ModelTopic.isPageOpen(bytes);
+    }
+
+    void add(Delivery delivery) {
+      deliveries.add(delivery);
+      bytes += delivery.message().message().size();
+    }
   }
 
   private void again(
-      ModelState next, ModelGroup group, ModelTopic log, long position, List<Delivery> out) {
+      ModelState next, ModelGroup group, ModelTopic log, long position, PollResult out) {
     int deliveries = group.inFlight.get(position).deliveries();
-    Optional<StoredTopicMessage> message = message(log, position);
+    Optional<StoredTopicMessage> message = log.messageAt(position);
     if (message.isEmpty()) {
       group.inFlight.remove(position); // a newer one of its key has replaced it
     } else if (group.options.maxDeliveries() == 0
@@ -113,7 +128,7 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
   }
 
   private void handOut(
-      ModelGroup group, StoredTopicMessage message, int deliveries, List<Delivery> out) {
+      ModelGroup group, StoredTopicMessage message, int deliveries, PollResult out) {
     long dueAtMillis = inMillis(group.options.ackDeadlineMillis());
     group.inFlight.put(message.position(), new Flight(dueAtMillis, deliveries));
     out.add(new Delivery(topic, name, group.id, deliveries, dueAtMillis, message));
@@ -122,10 +137,6 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
   private long inMillis(long millis) {
     long at = model.nowMillis() + millis;
     return at < 0 ? Long.MAX_VALUE : at;
-  }
-
-  private static Optional<StoredTopicMessage> message(ModelTopic log, long position) {
-    return log.messages.stream().filter(m -> m.position() == position).findFirst();
   }
 
   private boolean isGivenUp(ModelState next, ModelGroup group, ModelTopic log, long position) {
@@ -143,7 +154,7 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
   private void giveUp(ModelState next, ModelGroup group, ModelTopic log, long position) {
     int deliveries = group.inFlight.remove(position).deliveries();
     group.givenUp++;
-    Optional<TopicMessage> dead = message(log, position).map(StoredTopicMessage::message);
+    Optional<TopicMessage> dead = log.messageAt(position).map(StoredTopicMessage::message);
     dead.ifPresent(message -> appendLetter(next, group, position, deliveries, message));
     next.topics.values().forEach(ModelTopic::trim);
   }

@@ -346,13 +346,16 @@ public final class ModelStore implements MessageStore {
     return state;
   }
 
-  /** A topic with all that it has by now, as the housekeeping of a store leaves it. */
+  /** A topic with all that it has by now, as the housekeeping of a store leaves it. Read-only. */
   ModelTopic topic(String name) {
     if (state().topic(name).isDueAt(nowMillis())) {
       change(next -> next);
     }
-    ModelTopic topic = state().topic(name).copy();
-    topic.compact(nowMillis());
+    ModelTopic topic = state().topic(name);
+    if (topic.options.compaction().isPresent()) {
+      topic = topic.copy();
+      topic.compact(nowMillis());
+    }
     return topic;
   }
 

@@ -205,11 +205,7 @@ final class ModelTopic {
 
   /** The position of the next message behind one, or the last that was given. */
   long nextBehind(long position) {
-    return messages.stream()
-        .mapToLong(StoredTopicMessage::position)
-        .filter(next -> next > position)
-        .findFirst()
-        .orElse(last);
+    return position(messages, firstIndexFrom(position + 1), last);
   }
 
   OptionalLong reader(String reader) {
@@ -242,7 +238,7 @@ final class ModelTopic {
         held(nowMillis).stream().filter(m -> m.position() > after).toList();
     List<StoredTopicMessage> page = page(behind, limit);
     // A full one ends with its last message: nobody has looked whether anything is behind it.
-    boolean full = page.size() == limit || !isPageOpen(page);
+    boolean full = page.size() == limit || !isPageOpen(bytes(page));
     long next = full ? page.get(page.size() - 1).position() : Math.max(after, last);
     return new TopicPage(page, lapsedBehind(after, nowMillis), Seek.after(next));
   }
@@ -262,18 +258,42 @@ final class ModelTopic {
       throw new IllegalArgumentException("limit must be 1 to 100,000, not " + limit);
     }
     List<StoredTopicMessage> page = new ArrayList<>();
+    long bytes = 0;
     for (StoredTopicMessage message : wanted) {
-      if (page.size() == limit || !isPageOpen(page)) {
+      if (page.size() == limit || !isPageOpen(bytes)) {
         break;
       }
       page.add(message);
+      bytes += message.message().size();
     }
     return page;
   }
 
-  /** Whether a page may have more messages than these, so far as their bytes go. */
-  static boolean isPageOpen(List<StoredTopicMessage> page) {
-    return bytes(page) < MAX_PAGE_BYTES;
+  /** Whether a page that holds this many bytes has room for another message. */
+  static boolean isPageOpen(long bytes) {
+    return bytes < MAX_PAGE_BYTES;
+  }
+
+  Optional<StoredTopicMessage> messageAt(long position) {
+    int index = firstIndexFrom(position);
+    return index < messages.size() && messages.get(index).position() == position
+        ? Optional.of(messages.get(index))
+        : Optional.empty();
+  }
+
+  /** Binary search: the index of the first message at or after {@code position}. */
+  private int firstIndexFrom(long position) {
+    int low = 0;
+    int high = messages.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (messages.get(middle).position() < position) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
   }
 
   Optional<StoredTopicMessage> find(Predicate<StoredTopicMessage> wanted, long nowMillis) {
