@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many threads at once, a close among them, and interrupted ones. */
@@ -49,6 +50,7 @@ public abstract class EngineConcurrencyContract extends EngineContractCase {
   }
 
   @Test
+  @Tag("slow") // closes and reopens the engine 200 times
   void aCloseThatRacesEveryOtherCallLeavesEachWithAnAnswer() throws Exception {
     for (int round = 0; round < 200; round++) {
       put("round", String.valueOf(round));
