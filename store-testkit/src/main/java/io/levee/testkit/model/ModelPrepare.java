@@ -14,7 +14,6 @@ import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Outcome;
-import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import io.levee.store.topic.DelayedAppend;
 import io.levee.store.topic.DelayedMessage;
@@ -183,7 +182,7 @@ final class ModelPrepare {
   }
 
   void refuse(String operation) {
-    throw new StoreException(NOT_IN_BRANCH, operation + " is not supported in an XA branch");
+    ModelCommit.refuseUnless(false, NOT_IN_BRANCH, "an XA branch: " + operation);
   }
 
   private void promise(BranchOperation operation, Function<ModelCommit, Outcome> keeping) {
