@@ -9,9 +9,11 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions.Start;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A subscription that has settled every second message keeps a record of each gap. */
+@Tag("slow") // 300,000 messages
 final class LargeSubscriptionTest {
 
   private static final Destination TOPIC = Destination.topic("news");

@@ -35,7 +35,7 @@ final class LevelDbStoreFixture implements StoreFixture {
   @Override
   public List<String> check() {
     StoreOptions options = SmallStore.options(InstantSource.system());
-    try (Engine closed = LevelDbEngine.open(directory, options.engineOptions()).engine()) {
+    try (Engine closed = LevelDbEngine.openReadOnly(directory, options.engineOptions()).engine()) {
       return StoreCheck.faults(closed);
     }
   }

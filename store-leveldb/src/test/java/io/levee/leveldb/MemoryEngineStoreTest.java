@@ -2,8 +2,10 @@ package io.levee.leveldb;
 
 import io.levee.testkit.MessageStoreContract;
 import io.levee.testkit.StoreFixture;
+import org.junit.jupiter.api.Tag;
 
 /** The store keeps its contract on an engine in memory. */
+@Tag("slow") // LevelDbStoreTest runs the same contract in the default build
 class MemoryEngineStoreTest extends MessageStoreContract {
 
   @Override

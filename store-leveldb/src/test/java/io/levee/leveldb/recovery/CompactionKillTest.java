@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that compacts a topic is killed, again and again on one directory. */
+@Tag("slow")
 class CompactionKillTest {
 
   private static final int KILLS = Integer.getInteger("levee.kills", 4);

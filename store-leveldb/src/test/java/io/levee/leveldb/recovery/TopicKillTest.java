@@ -26,10 +26,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that works on a topic is killed, again and again on one directory. */
+@Tag("slow")
 class TopicKillTest {
 
   private static final int KILLS = Integer.getInteger("levee.kills", 4);
