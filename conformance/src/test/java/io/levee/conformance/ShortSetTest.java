@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** The classes of ActiveMQ that notice most, as they were published, on Levee. */
@@ -16,19 +18,36 @@ class ShortSetTest {
 
   private static final int SIDE_BY_SIDE = 3; // they wait more than they work
 
+  private static final String FASTEST = "broker.QueueMbeanRestartTest";
+
+  @Test
+  void theFastestClassPassesOnLevee() throws Exception {
+    List<ListedClass> fastest =
+        ClassList.load().classes().stream().filter(test -> test.name().equals(FASTEST)).toList();
+    verify(runOnLevee(fastest).get(FASTEST));
+  }
+
   @TestFactory
+  @Tag("slow")
   Stream<DynamicTest> whatActiveMqExpectsOfItsOwnStore() throws Exception {
     List<ListedClass> quick =
         ClassList.load().classes().stream().filter(ListedClass::quick).toList();
+    Map<String, ClassResult> results = runOnLevee(quick);
+    return quick.stream()
+        .map(test -> DynamicTest.dynamicTest(test.name(), () -> verify(results.get(test.name()))));
+  }
+
+  private static Map<String, ClassResult> runOnLevee(List<ListedClass> classes) throws Exception {
     Network network = Network.ofThisMachine();
     ClassRunner runner =
         new ClassRunner(Path.of("target", "short-set"), network, Duration.ofMinutes(10));
     Map<String, ClassResult> results = new ConcurrentHashMap<>();
     new Batch(runner, network.isShared() ? 1 : SIDE_BY_SIDE)
         .run(
-            quick, List.of(Store.LEVEE), (test, store, result) -> results.put(test.name(), result));
-    return quick.stream()
-        .map(test -> DynamicTest.dynamicTest(test.name(), () -> verify(results.get(test.name()))));
+            classes,
+            List.of(Store.LEVEE),
+            (test, store, result) -> results.put(test.name(), result));
+    return results;
   }
 
   private static void verify(ClassResult result) {

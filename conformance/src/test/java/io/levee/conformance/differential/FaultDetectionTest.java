@@ -14,6 +14,7 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.ProxyMessageStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class FaultDetectionTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("slow")
   void kahaDbEqualsItself() throws Exception {
     Result result = new Runner(directory, kahaDbWith(Fault.NONE)).compare(SCENARIO);
 
@@ -48,6 +50,7 @@ class FaultDetectionTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+  @Tag("slow")
   void aFaultIsReportedWithSeedStepsAndCommand(Fault fault) throws Exception {
     for (Scenario scenario : SCENARIOS) {
       Result result = new Runner(directory, kahaDbWith(fault)).compare(scenario);

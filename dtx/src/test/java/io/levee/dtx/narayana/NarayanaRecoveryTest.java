@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class NarayanaRecoveryTest extends XaCase {
   }
 
   @Test
+  @Tag("slow")
   void whatADeadProcessHadNotDecidedIsRolledBack() throws Exception {
     letASenderDie(Moment.UNDECIDED);
     MessageStore first = openAt("first");
@@ -105,6 +107,7 @@ class NarayanaRecoveryTest extends XaCase {
   }
 
   @Test
+  @Tag("slow")
   void aStoreThatHadCommittedWhenTheProcessDiedIsKnownByItsName() throws Exception {
     letASenderDie(Moment.FIRST_COMMITTED);
     MessageStore first = openAt("first");
