@@ -49,6 +49,8 @@ final class TextTable {
   }
 
   private static String text(Object cell) {
-    return cell instanceof Number ? String.format(Locale.ROOT, "%,d", cell) : cell.toString();
+    return cell instanceof Number number
+        ? String.format(Locale.ROOT, "%,d", number.longValue())
+        : cell.toString();
   }
 }
