@@ -51,8 +51,8 @@ record DeclaredConsumer(
   static Bytes key(String identity, JsonNode name) {
     if (!(name.isTextual() && !name.textValue().isEmpty()) && !name.isIntegralNumber()) {
       throw Refusal.WRONG_OPTION.because(
-          "The identity field %s must be a string or an integer, but is '%s'."
-              .formatted(identity, name));
+          "The identity field %s must be a string or an integer, but is %s."
+              .formatted(identity, name.isMissingNode() ? "missing" : name));
     }
     return Bytes.utf8(name.asText());
   }
