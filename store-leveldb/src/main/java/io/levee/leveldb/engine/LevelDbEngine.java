@@ -189,7 +189,7 @@ public final class LevelDbEngine implements RawEngine {
     space.requireRoomFor(2L * batch.sizeBytes()); // in the log, and perhaps in the index
     checkpointer.admitWrite();
     appender.append(batch, sync);
-    if (checkpointer.isFull() || commitLog.pool().isSpareRequested()) {
+    if (checkpointer.isFull()) {
       maintenance.wake();
     }
   }

@@ -88,7 +88,6 @@ final class Maintenance {
   /** Returns whether more work is waiting. */
   private boolean tryStep() {
     try {
-      reclaimer.prepareSpare();
       checkpointer.exclusively(this::step);
       return collected || checkpointer.isFull();
     } catch (EngineException e) {

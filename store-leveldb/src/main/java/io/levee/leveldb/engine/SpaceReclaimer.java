@@ -1,19 +1,14 @@
 package io.levee.leveldb.engine;
 
-import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.log.SegmentFiles;
 import io.levee.leveldb.engine.log.SegmentPool;
 import java.io.IOException;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Frees dead segments and manages spares. Used under {@link Checkpointer#exclusively}. */
 final class SpaceReclaimer {
-
-  private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
 
   private final StoreLocation location;
   private final EngineOptions options;
@@ -67,17 +62,6 @@ final class SpaceReclaimer {
     }
     if (!dead.isEmpty()) {
       usage.forget();
-    }
-  }
-
-  /** Zero-fills the next segment if the log has asked for that. Needs no lock. */
-  void prepareSpare() {
-    if (pool.isSpareRequested()) {
-      try {
-        pool.prepareSpare(isDiskLow() ? 0 : options.segmentBytes());
-      } catch (IOException | EngineException e) {
-        log.warn("The next log segment is not preallocated: {}", location.plain(e));
-      }
     }
   }
 

@@ -4,6 +4,7 @@ import io.levee.engine.Batch;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.directory.PositionalFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ public final class CommitLog implements AutoCloseable {
   public record Settings(long segmentBytes, KeyRange loggedKeys, int loggedBytes) {}
 
   private static final int BUFFER_BYTES = 256 << 10;
+  private static final int PAGE_BYTES = 4 << 10;
   private static final int PREALLOCATION_BYTES = 256 << 10;
 
   /** Only for syncs up to this size does writing zeros first pay. */
@@ -51,7 +53,6 @@ public final class CommitLog implements AutoCloseable {
   private LogPosition position;
   private long syncedOffset;
   private long fileBytes;
-  private long smallSyncedBytes;
   private long smallSyncsInARow;
   private volatile long unusedBytes;
 
@@ -98,7 +99,7 @@ public final class CommitLog implements AutoCloseable {
     position =
         new LogPosition(position.segment(), position.offset() + bytes, position.nextRecord() + 1);
     if (sync && position.offset() - syncedOffset <= SMALL_SYNC_BYTES) {
-      preallocate(bytes);
+      preallocate();
     } else if (position.offset() - syncedOffset > SMALL_SYNC_BYTES) {
       smallSyncsInARow = 0;
     }
@@ -112,19 +113,25 @@ public final class CommitLog implements AutoCloseable {
     }
   }
 
-  /** Keeps the next small syncs inside allocated blocks, in this segment and in the next. */
-  private void preallocate(int writtenBytes) throws IOException {
-    long half = segmentBytes / 2;
-    if (smallSyncedBytes < half && smallSyncedBytes + writtenBytes >= half) {
-      pool.requestSpare();
-    }
-    smallSyncedBytes += writtenBytes;
+  /** Keeps the next small syncs inside allocated blocks. */
+  private void preallocate() throws IOException {
     // Between large writes, zeros would be overwritten at once, and slow those writes down.
     if (++smallSyncsInARow >= SMALL_SYNCS_BEFORE_ZEROS
         && position.offset() > fileBytes
         && position.offset() < segmentBytes) {
       fileBytes = Math.min(segmentBytes, position.offset() + PREALLOCATION_BYTES);
-      SegmentPool.writeZeros(segment, position.offset(), fileBytes);
+      writeZeros(position.offset(), fileBytes);
+    }
+  }
+
+  /**
+   * Writes page by page. Linux may cache one larger write as one folio, and then write all of it at
+   * every sync.
+   */
+  private void writeZeros(long from, long to) throws IOException {
+    ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
+    for (long at = from; at < to; at += zeros.limit()) {
+      segment.write(zeros.clear().limit((int) Math.min(to - at, PAGE_BYTES - at % PAGE_BYTES)), at);
     }
   }
 
@@ -171,7 +178,6 @@ public final class CommitLog implements AutoCloseable {
     position = new LogPosition(number, SegmentHeader.BYTES, end.nextRecord());
     syncedOffset = position.offset();
     fileBytes = segment.size();
-    smallSyncedBytes = 0;
     unusedBytes = fileBytes - position.offset();
   }
 

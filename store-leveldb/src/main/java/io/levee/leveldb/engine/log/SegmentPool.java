@@ -8,7 +8,6 @@ import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.PositionalFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Deque;
@@ -27,16 +26,11 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SegmentPool {
 
   private static final int MAX_SPARES = 4;
-  private static final int PAGE_BYTES = 4 << 10;
-
-  /** Zeros are synced in pieces, so that no commit's sync waits behind a whole segment. */
-  private static final int ZERO_SYNC_BYTES = 1 << 20;
 
   private final Path directory;
   private final Set<Long> reusable = ConcurrentHashMap.newKeySet();
   private final Deque<Path> spares = new ConcurrentLinkedDeque<>();
   private final AtomicLong spareNumbers = new AtomicLong();
-  private volatile boolean spareRequested;
 
   /** Deletes the spares of earlier openings. */
   SegmentPool(Path directory) throws IOException {
@@ -60,45 +54,6 @@ public final class SegmentPool {
     } catch (IOException e) {
       file.close();
       throw e;
-    }
-  }
-
-  void requestSpare() {
-    spareRequested = spares.isEmpty();
-  }
-
-  /** Whether the log would be faster if {@link #prepareSpare} ran before its next segment. */
-  public boolean isSpareRequested() {
-    return spareRequested;
-  }
-
-  /** Answers a request: with a new file of {@code bytes} zeros, or with none if that is 0. */
-  public void prepareSpare(long bytes) throws IOException {
-    spareRequested = false;
-    if (bytes == 0) {
-      return;
-    }
-    Path spare = newSparePath();
-    try (PositionalFile file = PositionalFile.open(spare, CREATE, WRITE)) {
-      for (long at = 0; at < bytes; at += ZERO_SYNC_BYTES) {
-        writeZeros(file, at, Math.min(bytes, at + ZERO_SYNC_BYTES));
-        file.sync();
-      }
-    } catch (IOException e) {
-      Files.deleteIfExists(spare);
-      throw e;
-    }
-    spares.add(spare);
-  }
-
-  /**
-   * Writes page by page. Linux may cache one larger write as one folio, and then write all of it at
-   * every sync.
-   */
-  static void writeZeros(PositionalFile file, long from, long to) throws IOException {
-    ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
-    for (long at = from; at < to; at += zeros.limit()) {
-      file.write(zeros.clear().limit((int) Math.min(to - at, PAGE_BYTES - at % PAGE_BYTES)), at);
     }
   }
 
