@@ -189,7 +189,7 @@ class StoreMisuseTest {
 
     assertThatIllegalStateException()
         .isThrownBy(transaction::commit)
-        .withMessageContaining("the commit is durable");
+        .withMessageContaining("the transaction is committed");
     assertStillWorks();
   }
 
@@ -276,7 +276,7 @@ class StoreMisuseTest {
 
     assertThatIllegalStateException()
         .isThrownBy(transaction::commit)
-        .withMessageContaining("the commit is durable");
+        .withMessageContaining("the transaction is committed");
     assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(1);
     assertStillWorks();
   }

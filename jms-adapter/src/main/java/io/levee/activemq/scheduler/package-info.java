@@ -1,9 +1,7 @@
 /**
- * Scheduled messages: the jobs of ActiveMQ's scheduler as items of a collection, and the thread
- * that fires them.
- *
- * <p>Owns when a job is due, and that it is delivered once. Must not know what a message is: who
- * stores one asks {@link io.levee.activemq.scheduler.FiredJob} whether it is that of a job.
+ * Stores the jobs of ActiveMQ's scheduler in a collection, and fires each once when it is due. This
+ * package knows nothing about messages: the code that stores one asks {@link
+ * io.levee.activemq.scheduler.FiredJob} whether a job sent it.
  */
 @Internal
 package io.levee.activemq.scheduler;

@@ -1,9 +1,7 @@
 /**
- * Temporary storage: messages that need not survive the broker and do not fit into its memory.
- *
- * <p>Owns a database of its own, which is never forced to disk and is gone when the broker stops.
- * So it takes no time from the log that confirmed messages wait for. Must not know what a message
- * is.
+ * Temporary storage for non-persistent messages that overflow memory. It has its own database,
+ * which is never synced and is deleted when the broker stops, so it does not delay commits. This
+ * package knows nothing about messages.
  */
 @Internal
 package io.levee.activemq.temporary;

@@ -63,7 +63,8 @@ final class CommitPublisher {
       return () -> answer.complete(receipt);
     } catch (RuntimeException | Error e) {
       IllegalStateException wrapped =
-          new IllegalStateException("beforeVisible threw; the commit is durable: " + receipt, e);
+          new IllegalStateException(
+              "beforeVisible threw; the transaction is committed: " + receipt, e);
       return () -> answer.completeExceptionally(wrapped);
     }
   }

@@ -1,8 +1,6 @@
 /**
- * What the store measures of itself: times, counts, stalls. It hinders nobody: what is recorded for
- * each transaction or page is a few counters, and takes neither a lock nor memory.
- *
- * <p>It knows the engine's interface, and nothing of messages or of how they are kept.
+ * Records latencies, counts and stalls. Recording updates a few counters, and neither locks nor
+ * allocates. This package knows the engine's interface, but nothing about messages.
  */
 @Internal
 package io.levee.leveldb.measure;
