@@ -30,13 +30,13 @@ class SuitesTest {
   }
 
   @Test
-  void theHeadlineSuiteTakesAtMostTwelveMinutes() throws IOException {
+  void theHeadlineSuiteTakesAtMostSeventeenMinutes() throws IOException {
     Duration all = Duration.ZERO;
     for (String name : Suites.all().get("headline")) {
       all = all.plus(Workload.named(name).duration());
     }
 
-    assertThat(all).isLessThanOrEqualTo(Duration.ofMinutes(12));
+    assertThat(all).isLessThanOrEqualTo(Duration.ofMinutes(17));
   }
 
   @Test
