@@ -4,10 +4,12 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** A plain-text table. Numbers are grouped by thousands and right-aligned; text is left-aligned. */
 final class TextTable {
   private static final String GAP = "  ";
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
   private final List<String> headings;
   private final List<List<Object>> rows = new ArrayList<>();
@@ -51,6 +53,13 @@ final class TextTable {
   private static String text(Object cell) {
     return cell instanceof Number number
         ? String.format(Locale.ROOT, "%,d", number.longValue())
-        : cell.toString();
+        : escape(cell.toString());
+  }
+
+  /** Names come from clients, and must not be able to start a row or control the terminal. */
+  private static String escape(String text) {
+    return CONTROL
+        .matcher(text)
+        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
   }
 }
