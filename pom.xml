@@ -667,6 +667,8 @@
           <configuration>
             <!-- Test JVMs end before the optimizing compiler pays for itself. -->
             <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
+            <!-- Most tests wait for the disk or another thread more than they compute. -->
+            <forkCount>2</forkCount>
             <excludedGroups>${levee.test.excludedTags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
@@ -733,7 +735,7 @@
   </build>
 
   <profiles>
-    <!-- Adds the tests tagged "slow". For those alone: mvn verify -Pci -Dgroups=slow -->
+    <!-- Adds the tests tagged "slow". jms-adapter also adds some of ActiveMQ's classes by name. -->
     <profile>
       <id>ci</id>
       <properties>
