@@ -13,7 +13,7 @@
   <artifactId>levee-activemq</artifactId>
   <packaging>pom</packaging>
   <name>Levee for ActiveMQ</name>
-  <description>What an operator unpacks into an installation of ActiveMQ, tried on such an installation.</description>
+  <description>The zip to unpack into an ActiveMQ installation, and its tests.</description>
 
   <dependencies>
     <!-- What the archive holds: this, and what it brings along. -->
@@ -183,6 +183,7 @@
       <properties>
         <activemq.version>${activemq.oldest.version}</activemq.version>
         <spring.version>6.1.21</spring.version>
+        <levee.test.excludedTags />
       </properties>
     </profile>
   </profiles>

@@ -12,7 +12,7 @@
 
   <artifactId>levee-micrometer</artifactId>
   <name>Levee for Micrometer</name>
-  <description>The figures of a Levee store as Micrometer's meters.</description>
+  <description>Micrometer meters for a Levee store.</description>
 
   <properties>
     <levee.module.name>io.levee.micrometer</levee.module.name>

@@ -110,7 +110,7 @@ final class StagedAppends {
     if (limit > 0 && amount > limit) {
       throw new StoreException(
           Code.TOPIC_RETAIN_EXCEEDED,
-          "Cannot append %d %s to %s in one transaction: its retention limit is %d. Commit in parts."
+          "Cannot append %d %s to %s in one transaction: its retention limit is %d. Split it into smaller transactions."
               .formatted(amount, unit, topic.name(), limit));
     }
   }

@@ -207,7 +207,7 @@ public final class StoreCopy implements AutoCloseable {
       throw new IOException("The migration from " + former + " failed: " + e.getMessage(), e);
     }
     stores.flush();
-    LOG.info("Copied {} from {}, which is no longer needed", progress, former);
+    LOG.info("Copied {} from {}. Keep that store if you may need to roll back.", progress, former);
   }
 
   private void keepClosed(PersistenceAdapter former) {

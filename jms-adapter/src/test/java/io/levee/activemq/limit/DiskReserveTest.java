@@ -96,7 +96,7 @@ final class DiskReserveTest extends FaultCase {
     assertThat(drainStored()).containsExactly("stored");
     // To an empty queue too: it could hand the message out before the store has refused it.
     assertThatThrownBy(() -> send("refused")).isInstanceOf(JMSException.class);
-    assertThat(drainStored()).isEmpty();
+    assertThat(drain()).isEmpty();
   }
 
   /** Has the client give a message up at once. */

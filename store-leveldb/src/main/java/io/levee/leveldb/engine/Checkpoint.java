@@ -148,7 +148,7 @@ final class Checkpoint {
     long expected = Math.min(numbers.getMax(), BATCH_SLOTS);
     require(
         numbers.getCount() == expected && numbers.getMin() == numbers.getMax() - expected + 1,
-        "a batch before the last is missing");
+        "the batch numbers have a gap");
     return numbers.getMax();
   }
 
@@ -187,8 +187,7 @@ final class Checkpoint {
   private void count(byte[] key, long segment, long bytes) {
     Usage usage = segments.get(segment);
     if (usage == null || usage.liveBytes + bytes < 0) {
-      throw new IllegalStateException(
-          "the index has a pointer into segment " + segment + " that was never counted");
+      throw new IllegalStateException("the index points to the unknown segment " + segment);
     }
     usage.liveBytes += bytes;
     changed.add(segment);

@@ -77,8 +77,8 @@ final class Checkpointer {
     if (failure != null && unindexedHeapBytes() >= Runtime.getRuntime().maxMemory() / 4) {
       throw new EngineException(
           Code.FAILED,
-          "the commits that the damaged index cannot take fill a quarter of the heap; raise -Xmx to"
-              + " go on draining. The damage: "
+          "the index is damaged, and commits since the last checkpoint fill a quarter of the heap; raise"
+              + " -Xmx to continue draining. The damage: "
               + failure.detail(),
           failure);
     }
@@ -168,7 +168,7 @@ final class Checkpointer {
           location.directory(),
           failure.detail(),
           writesWithoutIndex()
-              ? "Commits go on until a quarter of the heap is used. Drain the store and replace it."
+              ? "Commits continue until a quarter of the heap is used. Drain the store and replace it."
               : "The next commit fails. Confirmed commits are in the commit log.");
     }
     return stopped();

@@ -254,7 +254,10 @@ public final class LevelDbEngine implements RawEngine {
         maintenance.reclaimNow();
       }
     } catch (EngineException e) {
-      log.warn("The store in {} closes with a log to replay: {}", location.directory(), e.detail());
+      log.warn(
+          "The final checkpoint of the store in {} failed; the next open replays the log: {}",
+          location.directory(),
+          e.detail());
     }
     appender.finish();
     return !checkpointer.hasFailed();

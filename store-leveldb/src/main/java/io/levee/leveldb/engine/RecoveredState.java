@@ -42,9 +42,9 @@ record RecoveredState(
             Code.CORRUPT,
             loss
                 + "; put it back or restore a backup, or set skipDamagedMessages to open the store"
-                + " without the values in it");
+                + " without the messages in it");
       }
-      damage.add(loss + ". The values that were in it cannot be read.");
+      damage.add(loss + ". The messages in this segment are unreadable.");
     }
     return new RecoveredState(checkpoint, log, overlay, damage);
   }

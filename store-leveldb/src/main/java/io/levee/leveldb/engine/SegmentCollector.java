@@ -123,7 +123,7 @@ final class SegmentCollector {
     if (usage.liveBytes() > 0) {
       unmovable.add(segment);
       log.warn(
-          "{} is kept, because {} bytes of its values cannot be moved: {}. Check the store.",
+          "Cannot reclaim {}, because {} bytes of its values are unreadable: {}. Run levee check.",
           SegmentFiles.path(location.directory(), segment),
           usage.liveBytes(),
           move.problem);

@@ -79,13 +79,14 @@ final class StoreCopier {
     }
     if (existing.toRealPath().startsWith(location.directory())) {
       throw new EngineException(
-          Code.DIRECTORY, directory + " is inside the store; name a directory outside it");
+          Code.DIRECTORY, directory + " is inside the store; choose a directory outside it");
     }
     if (Files.isDirectory(directory)) {
       try (Stream<Path> files = Files.list(directory)) {
         if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
           throw new EngineException(
-              Code.DIRECTORY, directory + " is not empty; name a new directory for the checkpoint");
+              Code.DIRECTORY,
+              directory + " is not empty; choose a new directory for the checkpoint");
         }
       }
     }

@@ -101,9 +101,9 @@ final class CrashRecoveryTest {
 
     for (Path segment : StoreFiles.segments(StoreFiles.write(files, store))) {
       StoreFiles.zero(segment, endOfRecord(20), (int) Files.size(segment));
-      assertRefusedUnchanged(segment + " is damaged or cut off at byte " + endOfRecord(20));
+      assertRefusedUnchanged(segment + " is damaged or truncated at byte " + endOfRecord(20));
       StoreFiles.truncate(segment, endOfRecord(10));
-      assertRefusedUnchanged(segment + " is damaged or cut off at byte " + endOfRecord(10));
+      assertRefusedUnchanged(segment + " is damaged or truncated at byte " + endOfRecord(10));
       StoreFiles.truncate(segment, 0);
       assertRefusedUnchanged(segment.toString());
       Files.delete(segment);

@@ -141,7 +141,7 @@ final class CloseMarker {
           directory.resolve(note.get().newest()),
           " cannot be read in its last "
               + found.droppedTailBytes()
-              + " bytes, and was whole when the store was closed");
+              + " bytes, and was intact when the store was closed");
     }
   }
 

@@ -102,7 +102,7 @@ public final class LogRecovery {
     if (end.offset() != next.previousEnd() || end.nextRecord() != next.firstRecord()) {
       throw corrupt(
           end.segment(),
-          "is damaged or cut off at byte %d; its records should end at byte %d. Restore a backup"
+          "is damaged or truncated at byte %d; its records should end at byte %d. Restore a backup"
               .formatted(end.offset(), next.previousEnd()));
     }
     lengths.put(end.segment(), end.offset());
@@ -123,7 +123,7 @@ public final class LogRecovery {
     if (end.offset() < syncedOffset) {
       throw corrupt(
           end.segment(),
-          ("is damaged or cut off at byte %d, but was synced up to byte %d. Restore a backup, or"
+          ("is damaged or truncated at byte %d, but was synced up to byte %d. Restore a backup, or"
                   + " delete %s to open the store without the commits in between")
               .formatted(end.offset(), syncedOffset, tailFile));
     }

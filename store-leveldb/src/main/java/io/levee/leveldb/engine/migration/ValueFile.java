@@ -48,7 +48,7 @@ final class ValueFile {
           path + " cannot be read at byte " + place.offset() + ": " + e.getMessage(), e);
     }
     if (!complete || checksum(value, 0) != place.checksum()) {
-      throw new Damaged(path + " is damaged or cut off at byte " + place.offset(), null);
+      throw new Damaged(path + " is damaged or truncated at byte " + place.offset(), null);
     }
     return value;
   }

@@ -31,7 +31,8 @@ public final class ManifestFuzzer {
       allowCorrupt(() -> inspect(read(edits.toArray(byte[][]::new))));
     } catch (EngineException e) {
       // A well-formed manifest with another comparator is a foreign database, not damage.
-      if (e.code() != EngineException.Code.DIRECTORY || !e.getMessage().contains("ordered by")) {
+      if (e.code() != EngineException.Code.DIRECTORY
+          || !e.getMessage().contains("with the comparator")) {
         throw e;
       }
     }
