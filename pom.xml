@@ -645,6 +645,10 @@
               <include>io/levee/shell/*.java</include>
               <include>io/levee/testkit/*.java</include>
             </sourceFileIncludes>
+            <!-- With sourceFileIncludes the plugin passes no source path for the internal packages. -->
+            <additionalOptions>
+              <option>-sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/antlr4'</option>
+            </additionalOptions>
             <doclint>all,-missing</doclint>
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>
