@@ -38,7 +38,7 @@ final class CommitPublisher {
       answers.add(callBeforeVisible(each, new Receipt(commitNumber, each.outcomes())));
     }
     visible.publish(touched, durable);
-    // After the readers can see them: whoever is told of a key finds it.
+    // After publishing, so that an observer can read the keys it is notified of.
     writtenKeys.forEach(observer);
     writtenKeys.clear();
     measure(planned);

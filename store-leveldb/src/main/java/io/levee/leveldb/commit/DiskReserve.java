@@ -32,7 +32,7 @@ final class DiskReserve {
     return left;
   }
 
-  /** A good part of the reserve is for those who take messages, whoever else may use it. */
+  /** Even a commit that may use the reserve leaves part of it for acknowledgements. */
   private long keptFrom(Commit commit) {
     return commit.usesReserve() ? (reserveBytes + floorBytes) / 2 : reserveBytes;
   }
