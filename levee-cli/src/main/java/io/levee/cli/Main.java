@@ -83,7 +83,9 @@ public final class Main implements Callable<Integer> {
   /** Answers are the same in every locale, and one that cannot be written is told. */
   private static int run(String[] args) {
     CommandLine levee =
-        commandLine().setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+        commandLine()
+            .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
+            .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     int status = levee.execute(args);
     return levee.getOut().checkError() ? Exit.FAILED : status;
   }

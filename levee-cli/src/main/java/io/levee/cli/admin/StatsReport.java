@@ -3,6 +3,7 @@ package io.levee.cli.admin;
 import io.levee.cli.admin.StoreFigures.Place;
 import io.levee.cli.admin.StoreFigures.Subscription;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.TextTable;
 import io.levee.store.Destination.Kind;
 import java.io.PrintWriter;
 import java.util.List;

@@ -34,6 +34,7 @@ public final class ErrorLine {
     String text = failure.getMessage();
     return text == null || text.isBlank()
         ? failure.getClass().getSimpleName()
-        : text.strip().replaceFirst("^(?:[A-Z_]+: )+", "").replaceAll("\\s*\\R\\s*", " ");
+        : Printable.of(
+            text.strip().replaceFirst("^(?:[A-Z_]+: )+", "").replaceAll("\\s*\\R\\s*", " "));
   }
 }

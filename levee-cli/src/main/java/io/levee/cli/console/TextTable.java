@@ -1,30 +1,28 @@
-package io.levee.cli.admin;
+package io.levee.cli.console;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /** A plain-text table. Numbers are grouped by thousands and right-aligned; text is left-aligned. */
-final class TextTable {
+public final class TextTable {
   private static final String GAP = "  ";
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
 
   private final List<String> headings;
   private final List<List<Object>> rows = new ArrayList<>();
 
-  TextTable(String... headings) {
+  public TextTable(String... headings) {
     this.headings = List.of(headings);
   }
 
   /** Adds a row with one cell per heading. */
-  void add(Object... cells) {
+  public void add(Object... cells) {
     rows.add(List.of(cells));
   }
 
   /** Prints a blank line and the table, or nothing if it has no rows. */
-  void print(PrintWriter out) {
+  public void print(PrintWriter out) {
     if (rows.isEmpty()) {
       return;
     }
@@ -53,13 +51,6 @@ final class TextTable {
   private static String text(Object cell) {
     return cell instanceof Number number
         ? String.format(Locale.ROOT, "%,d", number.longValue())
-        : escape(cell.toString());
-  }
-
-  /** Names come from clients, and must not be able to start a row or control the terminal. */
-  private static String escape(String text) {
-    return CONTROL
-        .matcher(text)
-        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+        : Printable.of(cell.toString());
   }
 }

@@ -1,4 +1,4 @@
-package io.levee.cli.admin;
+package io.levee.cli.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,66 @@
+package io.levee.cli.console;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * A picocli mixin that adds {@code --json}. A command's result goes to standard output, and its
+ * warnings and progress go to standard error.
+ */
+public final class Output {
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  /** Whether {@code --json} was given. */
+  public boolean isJson() {
+    return json;
+  }
+
+  /** Standard output. */
+  public PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  /** Prints {@code report} as JSON if that was asked for, and otherwise calls {@code textForm}. */
+  public void print(Object report, Consumer<PrintWriter> textForm) {
+    if (json) {
+      out().println(toJson(report));
+    } else {
+      textForm.accept(out());
+    }
+    out().flush();
+  }
+
+  /** Prints one escaped line to standard error. */
+  public void warn(String message) {
+    spec.commandLine().getErr().println(Printable.of(message));
+  }
+
+  /** Starts a progress bar on standard error. The caller closes it before printing the result. */
+  public ProgressBar progressBar() {
+    return new ProgressBar(spec.commandLine().getErr(), Boolean.getBoolean("levee.errorTerminal"));
+  }
+
+  private static String toJson(Object report) {
+    try {
+      String text =
+          new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValueAsString(report);
+      // JSON allows DEL and the C1 controls in strings; their escapes mean the same.
+      return text.lines().map(Printable::of).collect(Collectors.joining(System.lineSeparator()));
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
