@@ -16,6 +16,7 @@ import picocli.CommandLine.ParseResult;
       CompareCommand.class,
       BaselineCommand.class,
       ReportCommand.class,
+      GenerateCommand.class,
       HeadLatency.class,
       Reclaim.class,
       FlatHeap.class,
