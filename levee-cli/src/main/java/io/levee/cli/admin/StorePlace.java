@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The directory of a store that no broker has open, to look into. It is never made: the store would
- * make one wherever there is none.
+ * The directory of a store that is not in use. What root creates in it through this class is given
+ * to the store's owner when the store is closed (see {@link Ownership}).
  *
  * @param path the directory of the store itself
- * @param warnings is told what whoever opens the store has to know
+ * @param warnings receives the warnings of each opening
  */
 public record StorePlace(Path path, Consumer<String> warnings) {
 
@@ -47,7 +47,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   }
 
   /** Opens what is below the store without changing or migrating it. */
-  Engine openEngineReadOnly() {
+  public Engine openEngineReadOnly() {
     return reported(LevelDbEngine.openReadOnly(path, StoreOptions.DEFAULT.engineOptions()));
   }
 
@@ -55,18 +55,23 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   public MessageStore open() throws IOException {
     StoreOptions options =
         StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
-    return LevelDbMessageStore.open(openEngine(), options);
+    return Ownership.of(path)
+        .open(MessageStore.class, () -> LevelDbMessageStore.open(openExisting(), options));
   }
 
   /**
    * Opens the store to work with it, and makes one where the directory is missing or empty. What it
    * declares to expire does so meanwhile.
    */
-  MessageStore openOrMake() throws IOException {
+  public MessageStore openOrMake() throws IOException {
     boolean toMake = !Files.isDirectory(path) || isEmpty(path);
-    return toMake
-        ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
-        : LevelDbMessageStore.open(openEngine(), StoreOptions.DEFAULT);
+    return Ownership.of(path)
+        .open(
+            MessageStore.class,
+            () ->
+                toMake
+                    ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
+                    : LevelDbMessageStore.open(openExisting(), StoreOptions.DEFAULT));
   }
 
   private static boolean isEmpty(Path directory) throws IOException {
@@ -80,6 +85,10 @@ public record StorePlace(Path path, Consumer<String> warnings) {
    * that would end the process.
    */
   public Engine openEngine() throws IOException {
+    return Ownership.of(path).open(Engine.class, this::openExisting);
+  }
+
+  private Engine openExisting() throws IOException {
     if (Files.exists(path)) {
       requireRoom(Files.getFileStore(path).getUsableSpace());
     }
