@@ -1,5 +1,6 @@
 package io.levee.shell;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import java.io.StringReader;
@@ -40,7 +41,10 @@ final class Conversation {
   }
 
   void run() {
-    terminal.writer().println("End each statement with a semicolon. Tab completes; Ctrl-D exits.");
+    terminal
+        .writer()
+        .println(
+            "End each statement with a semicolon. HELP; lists them, Tab completes, Ctrl-D exits.");
     boolean more = true;
     while (more) {
       try {
@@ -68,12 +72,18 @@ final class Conversation {
     try {
       StatementSource statements = new StatementSource(new StringReader(typed));
       for (List<Token> next = statements.next(); !next.isEmpty(); next = statements.next()) {
-        terminal.writer().println(session.run(next));
+        ObjectNode answer = session.run(next, terminal.writer()::println);
+        if (answer.has(Help.FIELD)) {
+          answer.get(Help.FIELD).forEach(line -> terminal.writer().println(line.asText()));
+        } else {
+          terminal.writer().println(answer);
+        }
       }
     } catch (RuntimeException e) {
       if (!ErrorText.isForPeople(e)) {
         throw e;
       }
+      session.failTransaction();
       tell(e);
       return !(e instanceof StoreException refused) || refused.category() != Category.FATAL;
     } finally {

@@ -1,9 +1,12 @@
 package io.levee.shell;
 
 import io.levee.shell.grammar.ShellLexer;
+import io.levee.shell.grammar.ShellParser.DurationContext;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.antlr.v4.runtime.tree.ParseTree;
 
 /** Durations as statements write them, such as {@code 30s} and {@code 7d}. */
 final class Durations {
@@ -30,6 +33,19 @@ final class Durations {
       case ShellLexer.SECONDS -> ChronoUnit.SECONDS;
       default -> ChronoUnit.MILLIS;
     };
+  }
+
+  /** Units are case-insensitive, but other systems read {@code 1M} as one month. */
+  static void warnOfCapitalM(ParseTree tree, Consumer<String> warnings) {
+    if (tree instanceof DurationContext duration && duration.unit.getText().equals("M")) {
+      String count = duration.NUMBER().getText();
+      warnings.accept(
+          "Warning: %1$sM means %1$s %2$s, not months. Write %1$sm for minutes, or days such as 30d."
+              .formatted(count, count.equals("1") ? "minute" : "minutes"));
+    }
+    for (int i = 0; i < tree.getChildCount(); i++) {
+      warnOfCapitalM(tree.getChild(i), warnings);
+    }
   }
 
   /** In the largest unit that it is a whole number of. */

@@ -1,13 +1,29 @@
 package io.levee.shell;
 
 import io.levee.store.StoreException;
+import java.util.regex.Pattern;
 
 /** An error as people and scripts are told: its name, and what is wrong. */
 final class ErrorText {
 
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cs}\\p{Zl}\\p{Zp}]");
+  private static final int QUOTED_LENGTH = 60;
+
   private ErrorText() {}
 
+  /** One line, in which users' text cannot control a terminal. */
   static String of(Throwable e) {
+    return CONTROL
+        .matcher(unescaped(e))
+        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+  }
+
+  /** The start of a text that may be megabytes long. */
+  static String abbreviated(String text) {
+    return text.length() <= QUOTED_LENGTH ? text : text.substring(0, QUOTED_LENGTH) + "...";
+  }
+
+  private static String unescaped(Throwable e) {
     if (e instanceof ShellException refused) {
       return Refusal.told(refused.refusal()) + ": " + e.getMessage();
     }

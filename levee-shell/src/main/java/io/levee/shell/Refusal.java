@@ -8,11 +8,13 @@ import java.util.stream.Collectors;
 enum Refusal {
   /** It is not a statement. */
   SYNTAX_ERROR,
+  /** The statement exceeds the size limit. */
+  STATEMENT_TOO_LARGE,
   /** It says something that does not go, or does not go together. */
   WRONG_OPTION,
   /** A message of a topic is never changed. */
   TOPIC_IS_APPEND_ONLY,
-  /** What a repetition would be recognized by is neither text nor a whole number. */
+  /** What a repetition would be recognized by is not a string, an integer, a UUID or bytes. */
   DEDUPLICATION_KEY,
   /** A member of a group cannot skip the group's work. */
   AFTER_ON_GROUP,

@@ -1,14 +1,21 @@
 package io.levee.shell;
 
+import io.levee.shell.grammar.ShellLexer;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import java.io.PrintWriter;
 import java.io.Reader;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.Token;
 
 /** Runs statements one after the other, and answers each in a line. */
 final class Script {
+
+  private static final Set<Integer> READS =
+      Set.of(ShellLexer.READ, ShellLexer.SELECT, ShellLexer.INFO, ShellLexer.HELP);
 
   private final Session session;
   private final PrintWriter answers;
@@ -69,11 +76,42 @@ final class Script {
       return false;
     }
     line = statement.get(0).getLine();
-    answers.println(session.run(statement));
+    try {
+      answers.println(session.run(terminated(statement, statements.isLineEnded()), this::warn));
+    } catch (ShellException e) {
+      if (e.refusal() != Refusal.SYNTAX_ERROR || !Quoting.isSuspect(statement)) {
+        throw e;
+      }
+      tell(Math.max(line, e.line()), ErrorText.of(e));
+      tell(
+          line,
+          "A quote in this statement is missing or needs a backslash. Nothing after it was run.");
+      return false;
+    }
     if (answers.checkError()) {
       tell(line, "Cannot write to the output. The script was stopped.");
       return false;
     }
     return true;
+  }
+
+  private void warn(String warning) {
+    errors.println("line " + line + ": " + warning);
+    errors.flush();
+  }
+
+  /**
+   * Supplies the semicolon of the last statement, unless it may have been cut off: {@code DROP
+   * TOPIC events} could be the start of {@code DROP TOPIC events_2023}.
+   */
+  private static List<Token> terminated(List<Token> statement, boolean lineEnded) {
+    boolean whole = lineEnded || READS.contains(statement.get(0).getType());
+    Token last = statement.get(statement.size() - 1);
+    if (!whole || StatementSource.isComplete(statement) || last.getType() == ShellLexer.UNCLOSED) {
+      return statement;
+    }
+    CommonToken semicolon = new CommonToken(ShellLexer.SEMICOLON, "");
+    semicolon.setLine(last.getLine());
+    return Stream.concat(statement.stream(), Stream.of(semicolon)).toList();
   }
 }

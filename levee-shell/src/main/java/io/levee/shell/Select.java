@@ -5,7 +5,10 @@ import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.Item;
 import io.levee.store.ItemRequest;
+import io.levee.store.MessageStore;
 import io.levee.store.Page;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +25,13 @@ record Select(TableName table, Optional<String> identity, int limit) implements 
   @Override
   public ObjectNode run(Session session) {
     String collection = session.nameOf(table);
+    MessageStore store = session.shell().store();
+    if (store.topics().find(collection).isPresent()
+        && store.collections().find(collection).isEmpty()) {
+      throw new StoreException(
+          Code.UNKNOWN_COLLECTION,
+          "%s is a log topic, and SELECT reads collections. Use READ FROM.".formatted(collection));
+    }
     return identity
         .map(one -> session.change(tx -> answer(find(tx, collection, Bytes.utf8(one)))))
         .orElseGet(() -> browse(session, collection));

@@ -6,6 +6,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Topic;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.antlr.v4.runtime.Token;
 
@@ -46,15 +47,20 @@ final class Session {
   }
 
   /** Runs the statement that is written so. In a transaction an error gives up all of it. */
-  ObjectNode run(List<Token> tokens) {
+  ObjectNode run(List<Token> tokens, Consumer<String> warnings) {
     try {
-      Statement statement = StatementParser.parse(tokens);
+      Statement statement = StatementParser.parse(tokens, warnings);
       requireAllowed(statement);
       return statement.run(this);
     } catch (RuntimeException e) {
-      transaction.filter(open -> !open.isGivenUp()).ifPresent(OpenTransaction::giveUp);
+      failTransaction();
       throw e;
     }
+  }
+
+  /** Rolls back the open transaction, if any, and refuses the rest of it. */
+  void failTransaction() {
+    transaction.filter(open -> !open.isGivenUp()).ifPresent(OpenTransaction::giveUp);
   }
 
   private void requireAllowed(Statement statement) {

@@ -77,7 +77,7 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   @Override
   public Statement visitDropNamespace(ShellParser.DropNamespaceContext command) {
     String name = command.name().getText();
-    boolean ifPresent = isThere(command.ifPresent());
+    boolean ifPresent = !command.ifPresent().isEmpty();
     return declaration(s -> s.shell().databases().dropNamespace(name, ifPresent));
   }
 
@@ -91,7 +91,7 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   @Override
   public Statement visitDropDatabase(ShellParser.DropDatabaseContext command) {
     String name = command.name().getText();
-    boolean ifPresent = isThere(command.ifPresent());
+    boolean ifPresent = !command.ifPresent().isEmpty();
     return declaration(s -> s.shell().databases().dropDatabase(s.inNamespace(name), ifPresent));
   }
 
@@ -105,7 +105,7 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   @Override
   public Statement visitDropCollection(ShellParser.DropCollectionContext command) {
     TableName name = Words.table(command.table());
-    boolean ifPresent = isThere(command.ifPresent());
+    boolean ifPresent = !command.ifPresent().isEmpty();
     return declaration(s -> new Definitions(s).dropCollection(name, ifPresent));
   }
 
@@ -129,7 +129,7 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   @Override
   public Statement visitDropTopic(ShellParser.DropTopicContext command) {
     TableName name = Words.table(command.table());
-    boolean ifPresent = isThere(command.ifPresent());
+    boolean ifPresent = !command.ifPresent().isEmpty();
     return declaration(s -> new Definitions(s).dropTopic(name, ifPresent));
   }
 
@@ -162,7 +162,7 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   public Statement visitDropGroup(ShellParser.DropGroupContext command) {
     TableName topic = Words.table(command.table());
     String name = Words.text(command.consumer());
-    boolean ifPresent = isThere(command.ifPresent());
+    boolean ifPresent = !command.ifPresent().isEmpty();
     return declaration(s -> new Definitions(s).dropGroup(topic, name, ifPresent));
   }
 
@@ -170,7 +170,7 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   public Statement visitDropReader(ShellParser.DropReaderContext command) {
     TableName topic = Words.table(command.table());
     String name = Words.text(command.consumer());
-    boolean ifPresent = isThere(command.ifPresent());
+    boolean ifPresent = !command.ifPresent().isEmpty();
     return declaration(s -> new Definitions(s).dropReader(topic, name, ifPresent));
   }
 
@@ -205,12 +205,12 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   @Override
   public Statement visitDropTopicConsumer(ShellParser.DropTopicConsumerContext command) {
     String name = command.name().getText();
-    boolean ifPresent = isThere(command.ifPresent());
+    boolean ifPresent = !command.ifPresent().isEmpty();
     return declaration(s -> new Definitions(s).dropConsumer(name, ifPresent));
   }
 
   private static JsonNode json(ValueContext value) {
-    return Json.written(value.getText());
+    return Literals.json(value);
   }
 
   private static Optional<String> text(IdentityContext identity) {
@@ -250,7 +250,8 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
     if (tuple.value().size() != fields.size()) {
       throw Refusal.WRONG_OPTION.because(
           "The row %s has %d values for %d fields."
-              .formatted(tuple.getText(), tuple.value().size(), fields.size()));
+              .formatted(
+                  ErrorText.abbreviated(tuple.getText()), tuple.value().size(), fields.size()));
     }
     ObjectNode object = Json.object();
     for (int i = 0; i < fields.size(); i++) {
@@ -349,5 +350,10 @@ final class StatementBuilder extends ShellBaseVisitor<Statement> {
   @Override
   public Statement visitInfoForDatabase(ShellParser.InfoForDatabaseContext command) {
     return Info::database;
+  }
+
+  @Override
+  public Statement visitHelp(ShellParser.HelpContext command) {
+    return new Help(command.name() == null ? "" : command.name().getText());
   }
 }

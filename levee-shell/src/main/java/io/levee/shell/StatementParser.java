@@ -4,6 +4,7 @@ import io.levee.shell.grammar.ShellLexer;
 import io.levee.shell.grammar.ShellParser;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.antlr.v4.runtime.BaseErrorListener;
 import org.antlr.v4.runtime.CommonTokenStream;
@@ -25,14 +26,28 @@ final class StatementParser {
    *
    * @throws ShellException {@code SYNTAX_ERROR}, {@code WRONG_OPTION}
    */
-  static Statement parse(List<Token> tokens) {
+  static Statement parse(List<Token> tokens, Consumer<String> warnings) {
+    requireClosed(tokens.get(tokens.size() - 1));
     ShellParser parser = new ShellParser(new CommonTokenStream(new ListTokenSource(tokens)));
     parser.removeErrorListeners();
     parser.addErrorListener(new FirstError(tokens));
     try {
-      return new StatementBuilder().visit(parser.statement());
+      ShellParser.StatementContext tree = parser.statement();
+      Statement statement = new StatementBuilder().visit(tree);
+      Durations.warnOfCapitalM(tree, warnings);
+      return statement;
     } catch (StackOverflowError e) {
       throw Refusal.SYNTAX_ERROR.because("The value is nested too deeply.");
+    }
+  }
+
+  private static void requireClosed(Token last) {
+    if (last.getType() == ShellLexer.UNCLOSED) {
+      throw new ShellException(
+          Refusal.SYNTAX_ERROR,
+          "The quote %s is never closed. Nothing after it was run."
+              .formatted(last.getText().charAt(0)),
+          last.getLine());
     }
   }
 
@@ -55,7 +70,9 @@ final class StatementParser {
         RecognitionException cause) {
       int at = tokens.indexOf(offending);
       String what =
-          at < 0 ? "Incomplete statement" : "Unexpected '" + tokens.get(at).getText() + "'";
+          at < 0 || tokens.get(at).getText().isEmpty()
+              ? "Incomplete statement"
+              : "Unexpected '" + ErrorText.abbreviated(tokens.get(at).getText()) + "'";
       throw new ShellException(
           Refusal.SYNTAX_ERROR, what + expected(at < 0 ? tokens : tokens.subList(0, at)), line);
     }

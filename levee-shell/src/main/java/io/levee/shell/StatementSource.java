@@ -2,7 +2,6 @@ package io.levee.shell;
 
 import io.levee.shell.grammar.ShellLexer;
 import java.io.Reader;
-import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
 import java.util.List;
 import org.antlr.v4.runtime.CommonTokenFactory;
@@ -15,25 +14,34 @@ import org.antlr.v4.runtime.UnbufferedCharStream;
  */
 final class StatementSource {
 
-  private final Reader script;
+  static final int MAX_TOKENS = 400_000;
+
+  private final ScriptReader script;
   private ShellLexer lexer;
   private boolean ended;
+  private boolean lineEnded;
 
   StatementSource(Reader script) {
-    this.script = script;
+    this.script = new ScriptReader(script);
   }
 
-  /** The tokens up to the next semicolon or the end; none at all when the script has ended. */
+  /**
+   * The tokens up to the next semicolon or the end; none at all when the script has ended.
+   *
+   * @throws ShellException if the statement is too large or not text; the script ends there
+   */
   List<Token> next() {
-    List<Token> statement = new ArrayList<>();
-    while (!ended && !isComplete(statement)) {
-      Token token = nextToken();
-      ended = token.getType() == Token.EOF;
-      if (!ended && !(statement.isEmpty() && token.getType() == ShellLexer.SEMICOLON)) {
-        statement.add(token);
-      }
+    try {
+      return readStatement();
+    } catch (ShellException e) {
+      ended = true;
+      throw e;
     }
-    return statement;
+  }
+
+  /** Whether a line break followed the last token. If not, the script may have been cut off. */
+  boolean isLineEnded() {
+    return lineEnded;
   }
 
   static boolean isComplete(List<Token> statement) {
@@ -41,19 +49,28 @@ final class StatementSource {
         && statement.get(statement.size() - 1).getType() == ShellLexer.SEMICOLON;
   }
 
-  private Token nextToken() {
-    try {
-      if (lexer == null) {
-        lexer = new ShellLexer(new UnbufferedCharStream(script)); // reads the first character
-        lexer.setTokenFactory(new CommonTokenFactory(true)); // copies them, for they are not kept
-      }
-      return lexer.nextToken();
-    } catch (RuntimeException e) {
-      if (e.getCause() instanceof CharacterCodingException) {
-        ended = true;
-        throw Refusal.SYNTAX_ERROR.because("The rest of the script is not valid UTF-8.");
-      }
-      throw e;
+  private List<Token> readStatement() {
+    if (lexer == null && !ended) {
+      lexer = new ShellLexer(new UnbufferedCharStream(script)); // reads the first character
+      lexer.setTokenFactory(new CommonTokenFactory(true)); // copies them, for they are not kept
     }
+    List<Token> statement = new ArrayList<>();
+    while (!ended && !isComplete(statement)) {
+      if (statement.isEmpty()) {
+        script.beginStatement(lexer.getLine());
+      }
+      Token token = lexer.nextToken();
+      if (token.getType() == Token.EOF) {
+        ended = true;
+      } else if (token.getChannel() == Token.HIDDEN_CHANNEL) {
+        lineEnded |= token.getText().contains("\n");
+      } else if (statement.size() == MAX_TOKENS) {
+        throw script.tooLarge(MAX_TOKENS, "words, values and punctuation marks");
+      } else if (!statement.isEmpty() || token.getType() != ShellLexer.SEMICOLON) {
+        statement.add(token);
+        lineEnded = false;
+      }
+    }
+    return statement;
   }
 }

@@ -52,7 +52,7 @@ final class TopicClauses extends ShellBaseVisitor<TopicClauses> {
 
   @Override
   public TopicClauses visitRetainBytes(ShellParser.RetainBytesContext clause) {
-    options = options.retainingBytes(Words.positive(clause.number(), "RETAIN BYTES"));
+    options = options.retainingBytes(Words.bytes(clause.size(), "RETAIN BYTES", Long.MAX_VALUE));
     return this;
   }
 
@@ -66,7 +66,7 @@ final class TopicClauses extends ShellBaseVisitor<TopicClauses> {
   public TopicClauses visitMaxBytes(ShellParser.MaxBytesContext clause) {
     options =
         options.takingMessagesUpTo(
-            (int) Words.whole(clause.number(), "MAX BYTES", 1, Integer.MAX_VALUE));
+            (int) Words.bytes(clause.size(), "MAX BYTES", Integer.MAX_VALUE));
     return this;
   }
 

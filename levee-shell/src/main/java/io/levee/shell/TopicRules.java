@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.levee.store.Bytes;
 import io.levee.store.topic.TopicMessage;
+import java.util.Base64;
 
 /**
  * What a declaration says of a topic beyond the options that the store has for one.
@@ -56,8 +57,20 @@ record TopicRules(String deduplicateOn, String compactOn) {
     if (value.isIntegralNumber()) {
       return Bytes.utf8("number " + value.bigIntegerValue());
     }
-    throw Refusal.DEDUPLICATION_KEY.because(
-        "The deduplication field %s must be a string or an integer, but is %s."
-            .formatted(deduplicateOn, value));
+    if (value.size() == 1 && value.path("base64").isTextual()) {
+      try {
+        byte[] bytes = Base64.getDecoder().decode(value.get("base64").textValue());
+        return Bytes.utf8("bytes " + Base64.getEncoder().encodeToString(bytes));
+      } catch (IllegalArgumentException notBase64) {
+        throw wrongKey(value);
+      }
+    }
+    throw wrongKey(value);
+  }
+
+  private ShellException wrongKey(JsonNode value) {
+    return Refusal.DEDUPLICATION_KEY.because(
+        "The deduplication field %s must be a string, an integer, a UUID or bytes, but is %s."
+            .formatted(deduplicateOn, ErrorText.abbreviated(value.toString())));
   }
 }

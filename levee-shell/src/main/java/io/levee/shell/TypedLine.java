@@ -34,8 +34,12 @@ record TypedLine(String line, int cursor, List<Token> tokens) implements Complet
     private static List<Token> lastStatement(String text) {
       StatementSource statements = new StatementSource(new StringReader(text));
       List<Token> last = List.of();
-      for (List<Token> next = statements.next(); !next.isEmpty(); next = statements.next()) {
-        last = next;
+      try {
+        for (List<Token> next = statements.next(); !next.isEmpty(); next = statements.next()) {
+          last = next;
+        }
+      } catch (ShellException tooLarge) {
+        return List.of(); // accepts the line; running it reports the same error
       }
       return last;
     }

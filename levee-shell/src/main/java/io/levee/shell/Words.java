@@ -5,7 +5,9 @@ import io.levee.shell.grammar.ShellParser.DurationContext;
 import io.levee.shell.grammar.ShellParser.FieldContext;
 import io.levee.shell.grammar.ShellParser.IdentityContext;
 import io.levee.shell.grammar.ShellParser.NumberContext;
+import io.levee.shell.grammar.ShellParser.SizeContext;
 import io.levee.shell.grammar.ShellParser.TableContext;
+import io.levee.store.ByteSizes;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Set;
@@ -43,9 +45,27 @@ final class Words {
 
   static TableName table(TableContext table) {
     String text = table.getText();
-    return table.QUOTED() == null
-        ? new TableName(text, false)
-        : new TableName(text.substring(1, text.length() - 1), true);
+    if (table.QUOTED() == null) {
+      return new TableName(text, false);
+    }
+    if (text.length() == 2 || text.chars().anyMatch(c -> c < ' ')) {
+      throw Refusal.SYNTAX_ERROR.because(
+          "A name in backquotes must not be empty or contain a control character.");
+    }
+    return new TableName(text.substring(1, text.length() - 1), true);
+  }
+
+  static long bytes(SizeContext size, String what, long most) {
+    if (size.unit == null) {
+      return whole(size.getText(), what, 1, most);
+    }
+    long bytes;
+    try {
+      bytes = ByteSizes.parse(size.getText());
+    } catch (IllegalArgumentException e) {
+      throw Refusal.WRONG_OPTION.because(what + ": " + e.getMessage() + ".");
+    }
+    return whole(Long.toString(bytes), what, 1, most);
   }
 
   static long positive(NumberContext number, String what) {

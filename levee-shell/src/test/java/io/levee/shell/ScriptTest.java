@@ -110,7 +110,7 @@ final class ScriptTest extends ShellCase {
     does("DEFINE TOPIC t;");
     assertThat(
             errorsOf(
-                    "CREATE t = { a: 1, a: 2 };\nCREATE t = { a: 'open };\nCREATE t = { a: yes };\n"
+                    "CREATE t = { a: 1, a: 2 };\nCREATE t = { a: 'closed' ];\nCREATE t = { a: yes };\n"
                         + "CREATE t = 'a\\qb';\nCREATE t = %s;".formatted("[".repeat(100_000)))
                 .lines()
                 .map(line -> line.replaceFirst("Error: .*", "")))

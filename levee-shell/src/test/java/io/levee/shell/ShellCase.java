@@ -83,7 +83,7 @@ abstract class ShellCase {
   /** Runs statements that are not refused. */
   final void does(String statements) {
     for (List<Token> statement : split(statements)) {
-      session.run(statement);
+      session.run(statement, warning -> {});
     }
   }
 
@@ -94,7 +94,7 @@ abstract class ShellCase {
 
   static String says(Session who, String statement) {
     try {
-      return who.run(split(statement).get(0)).toString().replace('"', '\'');
+      return who.run(split(statement).get(0), warning -> {}).toString().replace('"', '\'');
     } catch (RuntimeException e) {
       if (!ErrorText.isForPeople(e)) {
         throw e;
@@ -121,7 +121,7 @@ abstract class ShellCase {
   /** One figure of a topic, such as {@code groups/mailer/lag}; empty when it is not told. */
   final String info(String topic, String figure) {
     List<Token> statement = split("INFO FOR TOPIC " + topic + ";").get(0);
-    return session.run(statement).at("/" + figure).asText();
+    return session.run(statement, warning -> {}).at("/" + figure).asText();
   }
 
   private static List<List<Token>> split(String statements) {

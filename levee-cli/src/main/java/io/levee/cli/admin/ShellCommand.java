@@ -2,13 +2,12 @@ package io.levee.cli.admin;
 
 import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Utf8Reader;
 import io.levee.shell.Shell;
 import io.levee.store.MessageStore;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jline.terminal.Terminal;
@@ -28,6 +27,10 @@ import picocli.CommandLine.Spec;
       "",
       "Reads a script from standard input, or prompts for statements at a terminal.",
       "Each result is one line of JSON. Creates a store if DIR is missing or empty.",
+      "Run the statement HELP; to list the statements.",
+      "",
+      "Example:",
+      "  echo 'READ FROM `prices.eu` LIMIT 10;' | levee shell data/levee",
       "",
       "Exit status:",
       "  0  every statement succeeded",
@@ -50,6 +53,11 @@ public final class ShellCommand implements Callable<Integer> {
       description = "Run as an anonymous client, which may only append to PUBLIC topics.")
   private boolean anonymous;
 
+  @Option(
+      names = "--json",
+      description = "Read a script and print only JSON lines, even at a terminal.")
+  private boolean json;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -57,7 +65,7 @@ public final class ShellCommand implements Callable<Integer> {
     StorePlace place = StorePlace.in(directory, spec.commandLine().getErr()::println);
     try (MessageStore store = place.openOrMake();
         Shell shell = new Shell(store)) {
-      return Confirmation.isPossible() ? talk(shell) : run(shell);
+      return Confirmation.isPossible() && !json ? talk(shell) : run(shell);
     }
   }
 
@@ -72,7 +80,7 @@ public final class ShellCommand implements Callable<Integer> {
   private int run(Shell shell) {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    Reader script = new InputStreamReader(System.in, StandardCharsets.UTF_8.newDecoder());
+    Reader script = new Utf8Reader(System.in);
     return shell.run(script, !anonymous, keepGoing, out, err) ? Exit.DONE : Exit.BAD;
   }
 }

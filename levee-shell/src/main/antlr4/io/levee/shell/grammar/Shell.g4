@@ -6,9 +6,9 @@ options { caseInsensitive = true; }
 statement : command SEMICOLON EOF ;
 
 command
-  : BEGIN                                                                     # begin
-  | COMMIT                                                                    # commit
-  | CANCEL                                                                    # cancel
+  : BEGIN TRANSACTION?                                                        # begin
+  | COMMIT TRANSACTION?                                                       # commit
+  | (CANCEL | ROLLBACK) TRANSACTION?                                          # cancel
   | USE NAMESPACE name                                                        # useNamespace
   | USE DATABASE name                                                         # useDatabase
   | DEFINE NAMESPACE ifAbsent? name                                           # defineNamespace
@@ -22,13 +22,13 @@ command
   | ALTER TOPIC table topicOption*                                            # alterTopic
   | ALTER GROUP consumer ON TOPIC table START AT number                       # startGroup
   | ALTER GROUP consumer ON TOPIC table groupOption+                          # alterGroup
-  | DROP NAMESPACE name ifPresent?                                            # dropNamespace
-  | DROP DATABASE name ifPresent?                                             # dropDatabase
-  | DROP COLLECTION table ifPresent?                                          # dropCollection
-  | DROP TOPIC table ifPresent?                                               # dropTopic
-  | DROP GROUP consumer ON TOPIC table ifPresent?                             # dropGroup
-  | DROP CONSUMER consumer ON TOPIC table ifPresent?                          # dropReader
-  | DROP TOPIC CONSUMER name ifPresent?                                       # dropTopicConsumer
+  | DROP NAMESPACE ifPresent? name ifPresent?                                 # dropNamespace
+  | DROP DATABASE ifPresent? name ifPresent?                                  # dropDatabase
+  | DROP COLLECTION ifPresent? table ifPresent?                               # dropCollection
+  | DROP TOPIC ifPresent? table ifPresent?                                    # dropTopic
+  | DROP GROUP ifPresent? consumer ON TOPIC table ifPresent?                  # dropGroup
+  | DROP CONSUMER ifPresent? consumer ON TOPIC table ifPresent?               # dropReader
+  | DROP TOPIC CONSUMER ifPresent? name ifPresent?                            # dropTopicConsumer
   | CREATE table (COLON identity)? EQUALS value delay?                        # create
   | INSERT INTO table value (COMMA value)* delay?                             # insertObjects
   | INSERT INTO table OPEN field (COMMA field)* CLOSE VALUES tuple (COMMA tuple)* delay?  # insertTuples
@@ -41,6 +41,7 @@ command
   | NACK table FOR CONSUMER consumer AT number (COMMA number)* delay?             # retry
   | INFO FOR TOPIC table                                                      # infoForTopic
   | INFO FOR DATABASE                                                         # infoForDatabase
+  | HELP name?                                                                # help
   ;
 
 delay : DELAY duration ;
@@ -49,9 +50,9 @@ ifPresent : IF EXISTS ;
 
 topicOption
   : RETAIN duration                                                           # retainTime
-  | RETAIN BYTES number                                                       # retainBytes
+  | RETAIN BYTES size                                                         # retainBytes
   | RETAIN MESSAGES number                                                    # retainMessages
-  | MAX BYTES number                                                          # maxBytes
+  | MAX BYTES size                                                            # maxBytes
   | DEDUPLICATE duration (ON field)?                                          # deduplicate
   | COMPACT ON field (AFTER lag=duration)? (TOMBSTONES tombstones=duration)?  # compact
   | PUBLIC RATE number PER duration                                           # publicRate
@@ -82,6 +83,7 @@ table : name | QUOTED ;
 consumer : STRING | name ;
 field : STRING | name ;
 number : NUMBER ;
+size : NUMBER unit=(SIZE_UNIT | MINUTES)? ;
 duration : NUMBER unit=(MILLISECONDS | SECONDS | MINUTES | HOURS | DAYS | WEEKS) ;
 
 /** JSON, also with simple quotes, and without any around the names of fields. */
@@ -93,6 +95,7 @@ value
   | TRUE
   | FALSE
   | NULL
+  | type=(UUID | BYTES) STRING
   ;
 member : field COLON value ;
 
@@ -104,7 +107,8 @@ word
   | FROM | GROUP | IDENTITY | IF | IN | INFO | INSERT | INTO | LETTER | LIMIT | MAP | MAX | MESSAGES | NACK | NAMESPACE
   | NOT | NULL | ON | PARALLELISM | PER | PUBLIC | QUARANTINE | RATE | READ | RETAIN | SELECT | SET | START | STOP | TO
   | TOMBSTONES | TOPIC | TRUE | UPDATE | UPSERT | USE | VALUES
-  | MILLISECONDS | SECONDS | MINUTES | HOURS | DAYS | WEEKS
+  | HELP | ROLLBACK | TRANSACTION | UUID
+  | MILLISECONDS | SECONDS | MINUTES | HOURS | DAYS | WEEKS | SIZE_UNIT
   ;
 
 ACK : 'ACK' ;
@@ -136,6 +140,7 @@ FLIGHT : 'FLIGHT' ;
 FOR : 'FOR' ;
 FROM : 'FROM' ;
 GROUP : 'GROUP' ;
+HELP : 'HELP' ;
 IDENTITY : 'IDENTITY' ;
 IF : 'IF' ;
 IN : 'IN' ;
@@ -158,6 +163,7 @@ QUARANTINE : 'QUARANTINE' ;
 RATE : 'RATE' ;
 READ : 'READ' ;
 RETAIN : 'RETAIN' ;
+ROLLBACK : 'ROLLBACK' ;
 SELECT : 'SELECT' ;
 SET : 'SET' ;
 START : 'START' ;
@@ -165,9 +171,11 @@ STOP : 'STOP' ;
 TO : 'TO' ;
 TOMBSTONES : 'TOMBSTONES' ;
 TOPIC : 'TOPIC' ;
+TRANSACTION : 'TRANSACTION' ;
 UPDATE : 'UPDATE' ;
 UPSERT : 'UPSERT' ;
 USE : 'USE' ;
+UUID : 'UUID' ;
 VALUES : 'VALUES' ;
 
 MILLISECONDS : 'ms' ;
@@ -176,6 +184,7 @@ MINUTES : 'm' ;
 HOURS : 'h' ;
 DAYS : 'd' ;
 WEEKS : 'w' ;
+SIZE_UNIT : [kmgt] 'i'? 'b'? | 'b' ;
 
 TRUE options { caseInsensitive = false; } : 'true' ;
 FALSE options { caseInsensitive = false; } : 'false' ;
@@ -194,12 +203,16 @@ LEFT_BRACKET : '[' ;
 RIGHT_BRACKET : ']' ;
 
 NUMBER : '-'? ('0' | [1-9] [0-9]*) ('.' [0-9]+)? ('e' [+-]? [0-9]+)? ;
-STRING : '\'' (ESCAPE | ~['\\\u0000-\u001F])* '\'' | '"' (ESCAPE | ~["\\\u0000-\u001F])* '"' ;
-QUOTED : '`' ~[`\u0000-\u001F]+ '`' ;
+STRING : '\'' (ESCAPE | ~['\\])* '\'' | '"' (ESCAPE | ~["\\])* '"' ;
+QUOTED : '`' ~'`'* '`' ;
+
+/** A quote that is never closed takes the rest of the input, so that none of it runs. */
+UNCLOSED : ('\'' (ESCAPE | ~['\\])* '\\'? | '"' (ESCAPE | ~["\\])* '\\'? | '`' ~'`'*) EOF ;
+
 NAME : [\p{L}_$] [\p{L}\p{Nd}_$]* ;
 
-SPACE : [ \t\r\n\u00A0\uFEFF]+ -> skip ;
-COMMENT : '--' ~[\r\n]* -> skip ;
+SPACE : [ \t\r\n\u00A0\uFEFF]+ -> channel(HIDDEN) ;
+COMMENT : '--' ~[\r\n]* -> channel(HIDDEN) ;
 
 /** Whatever else there is; so the lexer always goes on, and the parser tells. */
 OTHER : . ;
