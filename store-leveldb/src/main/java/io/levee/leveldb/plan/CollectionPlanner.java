@@ -136,7 +136,7 @@ final class CollectionPlanner {
             () ->
                 new StoreException(
                     Code.UNKNOWN_COLLECTION,
-                    "Collection " + collection + " is not declared. Declare it first."));
+                    "Collection " + collection + " does not exist. Create it first."));
   }
 
   /** Whoever replaces an item has to know what it counts for. */

@@ -6,6 +6,7 @@ import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.EntryOutline;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.SubscriptionImage;
+import io.levee.leveldb.change.UnknownNames;
 import io.levee.leveldb.change.WriteSet;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
@@ -86,9 +87,8 @@ public final class Draft implements WriteSet {
         .destination(destination)
         .orElseThrow(
             () ->
-                new StoreException(
-                    StoreException.Code.UNKNOWN_DESTINATION,
-                    destination + " is not declared. Declare it first."));
+                UnknownNames.destination(
+                    destination, image.topics().find(destination.name()).isPresent()));
   }
 
   /** The sealed value of a key as this transaction, and those before it, leave it. */
@@ -254,7 +254,7 @@ public final class Draft implements WriteSet {
   /** The topics as this transaction leaves them so far. */
   TopicDraft topics() {
     if (topics == null) { // most transactions have nothing to do with any
-      topics = new TopicDraft(image.topics());
+      topics = new TopicDraft(image.topics(), other -> image.destination(other).isPresent());
     }
     return topics;
   }

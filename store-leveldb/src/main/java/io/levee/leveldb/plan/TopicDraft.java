@@ -2,10 +2,12 @@ package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.TopicTable;
+import io.levee.leveldb.change.UnknownNames;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.key.TopicProducerRecord;
 import io.levee.leveldb.key.TopicRecord;
+import io.levee.store.Destination;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** The topics and their readers as one transaction leaves them so far. */
 final class TopicDraft {
@@ -23,6 +26,7 @@ final class TopicDraft {
   private record Settled(GroupImage group, long position) {}
 
   private final TopicTable topics;
+  private final Predicate<Destination> isDeclared;
   private final Map<GroupImage, GroupRecord> groups = new HashMap<>();
   private final Set<Settled> settled = new HashSet<>();
   private final Map<Integer, TopicRecord> changed = new HashMap<>();
@@ -30,13 +34,14 @@ final class TopicDraft {
   private final Map<Named, TopicProducerRecord> producers = new HashMap<>();
   private final Map<Integer, ScheduleRecord> schedules = new HashMap<>();
 
-  TopicDraft(TopicTable topics) {
+  TopicDraft(TopicTable topics, Predicate<Destination> isDeclared) {
+    this.isDeclared = isDeclared;
     this.topics = topics;
   }
 
   /** The number of the topic of that name, or a refusal that says it. */
   int require(String name) {
-    return topics.find(name).orElseThrow(() -> notThere("Topic " + name + " does not exist."));
+    return topics.find(name).orElseThrow(() -> UnknownNames.logTopic(name, isDeclared));
   }
 
   private static StoreException notThere(String what) {

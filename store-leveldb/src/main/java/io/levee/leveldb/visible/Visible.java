@@ -4,6 +4,7 @@ import io.levee.leveldb.change.BranchImage;
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.SubscriptionImage;
+import io.levee.leveldb.change.UnknownNames;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.SubscriptionRecord;
 import io.levee.store.BranchId;
@@ -13,8 +14,6 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Position;
-import io.levee.store.StoreException;
-import io.levee.store.StoreException.Code;
 import io.levee.store.SubscriptionInfo;
 import java.util.Collection;
 import java.util.List;
@@ -103,7 +102,7 @@ public final class Visible {
   private final Map<BranchId, BranchImage> branchesById = new ConcurrentHashMap<>();
   private final Holds holds = new Holds();
   private final VisibleCollections collections = new VisibleCollections();
-  private final VisibleTopics topics = new VisibleTopics();
+  private final VisibleTopics topics = new VisibleTopics(other -> find(other).isPresent());
   private final AtomicLong branchesInDoubt = new AtomicLong();
   private final Traffic traffic = new Traffic();
 
@@ -253,8 +252,7 @@ public final class Visible {
     return find(destination)
         .orElseThrow(
             () ->
-                new StoreException(
-                    Code.UNKNOWN_DESTINATION, destination + " is not declared. Declare it first."));
+                UnknownNames.destination(destination, topics.find(destination.name()).isPresent()));
   }
 
   public Optional<DestinationView> find(int id) {

@@ -47,7 +47,7 @@ public final class VisibleCollections {
             () ->
                 new StoreException(
                     Code.UNKNOWN_COLLECTION,
-                    "Collection " + name + " is not declared. Declare it first."));
+                    "Collection " + name + " does not exist. Create it first."));
   }
 
   /** The name of a collection that a branch needs, so that it is there. */

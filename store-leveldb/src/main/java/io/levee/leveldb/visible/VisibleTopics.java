@@ -2,10 +2,10 @@ package io.levee.leveldb.visible;
 
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.TopicTable;
+import io.levee.leveldb.change.UnknownNames;
 import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.store.StoreException;
-import io.levee.store.StoreException.Code;
+import io.levee.store.Destination;
 import io.levee.store.topic.Visibility;
 import java.util.Collection;
 import java.util.HashSet;
@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 
 /** The topics that readers see, as of their last committed change. */
 public final class VisibleTopics {
@@ -76,6 +77,11 @@ public final class VisibleTopics {
   private final NavigableMap<String, View> byName = new ConcurrentSkipListMap<>();
   private final Map<Integer, View> byId = new ConcurrentHashMap<>();
   private final Set<Integer> notDurable = new HashSet<>(); // for the publishing thread
+  private final Predicate<Destination> isDeclared;
+
+  VisibleTopics(Predicate<Destination> isDeclared) {
+    this.isDeclared = isDeclared;
+  }
 
   /** Shows what a batch changed; when {@code durable}, all before it is so too. */
   void publish(Map<Integer, TopicTable.Touched> touched, boolean durable) {
@@ -142,11 +148,7 @@ public final class VisibleTopics {
   }
 
   public View require(String name) {
-    return find(name)
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Code.NOT_A_TOPIC, "Topic " + name + " does not exist. Create it first."));
+    return find(name).orElseThrow(() -> UnknownNames.logTopic(name, isDeclared));
   }
 
   /** The name of a topic that a branch needs, so that it is there. */
