@@ -1,24 +1,15 @@
 package io.levee.leveldb;
 
 import io.levee.engine.Engine;
-import io.levee.leveldb.check.BodyCheck;
-import io.levee.leveldb.check.BranchCheck;
-import io.levee.leveldb.check.CheckFindings;
-import io.levee.leveldb.check.CollectionCheck;
-import io.levee.leveldb.check.DestinationCheck;
-import io.levee.leveldb.check.EntryCheck;
-import io.levee.leveldb.check.IndexCheck;
-import io.levee.leveldb.check.SealCheck;
-import io.levee.leveldb.check.SubscriptionCheck;
-import io.levee.leveldb.check.TopicCheck;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.check.StoreScan;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.FormatRecord;
-import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.recovery.Recovery;
+import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Every invariant of a store over all of its keys: seals, counters against messages, each index
@@ -38,41 +29,27 @@ public final class StoreCheck {
    * @throws StoreException {@code NEWER_FORMAT}: what is whole there cannot be judged
    */
   public static List<String> faults(Engine engine) {
+    return faults(engine, ProgressListener.NONE);
+  }
+
+  /** As {@link #faults(Engine)}, and reports its progress. */
+  public static List<String> faults(Engine engine, ProgressListener progress) {
     SurvivingRecords records = new SurvivingRecords(engine);
     byte[] formatKey = Keys.store(FormatRecord.NAME);
     records
         .find(formatKey)
         .ifPresent(stored -> Recovery.requireKnown(FormatRecord.fromBytes(formatKey, stored)));
-    CheckFindings findings = new CheckFindings();
-    new SealCheck(records, findings).run();
-    byte[] headKey = Keys.store(HeadRecord.NAME);
-    Optional<byte[]> head = records.find(headKey);
-    if (head.isPresent() && findings.canCompare()) {
-      compare(records, findings, HeadRecord.fromBytes(headKey, head.get()));
-    }
-    return findings.faults();
+    return new StoreScan(records, progress, estimateBytes(engine)).run();
   }
 
-  private static void compare(SurvivingRecords records, CheckFindings findings, HeadRecord head) {
-    DestinationCheck destinations = new DestinationCheck(records, findings);
-    destinations.run(head);
-    SubscriptionCheck subscriptions = new SubscriptionCheck(records, findings);
-    subscriptions.load();
-    BodyCheck bodies = new BodyCheck(records, findings);
-    bodies.load();
-    IndexCheck indexes = new IndexCheck(records, findings, destinations);
-    EntryCheck entries = new EntryCheck(records, findings, destinations);
-    entries.run(
-        (position, entry) -> bodies.check(position, entry),
-        (position, entry) -> {
-          indexes.checkFrom(position, entry);
-          subscriptions.count(position, entry);
-        });
-    subscriptions.checkTotals(destinations);
-    indexes.run();
-    new BranchCheck(records, findings, bodies).run();
-    bodies.checkOwners(head);
-    new CollectionCheck(records, findings).run();
-    new TopicCheck(records, findings).run();
+  private static long estimateBytes(Engine engine) {
+    try {
+      return engine.approximateSizeBytes(StoreScan.EVERYTHING);
+    } catch (EngineException e) {
+      if (e.code() != EngineException.Code.CORRUPT) {
+        throw e;
+      }
+      return 0; // the scan reports the damage
+    }
   }
 }

@@ -4,73 +4,130 @@ import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
-import io.levee.store.Position;
-import java.util.HashMap;
+import io.levee.leveldb.key.PreparedRecord;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /** The chunks of large bodies against the messages and unfinished streams that own them. */
-public final class BodyCheck {
+final class BodyCheck {
+
+  private static final int SEAL_BYTES = 4;
 
   private final SurvivingRecords records;
   private final CheckFindings findings;
-  private final Map<Long, Long> chunkBytes = new HashMap<>();
-  private final Set<Long> ownedContents = new HashSet<>();
+  private final HeadRecord head;
+  private final Fingerprints sizes = new Fingerprints();
+  private long contentId;
+  private long contentBytes;
 
-  public BodyCheck(SurvivingRecords records, CheckFindings findings) {
+  BodyCheck(SurvivingRecords records, CheckFindings findings, HeadRecord head) {
     this.records = records;
     this.findings = findings;
+    this.head = head;
   }
 
-  /** Reads how large each body is, and which belong to a stream. */
-  public void load() {
-    records.scan(
-        Keys.family(KeyFamily.CHUNK),
-        (key, value) -> {
-          chunkBytes.merge(Keys.contentOf(key), value.length - 4L, Long::sum);
-          return true;
-        });
-    records.scan(
-        Keys.family(KeyFamily.UNFINISHED),
-        (key, value) -> {
-          ownedContents.add(Keys.contentOf(key));
-          return true;
-        });
-  }
-
-  /** Checks the body of a message that is on disk, live or to be erased. */
-  public void check(Position position, EntryRecord entry) {
-    check(position.toString(), entry);
-  }
-
-  /** Checks the body of {@code place}, a stored message or one that a branch promises. */
-  void check(String place, EntryRecord entry) {
-    if (!entry.chunked()) {
-      return;
-    }
-    ownedContents.add(entry.contentId());
-    long found = chunkBytes.getOrDefault(entry.contentId(), 0L);
-    if (found != entry.bodySize()) {
-      findings.add(
-          "the chunks of %s total %d bytes; expected %d".formatted(place, found, entry.bodySize()));
+  /** Notes the body of a message that is stored, to be erased, or prepared. */
+  void noteOwner(EntryRecord entry) {
+    if (entry.chunked() && entry.bodySize() > 0) {
+      sizes.add(entry.contentId(), Fingerprints.hash(entry.contentId(), entry.bodySize()));
     }
   }
 
-  /** Looks for bodies that nobody has, when all messages were checked. */
-  public void checkOwners(HeadRecord head) {
-    for (long contentId : chunkBytes.keySet()) {
-      if (!ownedContents.contains(contentId) && areOwnersKnown()) {
-        findings.add("the chunks of body %d belong to no message".formatted(contentId));
-      }
+  /** Notes a chunk. They must come in key order. */
+  void noteChunk(byte[] key, byte[] value) {
+    if (Keys.contentOf(key) != contentId) {
+      endContent();
+      contentId = Keys.contentOf(key);
+    }
+    contentBytes += value.length - SEAL_BYTES;
+  }
+
+  private void endContent() {
+    if (contentId != 0) {
+      sizes.subtract(contentId, Fingerprints.hash(contentId, contentBytes));
       if (contentId >= head.nextContentId()) {
         findings.add("body %d has an ID that has not been allocated".formatted(contentId));
       }
     }
+    contentBytes = 0;
   }
 
-  private boolean areOwnersKnown() {
-    return !findings.isDamaged(KeyFamily.ENTRY) && !findings.isDamaged(KeyFamily.PREPARED);
+  /** Compares chunks and owners, once all were noted. */
+  void run(EntryCheck entries) {
+    endContent();
+    records.scan(Keys.family(KeyFamily.UNFINISHED), this::noteUnfinished);
+    sizes.forEachRound(findings, suspect -> compare(suspect, entries));
+  }
+
+  /** A stream owns as many bytes as it has written. */
+  private boolean noteUnfinished(byte[] key, byte[] value) {
+    long id = Keys.contentOf(key);
+    chunkBytes(id, id, any -> true)
+        .forEach((found, bytes) -> sizes.add(id, Fingerprints.hash(id, bytes)));
+    return true;
+  }
+
+  private Map<Long, Long> chunkBytes(long from, long through, LongPredicate wanted) {
+    Map<Long, Long> bytes = new TreeMap<>();
+    records.scan(
+        Keys.chunks(from, through),
+        (key, value) -> {
+          if (wanted.test(Keys.contentOf(key))) {
+            bytes.merge(Keys.contentOf(key), (long) value.length - SEAL_BYTES, Long::sum);
+          }
+          return true;
+        });
+    return bytes;
+  }
+
+  private void compare(LongPredicate suspect, EntryCheck entries) {
+    Round round = new Round(suspect);
+    entries.forEachStored((position, entry) -> round.check(position, entry));
+    records.scan(
+        Keys.branches(KeyFamily.PREPARED),
+        (key, value) -> {
+          round.check(KeyText.key(key), PreparedRecord.fromBytes(key, value).entry());
+          return true;
+        });
+    if (!findings.isDamaged(KeyFamily.ENTRY) && !findings.isDamaged(KeyFamily.PREPARED)) {
+      round.checkOwners();
+    }
+  }
+
+  /** The exact comparison of some bodies. */
+  private final class Round {
+    private final LongPredicate suspect;
+    private final Map<Long, Long> found;
+    private final Set<Long> owned = new HashSet<>();
+
+    Round(LongPredicate suspect) {
+      this.suspect = suspect;
+      this.found = chunkBytes(0, Long.MAX_VALUE - 1, suspect);
+    }
+
+    void check(Object place, EntryRecord entry) {
+      if (entry.chunked() && suspect.test(entry.contentId())) {
+        owned.add(entry.contentId());
+        long bytes = found.getOrDefault(entry.contentId(), 0L);
+        if (bytes != entry.bodySize()) {
+          findings.add(
+              "the chunks of %s total %d bytes; expected %d"
+                  .formatted(place, bytes, entry.bodySize()));
+        }
+      }
+    }
+
+    void checkOwners() {
+      for (long id : found.keySet()) {
+        if (!owned.contains(id) && records.isMissing(Keys.unfinished(id))) {
+          findings.add("the chunks of body %d belong to no message".formatted(id));
+        }
+      }
+    }
   }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The part of {@code StoreCheck} that looks at branches, what they promise and what they hold. */
-public final class BranchCheck {
+final class BranchCheck {
 
   private final SurvivingRecords records;
   private final CheckFindings findings;
@@ -26,14 +26,14 @@ public final class BranchCheck {
   private final Set<Long> promising = new HashSet<>();
   private final Set<Position> held = new HashSet<>();
 
-  public BranchCheck(SurvivingRecords records, CheckFindings findings, BodyCheck bodies) {
+  BranchCheck(SurvivingRecords records, CheckFindings findings, BodyCheck bodies) {
     this.records = records;
     this.findings = findings;
     this.bodies = bodies;
   }
 
   /** Looks at every branch, and tells {@code bodies} which they own. */
-  public void run() {
+  void run() {
     Keys.branchFences().stream()
         .filter(fence -> records.isMissing(fence))
         .forEach(fence -> findings.add("the fence %s is missing".formatted(KeyText.key(fence))));
@@ -83,7 +83,7 @@ public final class BranchCheck {
   }
 
   private void checkPrepared(byte[] key, PreparedRecord message) {
-    bodies.check(KeyText.key(key), message.entry());
+    bodies.noteOwner(message.entry());
     checkNeeds(key, message.destinationId());
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /** What a check has found: sentences for people, and which families are not whole. */
-public final class CheckFindings {
+final class CheckFindings {
 
   private static final int MAX_FAULTS = 100;
 
@@ -22,7 +22,20 @@ public final class CheckFindings {
           KeyFamily.SETTLED);
 
   private final List<String> faults = new ArrayList<>();
-  private final Set<KeyFamily> damaged = EnumSet.noneOf(KeyFamily.class);
+  private final Set<KeyFamily> damaged;
+
+  CheckFindings() {
+    this(EnumSet.noneOf(KeyFamily.class));
+  }
+
+  private CheckFindings(Set<KeyFamily> damaged) {
+    this.damaged = damaged;
+  }
+
+  /** An empty list of faults that shares this one's damaged families, present and future. */
+  CheckFindings withSameDamage() {
+    return new CheckFindings(damaged);
+  }
 
   /** Adds a fault, unless there are enough to see that the store is bad. */
   void add(String fault) {
@@ -42,7 +55,7 @@ public final class CheckFindings {
   }
 
   /** Whether what is left can be compared without blaming what is whole. */
-  public boolean canCompare() {
+  boolean canCompare() {
     return Collections.disjoint(damaged, ROOTS);
   }
 
@@ -50,7 +63,7 @@ public final class CheckFindings {
     return faults.size() >= MAX_FAULTS;
   }
 
-  public List<String> faults() {
+  List<String> faults() {
     return List.copyOf(faults);
   }
 }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** What each collection counts against its items, and the fences between collections. */
-public final class CollectionCheck {
+final class CollectionCheck {
 
   /** A collection, and what its stored items add up to. */
   private static final class Checked {
@@ -27,12 +27,12 @@ public final class CollectionCheck {
   private final CheckFindings findings;
   private final Map<Integer, Checked> collections = new TreeMap<>();
 
-  public CollectionCheck(SurvivingRecords records, CheckFindings findings) {
+  CollectionCheck(SurvivingRecords records, CheckFindings findings) {
     this.records = records;
     this.findings = findings;
   }
 
-  public void run() {
+  void run() {
     if (findings.isDamaged(KeyFamily.COLLECTION)) {
       return; // the items would be blamed for it
     }

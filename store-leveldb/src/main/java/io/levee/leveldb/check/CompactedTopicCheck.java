@@ -9,6 +9,7 @@ import io.levee.store.Bytes;
 import io.levee.store.topic.StoredTopicMessage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Compacted topics against their messages: exact counts where positions have gaps, each message
@@ -27,6 +28,7 @@ final class CompactedTopicCheck {
   private final CheckFindings findings;
   private final Map<Integer, TopicRecord> topics;
   private final Map<Integer, Counted> counted = new HashMap<>();
+  private final Fingerprints indexed = new Fingerprints();
   private Bytes passedKey = Bytes.EMPTY;
 
   CompactedTopicCheck(
@@ -36,7 +38,7 @@ final class CompactedTopicCheck {
     this.topics = topics;
   }
 
-  /** Counts a message, and looks whether it is found by its key. */
+  /** Counts a message, and notes the key index entry that it should have. */
   void count(int id, TopicRecord topic, StoredTopicMessage stored) {
     if (!topic.isCompacted()) {
       return;
@@ -47,21 +49,44 @@ final class CompactedTopicCheck {
       of.messages++;
       of.bytes += stored.message().size();
     }
-    stored.message().key().ifPresent(key -> checkKnown(id, topic, position, key, of));
+    stored.message().key().ifPresent(key -> noteKey(id, topic, position, key, of));
   }
 
-  private void checkKnown(int id, TopicRecord topic, long position, Bytes key, Counted of) {
-    if (!records.isMissing(Keys.topicKey(id, key, position))) {
+  private void noteKey(int id, TopicRecord topic, long position, Bytes key, Counted of) {
+    byte[] indexKey = Keys.topicKey(id, key, position);
+    if (mustBeIndexed(topic, position)) {
+      indexed.add(Fingerprints.hash(id, position), Fingerprints.hash(0, indexKey));
       of.known++;
-    } else if (position <= topic.compacted().through() || position >= topic.indexedFrom()) {
+    } else if (!records.isMissing(indexKey)) {
+      of.known++;
+    }
+  }
+
+  private static boolean mustBeIndexed(TopicRecord topic, long position) {
+    return position <= topic.compacted().through() || position >= topic.indexedFrom();
+  }
+
+  private void lookUpIfSuspect(int id, StoredTopicMessage stored) {
+    TopicRecord topic = topics.get(id);
+    long position = stored.position();
+    Optional<Bytes> key = stored.message().key();
+    if (topic.isCompacted()
+        && key.isPresent()
+        && mustBeIndexed(topic, position)
+        && indexed.differ(Fingerprints.hash(id, position))
+        && records.isMissing(Keys.topicKey(id, key.get(), position))) {
+      counted.get(id).known--;
       findings.add("position %d of topic %d is missing from the key index".formatted(position, id));
     }
   }
 
   /** After all messages were counted. */
-  void run() {
+  void run(TopicCheck.Messages messages) {
     topics.forEach(this::checkCounts);
     records.scan(Keys.family(KeyFamily.TOPIC_KEY), this::checkKey);
+    if (indexed.differ() && !findings.isFull()) {
+      messages.forEach(this::lookUpIfSuspect);
+    }
     counted.forEach(
         (id, of) -> {
           if (of.known != 0) {
@@ -88,6 +113,10 @@ final class CompactedTopicCheck {
       findings.add("%s points to no message".formatted(KeyText.key(key)));
     } else {
       of.known--;
+      long position = Keys.positionOfTopicKey(key);
+      if (mustBeIndexed(topics.get(id), position)) {
+        indexed.subtract(Fingerprints.hash(id, position), Fingerprints.hash(0, key));
+      }
       checkNewest(topics.get(id), key);
     }
     return !findings.isFull();

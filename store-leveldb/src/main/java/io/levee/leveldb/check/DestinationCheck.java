@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** The dictionary against the counters; and what all other checks ask about destinations. */
-public final class DestinationCheck {
+final class DestinationCheck {
 
   private final SurvivingRecords records;
   private final CheckFindings findings;
   private final Map<Integer, CountersRecord> counters = new HashMap<>();
   private final Map<Integer, DestinationRecord> destinations = new HashMap<>();
 
-  public DestinationCheck(SurvivingRecords records, CheckFindings findings) {
+  DestinationCheck(SurvivingRecords records, CheckFindings findings) {
     this.records = records;
     this.findings = findings;
   }
@@ -40,7 +40,7 @@ public final class DestinationCheck {
   }
 
   /** Reads them, and checks them against each other and against {@code head}. */
-  public void run(HeadRecord head) {
+  void run(HeadRecord head) {
     records.scan(
         Keys.family(KeyFamily.COUNTERS),
         (key, value) -> {

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The messages of each lane against its counters and watermarks. */
-public final class EntryCheck {
+final class EntryCheck {
 
   /** Looks at one message more closely. */
-  public interface Visitor {
+  interface Visitor {
     void visit(Position position, EntryRecord entry);
   }
 
@@ -31,32 +31,44 @@ public final class EntryCheck {
     private long bytes;
   }
 
-  public EntryCheck(
-      SurvivingRecords records, CheckFindings findings, DestinationCheck destinations) {
+  EntryCheck(SurvivingRecords records, CheckFindings findings, DestinationCheck destinations) {
     this.records = records;
     this.findings = findings;
     this.destinations = destinations;
   }
 
-  /**
-   * Shows each message that lies in a lane to {@code stored}, and those that live to {@code live}.
-   */
-  public void run(Visitor stored, Visitor live) {
+  /** Compares the counters with the messages, once all were checked. */
+  void checkTotals() {
     if (records.isMissing(Keys.entriesFence())) {
       findings.add("the fence before all messages is missing");
     }
-    records.scan(
-        Keys.family(KeyFamily.ENTRY),
-        (key, value) -> {
-          if (Keys.sequenceOf(key) != Keys.FENCE) {
-            check(key, EntryRecord.fromBytes(key, value), stored, live);
-          }
-          return true;
-        });
     destinations.forEachCounters(this::checkCounters);
   }
 
-  private void check(byte[] key, EntryRecord entry, Visitor stored, Visitor live) {
+  /** Reads the messages of all known lanes again, live or to be erased. */
+  void forEachStored(Visitor visitor) {
+    records.scan(
+        Keys.family(KeyFamily.ENTRY),
+        (key, value) -> {
+          if (Keys.sequenceOf(key) != Keys.FENCE && lane(Keys.positionOf(key)).isPresent()) {
+            visitor.visit(Keys.positionOf(key), EntryRecord.fromBytes(key, value));
+          }
+          return !findings.isFull();
+        });
+  }
+
+  boolean isLive(Position position) {
+    return lane(position).filter(lane -> position.sequence() >= lane.low()).isPresent();
+  }
+
+  /**
+   * Passes a message of a known lane to {@code stored}, and to {@code live} unless it is purged.
+   */
+  void check(byte[] key, byte[] value, Visitor stored, Visitor live) {
+    if (Keys.sequenceOf(key) == Keys.FENCE) {
+      return;
+    }
+    EntryRecord entry = EntryRecord.fromBytes(key, value);
     Position position = Keys.positionOf(key);
     Optional<CountersRecord.Lane> lane = lane(position);
     if (lane.isEmpty()) {

@@ -13,24 +13,73 @@ import io.levee.store.Position;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 
-/** Each index against the messages that it leads to, and each message against its indexes. */
-public final class IndexCheck {
+/**
+ * Each index against the messages that it leads to, and each message against its indexes. Records
+ * are looked up only where the fingerprints of the two sides differ.
+ */
+final class IndexCheck {
 
   private final SurvivingRecords records;
   private final CheckFindings findings;
   private final DestinationCheck destinations;
+  private final Fingerprints expected = new Fingerprints();
   private final Map<Integer, Long> redelivered = new HashMap<>();
 
-  public IndexCheck(
-      SurvivingRecords records, CheckFindings findings, DestinationCheck destinations) {
+  IndexCheck(SurvivingRecords records, CheckFindings findings, DestinationCheck destinations) {
     this.records = records;
     this.findings = findings;
     this.destinations = destinations;
   }
 
+  /** Notes the index records that a stored message should have. */
+  void noteMessage(Position position, EntryRecord entry) {
+    long group = group(position.destinationId(), position.lane(), position.sequence());
+    if (entry.identity().isPresent()) {
+      byte[] key = Keys.identity(entry.identity().get(), position.destinationId());
+      expected.add(group, Fingerprints.hash(group, key));
+    }
+    if (isExpiryIndexed(position, entry)) {
+      expected.add(group, Fingerprints.hash(group, Keys.expiry(entry.expiresAtMillis(), position)));
+    }
+    if (entry.originId() != 0) {
+      expected.add(group, Fingerprints.hash(group, letterKey(position, entry)));
+    }
+  }
+
+  /** Notes a record, if it belongs to an index of messages. */
+  void noteRecord(KeyFamily family, byte[] key, byte[] value) {
+    target(family, key, value)
+        .ifPresent(group -> expected.subtract(group, Fingerprints.hash(group, key)));
+  }
+
+  /** The group of the message that a record points to. */
+  private static OptionalLong target(KeyFamily family, byte[] key, byte[] value) {
+    if (family == KeyFamily.IDENTITY) {
+      IdentityRecord place = IdentityRecord.fromBytes(key, value);
+      return OptionalLong.of(
+          group(Keys.destinationOfIdentity(key), place.lane(), place.sequence()));
+    }
+    if (family == KeyFamily.EXPIRY && !Arrays.equals(key, Keys.expiryFence())) {
+      Position position = Keys.positionOfExpiry(key);
+      return OptionalLong.of(group(position.destinationId(), position.lane(), position.sequence()));
+    }
+    if (family == KeyFamily.DEAD_LETTER && Keys.sequenceOfDeadLetter(key) != Keys.FENCE) {
+      DeadLetterRecord.fromBytes(key, value);
+      return OptionalLong.of(
+          group(Keys.channelOfDeadLetter(key), 0, Keys.sequenceOfDeadLetter(key)));
+    }
+    return OptionalLong.empty();
+  }
+
+  private static long group(int destinationId, int lane, long sequence) {
+    return Fingerprints.hash((long) destinationId << Byte.SIZE | lane, sequence);
+  }
+
   /** Checks that a live message is in every index that it belongs into. */
-  public void checkFrom(Position position, EntryRecord entry) {
+  private void checkFrom(Position position, EntryRecord entry) {
     entry
         .identity()
         .map(identity -> Keys.identity(identity, position.destinationId()))
@@ -73,43 +122,51 @@ public final class IndexCheck {
             .isPresent();
   }
 
-  /** Checks that every index leads to a message. */
-  public void run() {
-    checkIdentities();
-    checkExpiries();
-    checkRedeliveries();
-    checkDeadLetters();
-  }
-
-  private void checkIdentities() {
-    records.scan(
-        Keys.family(KeyFamily.IDENTITY),
-        (key, value) -> {
-          IdentityRecord place = IdentityRecord.fromBytes(key, value);
-          int destination = Keys.destinationOfIdentity(key);
-          byte[] entryKey = Keys.entry(destination, place.lane(), place.sequence());
-          if (records.isMissing(entryKey)) {
-            findings.add(
-                "%s points to %s, which is missing"
-                    .formatted(KeyText.key(key), KeyText.key(entryKey)));
-          }
-          return true;
-        });
-  }
-
-  private void checkExpiries() {
+  /** Compares messages and indexes, once all were noted. */
+  void run(EntryCheck entries) {
     if (records.isMissing(Keys.expiryFence())) {
       findings.add("the fence of the expiry index is missing");
     }
+    if (expected.differ()) {
+      entries.forEachStored(
+          (position, entry) -> {
+            long group = group(position.destinationId(), position.lane(), position.sequence());
+            if (expected.differ(group) && entries.isLive(position)) {
+              checkFrom(position, entry);
+            }
+          });
+      forEachSuspect(KeyFamily.IDENTITY, this::checkIdentity);
+      forEachSuspect(KeyFamily.EXPIRY, (key, value) -> checkExpiry(key));
+      forEachSuspect(KeyFamily.DEAD_LETTER, (key, value) -> checkDeadLetter(key));
+    }
+    checkRedeliveries();
+  }
+
+  private void forEachSuspect(KeyFamily family, BiConsumer<byte[], byte[]> check) {
     records.scan(
-        Keys.family(KeyFamily.EXPIRY),
+        Keys.family(family),
         (key, value) -> {
-          boolean fence = Arrays.equals(key, Keys.expiryFence());
-          if (!fence && records.isMissing(Keys.entry(Keys.positionOfExpiry(key)))) {
-            findings.add("%s points to a missing message".formatted(KeyText.key(key)));
+          OptionalLong group = target(family, key, value);
+          if (group.isPresent() && expected.differ(group.getAsLong())) {
+            check.accept(key, value);
           }
-          return true;
+          return !findings.isFull();
         });
+  }
+
+  private void checkIdentity(byte[] key, byte[] value) {
+    IdentityRecord place = IdentityRecord.fromBytes(key, value);
+    byte[] entryKey = Keys.entry(Keys.destinationOfIdentity(key), place.lane(), place.sequence());
+    if (records.isMissing(entryKey)) {
+      findings.add(
+          "%s points to %s, which is missing".formatted(KeyText.key(key), KeyText.key(entryKey)));
+    }
+  }
+
+  private void checkExpiry(byte[] key) {
+    if (records.isMissing(Keys.entry(Keys.positionOfExpiry(key)))) {
+      findings.add("%s points to a missing message".formatted(KeyText.key(key)));
+    }
   }
 
   private void checkRedeliveries() {
@@ -141,19 +198,10 @@ public final class IndexCheck {
         .ifPresent(record -> redelivered.merge(position.destinationId(), 1L, Long::sum));
   }
 
-  private void checkDeadLetters() {
-    records.scan(
-        Keys.family(KeyFamily.DEAD_LETTER),
-        (key, value) -> {
-          long sequence = Keys.sequenceOfDeadLetter(key);
-          if (sequence != Keys.FENCE) {
-            DeadLetterRecord.fromBytes(key, value);
-            byte[] entryKey = Keys.entry(Keys.channelOfDeadLetter(key), 0, sequence);
-            if (records.isMissing(entryKey)) {
-              findings.add("%s points to a missing dead letter".formatted(KeyText.key(key)));
-            }
-          }
-          return true;
-        });
+  private void checkDeadLetter(byte[] key) {
+    byte[] entryKey = Keys.entry(Keys.channelOfDeadLetter(key), 0, Keys.sequenceOfDeadLetter(key));
+    if (records.isMissing(entryKey)) {
+      findings.add("%s points to a missing dead letter".formatted(KeyText.key(key)));
+    }
   }
 }

@@ -12,27 +12,31 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Whether every record can be read, is of a known family and has a whole seal. */
-public final class SealCheck {
+final class SealCheck {
 
-  private static final KeyRange EVERYTHING =
-      KeyRange.closedOpen(new byte[] {0}, new byte[] {(byte) 0xFF});
+  /** Receives the intact records, in key order. */
+  interface Visitor {
+    void visit(KeyFamily family, byte[] key, byte[] value);
+  }
+
+  static final KeyRange EVERYTHING = KeyRange.closedOpen(new byte[] {0}, new byte[] {(byte) 0xFF});
 
   private final SurvivingRecords records;
   private final CheckFindings findings;
 
-  public SealCheck(SurvivingRecords records, CheckFindings findings) {
+  SealCheck(SurvivingRecords records, CheckFindings findings) {
     this.records = records;
     this.findings = findings;
   }
 
-  public void run() {
+  void run(Visitor intact) {
     boolean headless =
         records.isMissing(Keys.store(FormatRecord.NAME))
             || records.isMissing(Keys.store(HeadRecord.NAME));
     if (headless && hasAnything()) {
       findings.add("the format or the head record is missing");
     }
-    records.scanAll(EVERYTHING, this::checkSeal, this::noteGap);
+    records.scanAll(EVERYTHING, (key, value) -> checkSeal(key, value, intact), this::noteGap);
   }
 
   /** A process that dies while it makes a store may leave one without a record. */
@@ -48,13 +52,15 @@ public final class SealCheck {
     return any[0];
   }
 
-  private boolean checkSeal(byte[] key, byte[] value) {
+  private boolean checkSeal(byte[] key, byte[] value, Visitor intact) {
     Optional<KeyFamily> family = KeyFamily.of(key);
     if (family.isEmpty()) {
       findings.add("%s belongs to an unknown key family".formatted(KeyText.key(key)));
     } else if (!Seal.isIntact(key, value)) {
       findings.add("the checksum of %s does not match".formatted(KeyText.key(key)));
       findings.noteDamaged(family.get());
+    } else {
+      intact.visit(family.get(), key, value);
     }
     return !findings.isFull();
   }

@@ -17,13 +17,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** What each subscription counts against the messages that wait for it. */
-public final class SubscriptionCheck {
+final class SubscriptionCheck {
 
   private final SurvivingRecords records;
   private final CheckFindings findings;
   private final Map<Integer, List<CheckedSubscription>> subscriptions = new HashMap<>();
 
-  public SubscriptionCheck(SurvivingRecords records, CheckFindings findings) {
+  SubscriptionCheck(SurvivingRecords records, CheckFindings findings) {
     this.records = records;
     this.findings = findings;
   }
@@ -49,7 +49,7 @@ public final class SubscriptionCheck {
   }
 
   /** Reads the subscriptions and their ranges. */
-  public void load() {
+  void load() {
     records.scan(
         Keys.family(KeyFamily.SUBSCRIPTION),
         (key, value) -> {
@@ -84,7 +84,7 @@ public final class SubscriptionCheck {
   }
 
   /** Counts a live message for every subscription that it waits for. */
-  public void count(Position position, EntryRecord entry) {
+  void count(Position position, EntryRecord entry) {
     for (CheckedSubscription each : of(position.destinationId())) {
       if (each.waitsFor(position.sequence())) {
         each.waitingCount++;
@@ -94,7 +94,7 @@ public final class SubscriptionCheck {
   }
 
   /** Compares what was counted with what the records say. */
-  public void checkTotals(DestinationCheck destinations) {
+  void checkTotals(DestinationCheck destinations) {
     subscriptions.forEach(
         (topic, ofTopic) ->
             ofTopic.forEach(

@@ -1,7 +1,6 @@
 package io.levee.leveldb.check;
 
 import io.levee.leveldb.damage.SurvivingRecords;
-import io.levee.leveldb.key.DelayedIdentityRecord;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyText;
@@ -11,38 +10,41 @@ import io.levee.leveldb.key.PositionRecord;
 import io.levee.leveldb.key.RepetitionRecord;
 import io.levee.leveldb.key.TopicProducerRecord;
 import io.levee.leveldb.key.TopicRecord;
+import io.levee.store.topic.StoredTopicMessage;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Topics against their messages: positions without a gap from the first that is held to the last,
  * exact bytes, each identity where its message lies, and readers and fences that belong to them.
  */
-public final class TopicCheck {
+final class TopicCheck {
+
+  /** Reads the messages of all topics again, with the ids of their topics. */
+  interface Messages {
+    void forEach(BiConsumer<Integer, StoredTopicMessage> visitor);
+  }
 
   private final SurvivingRecords records;
   private final CheckFindings findings;
   private final Map<Integer, TopicRecord> topics = new TreeMap<>();
   private final Map<Integer, MessagePack> lastPacks = new HashMap<>();
   private final Map<List<Integer>, GroupRecord> groups = new HashMap<>();
-  private final Set<Named> named = new HashSet<>();
+  private final TopicIdentityCheck identities;
   private final CompactedTopicCheck compacted;
 
-  /** A message that has a name. */
-  private record Named(int topicId, long position, String name) {}
-
-  public TopicCheck(SurvivingRecords records, CheckFindings findings) {
+  TopicCheck(SurvivingRecords records, CheckFindings findings) {
     this.records = records;
     this.findings = findings;
     this.compacted = new CompactedTopicCheck(records, findings, topics);
+    this.identities = new TopicIdentityCheck(records, findings, topics);
   }
 
-  public void run() {
+  void run() {
     if (findings.isDamaged(KeyFamily.TOPIC)) {
       return; // their messages would be blamed for it
     }
@@ -55,9 +57,8 @@ public final class TopicCheck {
     if (!findings.isDamaged(KeyFamily.MESSAGE_PACK)) {
       records.scan(Keys.family(KeyFamily.MESSAGE_PACK), this::checkPack);
       topics.forEach(this::checkEnd);
-      compacted.run();
-      records.scan(Keys.family(KeyFamily.TOPIC_IDENTITY), this::checkIdentity);
-      named.forEach(this::checkUnnamed);
+      compacted.run(this::forEachMessage);
+      identities.run(this::forEachMessage);
       records.scan(Keys.family(KeyFamily.REPETITION), this::checkRepetition);
     }
     new DelayCheck(records, findings, topics).run();
@@ -87,10 +88,7 @@ public final class TopicCheck {
           pack.first(),
           message -> {
             compacted.count(id, topic, message);
-            message
-                .message()
-                .identity()
-                .ifPresent(name -> named.add(new Named(id, message.position(), name)));
+            identities.note(id, message);
             return true;
           });
     }
@@ -147,29 +145,21 @@ public final class TopicCheck {
     return !findings.isFull();
   }
 
-  private boolean checkIdentity(byte[] key, byte[] value) {
-    int id = Keys.idOf(key);
-    long position = PositionRecord.fromBytes(key, value).position();
-    boolean right =
-        position == DelayedIdentityRecord.POSITION
-            ? !records.isMissing(
-                Keys.delayed(id, DelayedIdentityRecord.fromBytes(key, value).due()))
-            : named.remove(new Named(id, position, Keys.nameOf(key)));
-    if (!right) {
-      findings.add(
-          "%s points to position %d, which has no message with that identity"
-              .formatted(KeyText.key(key), position));
-    }
-    return !findings.isFull();
-  }
-
-  /** A message that is not held any more may have lost its name to a later one. */
-  private void checkUnnamed(Named left) {
-    if (left.position() >= topics.get(left.topicId()).first()) {
-      findings.add(
-          "position %d of topic %d is missing from the identity index (identity %s)"
-              .formatted(left.position(), left.topicId(), left.name()));
-    }
+  private void forEachMessage(BiConsumer<Integer, StoredTopicMessage> visitor) {
+    records.scan(
+        Keys.family(KeyFamily.MESSAGE_PACK),
+        (key, value) -> {
+          if (Keys.lastOfPack(key) != Keys.FENCE && topics.containsKey(Keys.idOf(key))) {
+            MessagePack pack = MessagePack.fromBytes(key, value);
+            pack.read(
+                pack.first(),
+                message -> {
+                  visitor.accept(Keys.idOf(key), message);
+                  return true;
+                });
+          }
+          return !findings.isFull();
+        });
   }
 
   private boolean checkGroup(byte[] key, byte[] value) {
