@@ -1,7 +1,8 @@
 package io.levee.leveldb.engine;
 
+import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
-import io.levee.leveldb.engine.index.LevelDbIndex;
+import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.log.CommitLog;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -30,7 +31,11 @@ import java.util.function.Consumer;
  * @param toleratesDamage whether the store opens although a segment with values is missing or cut
  *     off, and keeps writing to the log when a damaged table stops checkpoints, until a quarter of
  *     the heap is used. For saving what can be read
- * @param nativeDirectory where the native library is unpacked; if empty, beside the data
+ * @param nativeDirectory where the native library is unpacked; if empty, in the directory that the
+ *     system property {@code levee.native.dir} names, or else beside the data
+ * @param index the index of a new store; if empty, the one that the system property {@code
+ *     levee.index} names, or else LevelDB where its library loads and RocksDB elsewhere. An
+ *     existing store keeps its index
  */
 public record EngineOptions(
     long writeBufferBytes,
@@ -43,7 +48,8 @@ public record EngineOptions(
     KeyRange filedKeys,
     int filedBytes,
     boolean toleratesDamage,
-    Optional<Path> nativeDirectory) {
+    Optional<Path> nativeDirectory,
+    Optional<IndexType> index) {
 
   private static final long MIB = 1 << 20;
 
@@ -64,6 +70,35 @@ public record EngineOptions(
     Objects.requireNonNull(filedKeys, "filedKeys");
     within("filedBytes", filedBytes, 1, MAX_FILED_BYTES);
     Objects.requireNonNull(nativeDirectory, "nativeDirectory");
+    Objects.requireNonNull(index, "index");
+  }
+
+  /** With the default {@link #index}. */
+  public EngineOptions(
+      long writeBufferBytes,
+      long blockCacheBytes,
+      int maxOpenFiles,
+      int blockBytes,
+      boolean snappy,
+      long floorBytes,
+      long ballastBytes,
+      KeyRange filedKeys,
+      int filedBytes,
+      boolean toleratesDamage,
+      Optional<Path> nativeDirectory) {
+    this(
+        writeBufferBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        blockBytes,
+        snappy,
+        floorBytes,
+        ballastBytes,
+        filedKeys,
+        filedBytes,
+        toleratesDamage,
+        nativeDirectory,
+        Optional.empty());
   }
 
   /** For a store that shares a machine with a broker: about 110 MiB of memory. */
@@ -130,6 +165,11 @@ public record EngineOptions(
     return with(changed -> changed.nativeDirectory = Optional.of(directory));
   }
 
+  /** These options with {@code type} as the {@link #index} of a new store. */
+  public EngineOptions withIndex(IndexType type) {
+    return with(changed -> changed.index = Optional.of(type));
+  }
+
   long segmentBytes() {
     return Math.min(64 * MIB, writeBufferBytes / 2);
   }
@@ -144,14 +184,16 @@ public record EngineOptions(
         segmentBytes(), filedKeys, filedBytes == MAX_FILED_BYTES ? Integer.MAX_VALUE : filedBytes);
   }
 
-  LevelDbIndex.Settings indexSettings(Path store) {
-    return new LevelDbIndex.Settings(
+  DatabaseSettings indexSettings(Path store) {
+    return new DatabaseSettings(
         Math.max(64 << 10, writeBufferBytes / 4),
         blockCacheBytes,
         maxOpenFiles,
         blockBytes,
         snappy,
-        nativeDirectory.orElseGet(() -> store.resolve("levee.native")));
+        nativeDirectory
+            .or(() -> Optional.ofNullable(System.getProperty("levee.native.dir")).map(Path::of))
+            .orElseGet(() -> store.resolve("levee.native")));
   }
 
   /** Checked when all of it is together, so that no option is named twice for each other one. */
@@ -174,6 +216,7 @@ public record EngineOptions(
     private int filedBytes;
     private boolean toleratesDamage;
     private Optional<Path> nativeDirectory;
+    private Optional<IndexType> index;
 
     Settings(EngineOptions from) {
       writeBufferBytes = from.writeBufferBytes;
@@ -187,6 +230,7 @@ public record EngineOptions(
       filedBytes = from.filedBytes;
       toleratesDamage = from.toleratesDamage;
       nativeDirectory = from.nativeDirectory;
+      index = from.index;
     }
 
     EngineOptions toOptions() {
@@ -201,7 +245,8 @@ public record EngineOptions(
           filedKeys,
           filedBytes,
           toleratesDamage,
-          nativeDirectory);
+          nativeDirectory,
+          index);
     }
   }
 

@@ -4,6 +4,8 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.GuardedEngine;
+import io.levee.engine.IndexType;
+import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.Ballast;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DiskSpace;
@@ -12,8 +14,9 @@ import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.directory.Uninterrupted;
 import io.levee.leveldb.engine.index.Index;
 import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.index.IndexLibraries;
 import io.levee.leveldb.engine.index.IndexReader;
-import io.levee.leveldb.engine.index.LevelDbIndex;
+import io.levee.leveldb.engine.index.NativeIndex;
 import io.levee.leveldb.engine.log.CommitLog;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -23,10 +26,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The order in which a directory becomes an engine. Everything that can refuse only reads, and
- * comes before LevelDB is let in, because LevelDB repairs, deletes and creates without asking.
+ * comes before the index library is let in, because that repairs, deletes and creates without
+ * asking.
  *
  * @param indexDecorator wraps the index; tests inject faults with it
  * @param stallTime how long the index may make no progress
@@ -39,6 +45,8 @@ record Opening(
 
   /** What an engine holds besides its log and index, and gives back when it is closed. */
   record Held(StoreLocation location, DiskSpace space, DirectoryLock lock) {}
+
+  private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
 
   /** Beside logs and compacted tables, an open takes a few small files and a margin. */
   private static final long OPEN_MARGIN_BYTES = 4 << 20;
@@ -126,10 +134,12 @@ record Opening(
     IndexFiles.requireNoStore(store.path());
     RecoveredState state = RecoveredState.empty(store.path());
     held.space().requireToOpen(Long.MAX_VALUE);
+    DatabaseSettings settings = options.indexSettings(store.path());
+    IndexType type = IndexLibraries.choose(options.index(), settings.nativeDirectory());
     ballast(store, held.space()).refill();
     store.beginCreation();
-    StoreDirectory.markFormat(epoch.door());
-    Index index = LevelDbIndex.open(store.path(), epoch, options.indexSettings(store.path()), true);
+    StoreDirectory.markFormat(epoch.door(), type);
+    Index index = NativeIndex.open(type, store.path(), epoch, settings, true);
     try {
       store.endCreation();
     } catch (IOException | RuntimeException e) {
@@ -153,15 +163,17 @@ record Opening(
       }
     }
     held.space().requireToOpen(validation.files().openBytes() + OPEN_MARGIN_BYTES);
-    LevelDbIndex.Settings settings = options.indexSettings(store.path());
-    LevelDbIndex.loadLibrary(settings.nativeDirectory());
+    DatabaseSettings settings = options.indexSettings(store.path());
+    IndexType type = validation.files().type();
+    IndexLibraries.loadFor(store.path(), type, settings.nativeDirectory());
+    options.index().filter(asked -> asked != type).ifPresent(asked -> warnOfIndex(type, asked));
 
     // Files are changed by this epoch's names only, so an opening that was overtaken reaches none.
     ballast(store, held.space()).refill();
     validation.prepare(epoch);
-    StoreDirectory.markFormat(epoch.door());
+    StoreDirectory.markFormat(epoch.door(), type);
     LevelDbEngine engine =
-        start(held, LevelDbIndex.open(store.path(), epoch, settings, false), state);
+        start(held, NativeIndex.open(type, store.path(), epoch, settings, false), state);
     try {
       List<String> unmoved = engine.moveFormat1Values();
       return new OpenedEngine(
@@ -172,16 +184,25 @@ record Opening(
     }
   }
 
+  private void warnOfIndex(IndexType found, IndexType asked) {
+    log.warn(
+        "The store in {} keeps its {} index: the index setting applies to new stores only. To change it, stop the store and run: levee convert {} --to {}",
+        directory,
+        found,
+        directory,
+        asked.id());
+  }
+
   private LevelDbEngine start(Held held, Index opened, RecoveredState state) throws IOException {
     Index index = indexDecorator.apply(opened);
-    CommitLog log;
+    CommitLog commitLog;
     try {
-      log = CommitLog.open(held.location().door(), state.log(), options.logSettings());
+      commitLog = CommitLog.open(held.location().door(), state.log(), options.logSettings());
     } catch (IOException | RuntimeException | Error e) {
       index.close();
       throw e;
     }
-    LevelDbEngine engine = new LevelDbEngine(held, options, state, log, index, stallTime);
+    LevelDbEngine engine = new LevelDbEngine(held, options, state, commitLog, index, stallTime);
     try {
       engine.start();
       return engine;

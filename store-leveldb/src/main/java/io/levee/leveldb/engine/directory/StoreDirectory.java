@@ -2,6 +2,7 @@ package io.levee.leveldb.engine.directory;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -15,10 +16,12 @@ import java.util.stream.Stream;
  *
  * <pre>
  *   FORMAT-2                                     names the storage format
+ *   FORMAT-2-ROCKSDB                             marks a RocksDB index
  *   segment-n  levee.tail  levee.spare.n         the commit log
- *   CURRENT  MANIFEST-n  n.log  n.sst            the index, LevelDB's data
+ *   CURRENT  MANIFEST-n  n.log  n.sst            the index
  *   n.mirror  n.values                           format 1 only, until they are migrated
- *   LOCK  LOG  LOG.old  n.dbtmp  lost            LevelDB's, without data
+ *   LOCK  LOG  LOG.old  n.dbtmp  lost            the index's, without data
+ *   OPTIONS-n  LOG.old.n                         RocksDB's, without data
  *   levee.creating                               a store is being made here
  *   levee.closed                                 the store was closed, with files of this length
  *   levee.lock  levee.ballast  levee.native/     ours, without data
@@ -37,13 +40,24 @@ public final class StoreDirectory {
   /** Format 1 does not know this name, so it refuses the directory before it changes anything. */
   private static final String FORMAT = "FORMAT-2";
 
+  /** Releases without RocksDB refuse a directory with this name in the same way. */
+  private static final String ROCKSDB = FORMAT + "-ROCKSDB";
+
+  private static final Pattern ROCKSDB_NOTES =
+      Pattern.compile("OPTIONS-\\d+(?:\\.dbtmp)?|LOG\\.old\\.\\d+");
   private static final Pattern OTHER_FORMAT = Pattern.compile("FORMAT-\\d+");
   private static final Pattern DATA =
       Pattern.compile(
-          "CURRENT|MANIFEST-\\d+|\\d+\\.(?:log|mirror|sst|ldb|values)|segment-\\d+|" + FORMAT);
+          "CURRENT|MANIFEST-\\d+|\\d+\\.(?:log|mirror|sst|ldb|values)|segment-\\d+|"
+              + FORMAT
+              + "|"
+              + ROCKSDB);
   private static final Pattern WITHOUT_DATA =
-      Pattern.compile("LOCK|LOG|LOG\\.old|\\d+\\.dbtmp|lost|levee\\..*|lost\\+found|\\..*");
+      Pattern.compile(
+          "LOCK|LOG|LOG\\.old|\\d+\\.dbtmp|lost|levee\\..*|lost\\+found|\\..*|"
+              + ROCKSDB_NOTES.pattern());
   private static final String CREATING = "levee.creating";
+  private static final String REPAIRING = "repair-in-progress";
 
   private final Path path;
 
@@ -55,14 +69,16 @@ public final class StoreDirectory {
   public static StoreDirectory at(Path path) throws IOException {
     refuseFile(path);
     Files.createDirectories(path);
-    return new StoreDirectory(path.toRealPath()).withoutForeignFiles();
+    return new StoreDirectory(path.toRealPath()).withoutRepair().withoutForeignFiles();
   }
 
   /** The directory at {@code path} if a store is in it; neither is made, and nothing is changed. */
   public static StoreDirectory existing(Path path) throws IOException {
     refuseFile(path);
     StoreDirectory directory = Files.exists(path) ? new StoreDirectory(path.toRealPath()) : null;
-    if (directory == null || directory.isUnfinished() || directory.names(DATA).isEmpty()) {
+    if (directory == null
+        || directory.withoutRepair().isUnfinished()
+        || directory.names(DATA).isEmpty()) {
       throw new EngineException(
           Code.DIRECTORY, "there is no Levee store in " + path + "; check the path");
     }
@@ -120,6 +136,32 @@ public final class StoreDirectory {
     }
   }
 
+  /** Durably marks the store behind {@code door} as format 2 with an index of {@code type}. */
+  public static void markFormat(Path door, IndexType type) throws IOException {
+    Path marker = door.resolve(ROCKSDB);
+    if (type == IndexType.ROCKSDB && !Files.exists(marker)) {
+      Files.writeString(marker, "This Levee store has a RocksDB index. Do not delete this file.\n");
+      DurableFiles.force(marker);
+      DurableFiles.force(door);
+    } else if (type == IndexType.LEVELDB) {
+      for (String name : new StoreDirectory(door).names(ROCKSDB_NOTES)) {
+        Files.delete(door.resolve(name));
+      }
+      if (Files.deleteIfExists(marker)) {
+        DurableFiles.force(door);
+      }
+    }
+    markFormat(door);
+  }
+
+  /**
+   * The index that the store in {@code directory} is marked with. This works on a damaged store. An
+   * opening goes by the manifest instead, and corrects the mark after an interrupted conversion.
+   */
+  public static IndexType recordedIndex(Path directory) {
+    return Files.exists(directory.resolve(ROCKSDB)) ? IndexType.ROCKSDB : IndexType.LEVELDB;
+  }
+
   /** Notes, for good, that a store is being made. */
   public void beginCreation() throws IOException {
     Files.write(path.resolve(CREATING), new byte[0]);
@@ -175,6 +217,17 @@ public final class StoreDirectory {
       }
     }
     return false;
+  }
+
+  private StoreDirectory withoutRepair() {
+    if (Files.exists(path.resolve(REPAIRING))) {
+      throw new EngineException(
+          Code.DIRECTORY,
+          "a broker was interrupted while repairing the store in "
+              + path
+              + "; start the broker again to finish the repair");
+    }
+    return this;
   }
 
   private StoreDirectory withoutForeignFiles() throws IOException {

@@ -2,6 +2,7 @@ package io.levee.leveldb.engine.index;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * LevelDB's files, validated before the native library sees them.
+ * The files of an index of either type, validated before the native library sees them.
  *
  * <p>LevelDB skips, deletes and recreates what it cannot read. So opening has two phases: {@link
  * #validate} only reads and makes every decision that can refuse the store, and {@link #prepare}
@@ -121,9 +122,10 @@ public final class IndexFiles {
       if (file == null) {
         throw missing(directory.resolve(String.format(Locale.ROOT, "%06d.sst", number)));
       }
-      // Longer is fine: LevelDB truncates a table after syncing it, which a power cut can undo.
+      // Longer is fine for LevelDB: it truncates a table after syncing it, which a power cut can
+      // undo.
       long size = Files.size(file);
-      if (size < span.bytes()) {
+      if (size < span.bytes() || (size > span.bytes() && manifest.type() == IndexType.ROCKSDB)) {
         throw new EngineException(
             Code.CORRUPT,
             file + " has " + size + " bytes instead of " + span.bytes() + "; restore a backup");
@@ -138,6 +140,11 @@ public final class IndexFiles {
     return new EngineException(
         Code.CORRUPT,
         file + " belongs to the store and is missing; put it back or restore a backup");
+  }
+
+  /** The library that wrote these files, as their manifest shows. */
+  public IndexType type() {
+    return manifest.type();
   }
 
   /** Whether the store has a valid close marker. */

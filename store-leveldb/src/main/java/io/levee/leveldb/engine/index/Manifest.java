@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
@@ -21,8 +22,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * What LevelDB's manifest says belongs to a database. A manifest is a log whose records are edits;
- * an edit is a sequence of fields, each a tag and its values:
+ * What the manifest says belongs to a database. A manifest is a log whose records are edits; an
+ * edit is a sequence of fields, each a tag and its values:
  *
  * <pre>
  *   1 comparator      text          5 compaction pointer  level, key
@@ -33,7 +34,8 @@ import java.util.regex.Pattern;
  *   text, key = length varint, bytes
  * </pre>
  *
- * <p>The file {@code CURRENT} holds the name of the manifest and a line feed.
+ * <p>RocksDB adds the {@link RocksDbFields}. The file {@code CURRENT} holds the name of the
+ * manifest and a line feed.
  */
 public final class Manifest {
 
@@ -52,7 +54,8 @@ public final class Manifest {
   private final Map<Long, Long> levels = new HashMap<>();
   private final List<byte[]> edits = new ArrayList<>();
   private LogRecords.End end;
-  private boolean hasNextFile;
+  private IndexType type = IndexType.LEVELDB;
+  private long nextFile;
   private long firstLogNumber;
   private long logNumber;
   private long previousLogNumber;
@@ -65,14 +68,19 @@ public final class Manifest {
 
   /** Reads the manifest that {@code CURRENT} names, leaving out a torn last edit. */
   static Manifest read(Path directory) throws IOException {
-    Manifest manifest = new Manifest(current(directory));
+    return readFile(current(directory));
+  }
+
+  /** Reads the manifest {@code file}, whether or not {@code CURRENT} names it. */
+  static Manifest readFile(Path file) throws IOException {
+    Manifest manifest = new Manifest(file);
     manifest.read();
     return manifest;
   }
 
   /** This manifest without its {@link UnwrittenEdits}; itself if it has none. */
   Manifest withoutUnwrittenEdits(Set<Long> tablesOnDisk) {
-    if (tablesOnDisk.containsAll(tables.keySet())) {
+    if (type != IndexType.LEVELDB || tablesOnDisk.containsAll(tables.keySet())) {
       return this;
     }
     List<byte[]> kept = UnwrittenEdits.leaveOut(edits, tablesOnDisk);
@@ -94,6 +102,11 @@ public final class Manifest {
 
   Path file() {
     return file;
+  }
+
+  /** The library that wrote this manifest. */
+  IndexType type() {
+    return type;
   }
 
   /** The records that this state was built from. */
@@ -179,7 +192,7 @@ public final class Manifest {
               apply(offset, edit);
             });
     // CURRENT names a manifest only after its first complete state was synced.
-    if (!hasNextFile) {
+    if (nextFile == 0) {
       throw damaged(end.validBytes());
     }
   }
@@ -208,28 +221,35 @@ public final class Manifest {
     switch (tag) {
       case 1 -> requireComparator(text(edit));
       case 2 -> logNumber = varint(edit);
-      case 3 -> {
-        varint(edit);
-        hasNextFile = true;
-      }
+      case 3 -> nextFile = varint(edit);
       case 4 -> lastSequence = varint(edit);
       case 5 -> {
         varint(edit);
         text(edit);
       }
       case 6 -> remove(varint(edit), varint(edit));
-      case 7 -> {
-        long level = varint(edit);
-        if (level >= LEVELS) {
-          throw damaged(offset);
-        }
-        long table = varint(edit);
-        tables.put(table, new TableSpan(varint(edit), KeyRange.closed(key(edit), key(edit))));
-        levels.put(table, level);
-      }
+      case 7 -> add(offset, edit);
       case 9 -> previousLogNumber = varint(edit);
-      default -> throw damaged(offset);
+      case RocksDbFields.TABLE_ADDED -> {
+        type = IndexType.ROCKSDB;
+        add(offset, edit);
+        RocksDbFields.skipTableAttributes(edit);
+      }
+      default -> {
+        RocksDbFields.skip(tag, edit);
+        type = IndexType.ROCKSDB;
+      }
     }
+  }
+
+  private void add(long offset, ByteBuffer edit) {
+    long level = varint(edit);
+    if (level >= LEVELS) {
+      throw damaged(offset);
+    }
+    long table = varint(edit);
+    tables.put(table, new TableSpan(varint(edit), KeyRange.closed(key(edit), key(edit))));
+    levels.put(table, level);
   }
 
   /** A table that sinks a level is removed and added in one edit, in this order. */

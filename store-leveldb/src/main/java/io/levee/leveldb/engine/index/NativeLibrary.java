@@ -37,10 +37,6 @@ final class NativeLibrary {
           "windows64");
   private static final List<String> FILE_NAMES =
       List.of("libleveldbjni.so", "libleveldbjni.jnilib", "leveldbjni.dll");
-  private static final String ELSEWHERE =
-      "replace leveldbjni-all on the class path with a build for this platform:"
-          + " org.openlabtesting.leveldbjni:leveldbjni-all:1.8 (linux aarch64) or"
-          + " io.github.tronprotocol:leveldbjni-all:1.18.2 (linux aarch64, macOS arm64)";
 
   private final String platform;
   private final String fileName;
@@ -91,7 +87,7 @@ final class NativeLibrary {
               + directory
               + " cannot be loaded on "
               + machine()
-              + "; if its disk is mounted noexec, name another native directory: "
+              + "; if its disk is mounted noexec, set -Dlevee.native.dir to another directory: "
               + e.getMessage(),
           e);
     }
@@ -122,12 +118,7 @@ final class NativeLibrary {
     }
     throw new EngineException(
         Code.NATIVE_LIBRARY,
-        "no native library for "
-            + machine()
-            + ": the class path has builds for "
-            + carried()
-            + "; "
-            + ELSEWHERE);
+        "no native library for " + machine() + ": the class path has builds for " + carried());
   }
 
   private String withoutWordSize() {

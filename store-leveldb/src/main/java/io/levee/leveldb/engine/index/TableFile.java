@@ -7,15 +7,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.DataFormatException;
 
 /**
- * Reads the blocks of a LevelDB table and verifies their checksums. Thread-safe.
+ * Reads the blocks of a table and verifies their checksums. Thread-safe.
  *
  * <pre>
- *   table  = data block*, metaindex block, index block, footer
+ *   table  = data block*, other blocks and footer as in {@link TableFooter}
  *   block  = contents, compression u8 (0 none, 1 Snappy), masked CRC-32C u32
- *   footer = metaindex handle, index handle, padding to 40 bytes, magic u64
  *   handle = offset varint, length of the contents varint
  * </pre>
  */
@@ -26,6 +26,11 @@ final class TableFile implements AutoCloseable {
 
     static Handle read(ByteReader in) {
       return new Handle(in.varint(), in.varint());
+    }
+
+    /** The block that fills the bytes from {@code start} to {@code end}. */
+    static Handle between(long start, long end) {
+      return new Handle(start, end - start - TRAILER_BYTES);
     }
 
     /** Whether the handle is well-formed and its block ends at or before {@code limit}. */
@@ -42,12 +47,7 @@ final class TableFile implements AutoCloseable {
     }
   }
 
-  private record Footer(Handle metaindex, Handle index) {}
-
-  private static final int FOOTER_BYTES = 48;
-  private static final int HANDLES_BYTES = 40;
   private static final int TRAILER_BYTES = 5;
-  private static final long MAGIC = 0xDB4775248B80FB57L;
   private static final int UNCOMPRESSED = 0;
   private static final int SNAPPY = 1;
 
@@ -67,19 +67,20 @@ final class TableFile implements AutoCloseable {
   }
 
   /**
-   * Checks, in two reads, the parts that LevelDB 1.13 parses without verifying them: the footer,
-   * the metaindex block and the index block.
+   * Checks, in two reads, everything after the data blocks. LevelDB 1.13 parses these parts without
+   * verifying them, and RocksDB verifies them only after its open has changed files.
    *
    * @throws io.levee.engine.EngineException {@code CORRUPT} if one is damaged or the file is
    *     missing
    */
   static void verify(Path table, long bytes) throws IOException {
     try (TableFile file = new TableFile(table, bytes)) {
-      Footer footer = file.footer();
-      long start = footer.metaindex().offset();
-      byte[] both = file.read(start, (int) (footer.index().end() - start));
-      file.verifyBlock(footer.metaindex(), both, 0);
-      file.verifyBlock(footer.index(), both, (int) (footer.index().offset() - start));
+      List<Handle> blocks = file.footer().blocks();
+      long start = blocks.get(0).offset();
+      byte[] all = file.read(start, (int) (blocks.get(blocks.size() - 1).end() - start));
+      for (Handle block : blocks) {
+        file.verifyBlock(block, all, (int) (block.offset() - start));
+      }
     }
   }
 
@@ -93,16 +94,14 @@ final class TableFile implements AutoCloseable {
     }
   }
 
-  /** The index block's checksum, which tells tables apart; -1 if the table is unfinished. */
+  /** The last block's checksum, which tells tables apart; -1 if the table is unfinished. */
   static long fingerprint(Path table) throws IOException {
     try (PositionalFile file = PositionalFile.open(table, READ)) {
-      byte[] tail = new byte[4 + FOOTER_BYTES];
+      byte[] tail = new byte[4 + TableFooter.MAX_BYTES];
       long start = file.size() - tail.length;
-      boolean finished =
-          start >= 0
-              && file.read(ByteBuffer.wrap(tail), start)
-              && ByteReader.littleEndian(tail, 4 + HANDLES_BYTES, 8) == MAGIC;
-      return finished ? ByteReader.littleEndian(tail, 0, 4) : -1;
+      int footer =
+          start >= 0 && file.read(ByteBuffer.wrap(tail), start) ? TableFooter.length(tail) : 0;
+      return footer == 0 ? -1 : ByteReader.littleEndian(tail, tail.length - footer - 4, 4);
     }
   }
 
@@ -129,27 +128,12 @@ final class TableFile implements AutoCloseable {
     file.close();
   }
 
-  /** The footer has no checksum, so its handles must account for every byte up to it. */
-  private Footer footer() throws IOException {
-    long start = bytes - FOOTER_BYTES;
+  private TableFooter footer() throws IOException {
+    long start = bytes - TableFooter.MAX_BYTES;
     if (start < 0) {
       throw ReadErrors.corrupt(path, "file is too short to be a table", 0);
     }
-    byte[] footer = read(start, FOOTER_BYTES);
-    if (ByteReader.littleEndian(footer, HANDLES_BYTES, 8) != MAGIC) {
-      throw ReadErrors.corrupt(path, "bad magic number", start + HANDLES_BYTES);
-    }
-    ByteReader in = new ByteReader(footer, 0, HANDLES_BYTES);
-    Handle metaindex = Handle.read(in);
-    Handle index = Handle.read(in);
-    if (!metaindex.endsBy(start)
-        || !index.endsBy(start)
-        || metaindex.end() != index.offset()
-        || index.end() != start
-        || start - metaindex.offset() > Block.MAX_BYTES) {
-      throw ReadErrors.corrupt(path, "bad block handle in footer", start);
-    }
-    return new Footer(metaindex, index);
+    return TableFooter.parse(path, bytes, read(start, TableFooter.MAX_BYTES));
   }
 
   private byte[] readVerified(Handle handle) throws IOException {

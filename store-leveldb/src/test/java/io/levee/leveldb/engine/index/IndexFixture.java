@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.engine.Batch;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
+import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.IOException;
@@ -49,7 +51,8 @@ public final class IndexFixture {
   /** Creates an empty index. Closing it leaves no marker, as a kill does. */
   public static Index create(Path directory) throws IOException {
     Files.createDirectories(directory);
-    return LevelDbIndex.open(directory, Epoch.raise(directory), settings(directory, 4 << 20), true);
+    return NativeIndex.open(
+        IndexType.LEVELDB, directory, Epoch.raise(directory), settings(directory, 4 << 20), true);
   }
 
   /** Validates, prepares and opens an index. */
@@ -61,16 +64,18 @@ public final class IndexFixture {
     IndexFiles files = IndexFiles.validate(directory);
     Epoch epoch = Epoch.raise(directory);
     files.prepare(epoch);
-    return LevelDbIndex.open(directory, epoch, settings(directory, writeBufferBytes), false);
+    return NativeIndex.open(
+        IndexType.LEVELDB, directory, epoch, settings(directory, writeBufferBytes), false);
   }
 
   /** Opens an index that was prepared in {@code epoch}. */
   public static Index openPrepared(Path directory, Epoch epoch) throws IOException {
-    return LevelDbIndex.open(directory, epoch, settings(directory, 4 << 20), false);
+    return NativeIndex.open(
+        IndexType.LEVELDB, directory, epoch, settings(directory, 4 << 20), false);
   }
 
-  private static LevelDbIndex.Settings settings(Path directory, long writeBufferBytes) {
-    return new LevelDbIndex.Settings(
+  private static DatabaseSettings settings(Path directory, long writeBufferBytes) {
+    return new DatabaseSettings(
         writeBufferBytes, 1 << 20, 100, 4096, true, directory.resolve("levee.native"));
   }
 

@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.EngineException;
+import io.levee.engine.IndexType;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,9 +80,7 @@ final class NativeLibraryTest {
       assertThat(jvm.awaitLine("refused "))
           .startsWith("NATIVE_LIBRARY: no native library for")
           .contains("os.arch=aarch64")
-          .contains("has builds for linux32, linux64, osx, windows32, windows64")
-          .contains("org.openlabtesting.leveldbjni:leveldbjni-all:1.8 (linux aarch64)")
-          .contains("io.github.tronprotocol:leveldbjni-all:1.18.2 (linux aarch64, macOS arm64)");
+          .contains("has builds for linux32, linux64, osx, windows32, windows64");
     }
   }
 
@@ -95,7 +94,7 @@ final class NativeLibraryTest {
 
     public static void main(String[] args) throws IOException, InterruptedException {
       try {
-        LevelDbIndex.loadLibrary(Path.of(args[0]));
+        IndexLibraries.load(IndexType.LEVELDB, Path.of(args[0]));
         System.out.println("loaded");
       } catch (EngineException e) {
         System.out.println("refused " + e.getMessage());

@@ -53,7 +53,7 @@ final class ReadOnlyIndexTest {
   void readsMoreTablesThanItKeepsOpen() throws IOException {
     TestDatabase database = new TestDatabase(directory, true);
     int tables = TableCache.MAX_OPEN_FILES + 3;
-    try (LevelDbIndex index = database.open()) {
+    try (NativeIndex index = database.open()) {
       for (int i = 0; i < tables; i++) {
         index.write(puts(50 * i, 50 * i + 50));
         index.compact(KeyRange.prefix(new byte[] {1})); // only flushes
@@ -120,7 +120,7 @@ final class ReadOnlyIndexTest {
   @Test
   void ignoresBatchesThatDoNotPrecedeTheEndOfTheLog() throws IOException {
     TestDatabase database = new TestDatabase(directory, true);
-    try (LevelDbIndex index = database.open()) {
+    try (NativeIndex index = database.open()) {
       index.write(puts(0, 10));
       index.write(puts(10, 500));
     }
@@ -142,7 +142,7 @@ final class ReadOnlyIndexTest {
       random.nextBytes(filler);
       Batch batch = new Batch();
       batch.put(key(slack), filler);
-      try (LevelDbIndex index = database.open()) {
+      try (NativeIndex index = database.open()) {
         index.write(batch);
         index.write(puts(100, 101));
       }
@@ -184,7 +184,7 @@ final class ReadOnlyIndexTest {
   @Test
   void malformedLogsCauseOnlyCorrupt() throws IOException {
     TestDatabase database = new TestDatabase(directory, true);
-    try (LevelDbIndex index = database.open()) {
+    try (NativeIndex index = database.open()) {
       index.write(puts(0, 2));
       index.write(puts(1, 4));
     }
@@ -199,7 +199,7 @@ final class ReadOnlyIndexTest {
 
   private void compareHistories(TestDatabase database) throws IOException {
     for (int session = 0; session < 6; session++) {
-      try (LevelDbIndex index = database.open()) {
+      try (NativeIndex index = database.open()) {
         for (int i = 0; i < Seeds.operations(30); i++) {
           index.write(randomBatch());
           if (random.nextInt(25) == 0) {

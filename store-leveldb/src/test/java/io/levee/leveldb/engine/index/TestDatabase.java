@@ -3,7 +3,9 @@ package io.levee.leveldb.engine.index;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.levee.engine.Batch;
+import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
+import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.ReadOnlyIndex.Log;
@@ -44,18 +46,19 @@ record TestDatabase(Path directory, boolean snappy) {
     Files.write(file, bytes);
   }
 
-  LevelDbIndex open() throws IOException {
+  NativeIndex open() throws IOException {
     Path library = Path.of("target", "index-test-native").toAbsolutePath();
-    return LevelDbIndex.open(
+    return NativeIndex.open(
+        IndexType.LEVELDB,
         directory,
         Epoch.raise(directory),
-        new LevelDbIndex.Settings(64 << 10, 1 << 20, 100, 1024, snappy, library),
+        new DatabaseSettings(64 << 10, 1 << 20, 100, 1024, snappy, library),
         !Files.exists(directory.resolve("CURRENT")));
   }
 
   /** Creates a database whose only table holds the first {@code keys} keys. */
   Table createTable(int keys) throws IOException {
-    try (LevelDbIndex index = open()) {
+    try (NativeIndex index = open()) {
       index.write(puts(0, keys));
       index.compact(ALL);
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-final class LevelDbIndexTest {
+final class NativeIndexTest {
 
   private static final String OUTSIDE_BMP = "data-" + Character.toString(0x20BB7);
 
@@ -28,7 +28,7 @@ final class LevelDbIndexTest {
 
   @Test
   void aCursorReadsTheSnapshotOfItsCreation() throws IOException {
-    try (LevelDbIndex index = new TestDatabase(directory, true).open()) {
+    try (NativeIndex index = new TestDatabase(directory, true).open()) {
       index.write(puts(1, 2));
       try (Cursor cursor = index.cursor(ALL)) {
         index.write(puts(0, 3));
@@ -48,7 +48,7 @@ final class LevelDbIndexTest {
     Table table = database.createTable(1000);
     TestDatabase.flipBit(table.path(), 20);
 
-    try (LevelDbIndex index = database.open()) {
+    try (NativeIndex index = database.open()) {
       assertThatThrownBy(() -> index.get(key(0)))
           .hasMessage(
               "CORRUPT: %s cannot be read: Corruption: block checksum mismatch; restore a backup",
@@ -68,18 +68,18 @@ final class LevelDbIndexTest {
     Path table = Files.createFile(directory.resolve("000005.sst"));
     String error = "IO error: " + table + ": ";
 
-    assertThat(LevelDbIndex.isForNow(error + "Too many open files", directory)).isTrue();
-    assertThat(LevelDbIndex.isForNow(error + "Zu viele offene Dateien", directory)).isTrue();
-    assertThat(LevelDbIndex.isForNow(error + "Invalid argument", directory)).isFalse();
-    assertThat(LevelDbIndex.isForNow("Corruption: block checksum mismatch", directory)).isFalse();
+    assertThat(NativeIndex.isForNow(error + "Too many open files", directory)).isTrue();
+    assertThat(NativeIndex.isForNow(error + "Zu viele offene Dateien", directory)).isTrue();
+    assertThat(NativeIndex.isForNow(error + "Invalid argument", directory)).isFalse();
+    assertThat(NativeIndex.isForNow("Corruption: block checksum mismatch", directory)).isFalse();
     Files.delete(table);
-    assertThat(LevelDbIndex.isForNow(error + "No such file or directory", directory)).isFalse();
+    assertThat(NativeIndex.isForNow(error + "No such file or directory", directory)).isFalse();
   }
 
   @Test
   void progressCountsNewTablesButNotCopiesOfOne(@TempDir Path other) throws IOException {
     Path output = new TestDatabase(other, true).createTable(20).path();
-    try (LevelDbIndex index = new TestDatabase(directory, true).open()) {
+    try (NativeIndex index = new TestDatabase(directory, true).open()) {
       long idle = index.progress();
       index.write(puts(0, 10));
       assertThat(index.progress()).isEqualTo(idle);
@@ -101,10 +101,10 @@ final class LevelDbIndexTest {
   @EnabledOnOs({OS.LINUX, OS.MAC})
   void abandonDeletesTheLockFileButNotThatOfALaterEpoch() throws IOException {
     TestDatabase database = new TestDatabase(directory, true);
-    try (LevelDbIndex stuck = database.open()) {
+    try (NativeIndex stuck = database.open()) {
       stuck.abandon();
       assertThat(directory.resolve("LOCK")).doesNotExist();
-      try (LevelDbIndex next = database.open()) {
+      try (NativeIndex next = database.open()) {
         stuck.abandon();
         assertThat(directory.resolve("LOCK")).exists();
         assertThatThrownBy(() -> stuck.write(puts(0, 1))).hasMessageStartingWith("TAKEN_OVER");
@@ -118,7 +118,7 @@ final class LevelDbIndexTest {
   void worksInADirectoryOutsideTheBmp() throws IOException {
     TestDatabase database = new TestDatabase(directoryOutsideBmp(), true);
     database.createTable(10);
-    try (LevelDbIndex index = database.open()) {
+    try (NativeIndex index = database.open()) {
       assertThat(index.get(key(3))).isEqualTo(value(3));
     }
 

@@ -1,0 +1,118 @@
+package io.levee.leveldb.engine.index;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
+import io.levee.engine.spi.DatabaseProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds and loads the native index libraries, and chooses one for a new store. */
+public final class IndexLibraries {
+
+  /** The system property that names the index of a new store whose options name none. */
+  public static final String INDEX_PROPERTY = "levee.index";
+
+  private static final Logger log = LoggerFactory.getLogger(IndexLibraries.class);
+  private static final Map<IndexType, DatabaseProvider> LOADED = new ConcurrentHashMap<>();
+
+  private IndexLibraries() {}
+
+  /**
+   * Chooses the index of a new store and loads its library: {@code requested}, else the one in
+   * {@value #INDEX_PROPERTY}, else LevelDB if it loads, else RocksDB.
+   *
+   * @throws EngineException {@code NATIVE_LIBRARY} if that library cannot be used
+   */
+  public static IndexType choose(Optional<IndexType> requested, Path nativeDirectory)
+      throws IOException {
+    Optional<IndexType> named = requested.or(IndexLibraries::fromProperty);
+    if (named.isPresent()) {
+      load(named.get(), nativeDirectory);
+      return named.get();
+    }
+    try {
+      load(IndexType.LEVELDB, nativeDirectory);
+      return IndexType.LEVELDB;
+    } catch (EngineException levelDb) {
+      try {
+        load(IndexType.ROCKSDB, nativeDirectory);
+      } catch (EngineException rocksDb) {
+        throw unavailable(
+            "neither index can be used. LevelDB: %s. RocksDB: %s"
+                .formatted(levelDb.detail(), rocksDb.detail()),
+            rocksDb);
+      }
+      log.info("Using RocksDB for a new store, because LevelDB cannot run: {}", levelDb.detail());
+      return IndexType.ROCKSDB;
+    }
+  }
+
+  /**
+   * Loads the library that the existing store in {@code directory} needs.
+   *
+   * @throws EngineException {@code NATIVE_LIBRARY}, with the command that converts the store
+   */
+  public static void loadFor(Path directory, IndexType type, Path nativeDirectory)
+      throws IOException {
+    try {
+      load(type, nativeDirectory);
+    } catch (EngineException e) {
+      IndexType other = type == IndexType.LEVELDB ? IndexType.ROCKSDB : IndexType.LEVELDB;
+      throw unavailable(
+          "the store in %s has a %s index: %s. To use %s instead, run: levee convert %s --to %s"
+              .formatted(directory, type, e.detail(), other, directory, other.id()),
+          e);
+    }
+  }
+
+  /** The provider of {@code type} with its library loaded, which happens once in a process. */
+  static synchronized DatabaseProvider load(IndexType type, Path nativeDirectory)
+      throws IOException {
+    DatabaseProvider provider = LOADED.get(type);
+    if (provider == null) {
+      provider = type == IndexType.LEVELDB ? new LevelDbDatabase.Provider() : find(type);
+      provider.loadLibrary(nativeDirectory);
+      LOADED.put(type, provider);
+    }
+    return provider;
+  }
+
+  private static DatabaseProvider find(IndexType type) {
+    String remedy =
+        "; add io.levee:levee-store-rocksdb and its dependency rocksdbjni, or install the zip"
+            + " whose name ends in -rocksdb.zip";
+    try {
+      for (DatabaseProvider provider :
+          ServiceLoader.load(DatabaseProvider.class, IndexLibraries.class.getClassLoader())) {
+        if (provider.type() == type) {
+          return provider;
+        }
+      }
+    } catch (ServiceConfigurationError | LinkageError e) {
+      throw unavailable("the " + type + " module cannot be loaded (" + e + ")" + remedy, e);
+    }
+    throw unavailable("the " + type + " module is not on the class path" + remedy, null);
+  }
+
+  private static Optional<IndexType> fromProperty() {
+    try {
+      return Optional.ofNullable(System.getProperty(INDEX_PROPERTY))
+          .filter(text -> !text.isBlank())
+          .map(IndexType::parse);
+    } catch (IllegalArgumentException e) {
+      throw unavailable("system property " + INDEX_PROPERTY + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static EngineException unavailable(String message, Throwable cause) {
+    return new EngineException(Code.NATIVE_LIBRARY, message, cause);
+  }
+}

@@ -1,0 +1,281 @@
+package io.levee.leveldb.engine.index;
+
+import io.levee.engine.Batch;
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
+import io.levee.engine.KeyRange;
+import io.levee.engine.spi.Database;
+import io.levee.engine.spi.DatabaseProvider;
+import io.levee.engine.spi.DatabaseSettings;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.Epoch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The index on a native library. It adds what neither library has: fencing by the epoch, synced
+ * file names, and errors that tell damage from a passing failure and name the file.
+ *
+ * <p>Using a released native handle crashes the JVM, so callers must keep to the rules for closing
+ * in {@link IndexReader}.
+ */
+public final class NativeIndex implements Index {
+
+  private static final long ABANDON_WAIT_MILLIS = 1000;
+  private static final String CORRUPTION = "Corruption";
+
+  /** A system error on a table. The two texts indicate damage; any other error may pass. */
+  private static final Pattern TABLE_ERROR =
+      Pattern.compile("^IO error: .*[/\\\\](\\d+\\.sst): (Invalid argument|Input/output error)?");
+
+  private final Path directory;
+  private final Epoch epoch;
+  private final NativeNames names;
+  private final Database db;
+  private final InfoLog infoLog;
+  private final CompactionProgress progress;
+  private volatile String damagedTable; // searched for once, because the error is sticky
+  private boolean closed;
+
+  private NativeIndex(Path directory, Epoch epoch, NativeNames names, Database db) {
+    this.directory = directory;
+    this.epoch = epoch;
+    this.names = names;
+    this.db = db;
+    this.infoLog = new InfoLog(epoch.door());
+    this.progress = new CompactionProgress(epoch.door());
+  }
+
+  /**
+   * Opens the database in {@code directory}, or creates it if {@code create} is set. The library
+   * replays its logs and rewrites its manifest, so the files must have been validated before.
+   *
+   * @throws EngineException {@code CORRUPT}, {@code LOCKED}, {@code DIRECTORY}, {@code TAKEN_OVER}
+   *     or {@code NATIVE_LIBRARY}
+   */
+  public static NativeIndex open(
+      IndexType type, Path directory, Epoch epoch, DatabaseSettings settings, boolean create)
+      throws IOException {
+    DatabaseProvider provider = IndexLibraries.load(type, settings.nativeDirectory());
+    NativeNames names = NativeNames.of(epoch);
+    Database db = null;
+    NativeIndex index = null;
+    try {
+      db = provider.open(names.file(), settings, create);
+      DurableFiles.forceRoots(epoch.door());
+      index = new NativeIndex(directory, epoch, names, db);
+      return index;
+    } catch (IOException | RuntimeException e) {
+      String reason = names.plainMessage(e, directory);
+      throw epoch.explain(
+          new EngineException(openFailure(reason), directory + " cannot be opened: " + reason, e));
+    } finally {
+      if (index == null) {
+        release(db, names);
+      }
+    }
+  }
+
+  @Override
+  public byte[] get(byte[] key) {
+    try {
+      return db.get(key);
+    } catch (IOException e) {
+      throw unreadable(key, key, e);
+    }
+  }
+
+  @Override
+  public Cursor cursor(KeyRange range) {
+    return new NativeCursor(db.iterator(range.end()), range.end());
+  }
+
+  @Override
+  public long approximateSizeBytes(KeyRange range) {
+    return db.approximateSizeBytes(range);
+  }
+
+  @Override
+  public void write(Batch batch) {
+    epoch.requireCurrent(); // a fenced LevelDB would wait forever for its flush
+    try {
+      db.write(batch);
+      // LevelDB does not sync the name of a new log. This also fails after a takeover.
+      DurableFiles.force(epoch.door());
+    } catch (IOException e) {
+      throw epoch.explain(writeFailure(e));
+    }
+    infoLog.keepSmall();
+  }
+
+  @Override
+  public void compact(KeyRange range) {
+    epoch.requireCurrent();
+    try {
+      db.compact(range);
+    } catch (IOException e) {
+      throw epoch.explain(writeFailure(e));
+    }
+  }
+
+  @Override
+  public long progress() {
+    return progress.poll(db.tableCounts());
+  }
+
+  /** Deletes the lock file on another thread, because the disk may be what is stuck. */
+  @Override
+  public void abandon() {
+    Thread unlock = new Thread(this::deleteLockFile, "levee-index-abandon");
+    unlock.setDaemon(true);
+    unlock.start();
+    boolean interrupted = Thread.interrupted();
+    try {
+      unlock.join(ABANDON_WAIT_MILLIS);
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      release(db, names);
+    }
+  }
+
+  /**
+   * Whether a read error may pass. The library opens tables on demand and can run out of
+   * descriptors or memory then. Reporting that as damage would make callers skip intact data.
+   */
+  static boolean isForNow(String reason, Path directory) {
+    Matcher error = TABLE_ERROR.matcher(String.valueOf(reason));
+    return error.find()
+        && error.group(2) == null
+        && Files.exists(directory.resolve(error.group(1)));
+  }
+
+  private static void release(Database db, NativeNames names) {
+    if (db != null) {
+      db.close();
+    }
+    names.release();
+  }
+
+  private boolean deleteLockFile() {
+    try {
+      return Files.deleteIfExists(epoch.door().resolve("LOCK"));
+    } catch (IOException e) {
+      return false; // the next opening reports that the store is locked
+    }
+  }
+
+  private static Code openFailure(String reason) {
+    if (reason.startsWith(CORRUPTION)) {
+      return Code.CORRUPT;
+    }
+    return reason.startsWith("IO error: lock") ? Code.LOCKED : Code.DIRECTORY;
+  }
+
+  /** The library returns the error of a failed compaction before it appends to its log. */
+  private EngineException writeFailure(IOException e) {
+    String reason = names.plainMessage(e, directory);
+    if (!reason.startsWith(CORRUPTION)) {
+      return new EngineException(
+          Code.FAILED, "the index in " + directory + " cannot be written: " + reason, e);
+    }
+    String table = damagedTable;
+    if (table == null) {
+      table = SuspectTables.damaged(directory).orElse(directory);
+      damagedTable = table;
+    }
+    return new EngineException(
+        Code.CORRUPT, table + " cannot be compacted: " + reason + ReadErrors.RESTORE, e);
+  }
+
+  private EngineException unreadable(byte[] from, byte[] through, IOException e) {
+    return epoch.explain(
+        ReadErrors.unreadable(
+            SuspectTables.between(directory, from, through).orElse(directory),
+            names.plainMessage(e, directory),
+            !isForNow(e.getMessage(), directory),
+            e));
+  }
+
+  /** A native iterator keeps its first error, so a cursor that failed has to be replaced. */
+  private final class NativeCursor implements Cursor {
+    private final Database.Iterator iterator;
+    private final byte[] end;
+    private byte[] key;
+    private boolean released;
+
+    NativeCursor(Database.Iterator iterator, byte[] end) {
+      this.iterator = iterator;
+      this.end = end;
+    }
+
+    @Override
+    public void seek(byte[] target) {
+      if (released) {
+        throw new IllegalStateException("the cursor is closed");
+      }
+      key = null;
+      try {
+        key = iterator.seek(target);
+      } catch (IOException e) {
+        throw unreadable(target, end, e);
+      }
+    }
+
+    @Override
+    public byte[] key() {
+      return key;
+    }
+
+    @Override
+    public byte[] value() {
+      byte[] current = requireKey();
+      try {
+        return iterator.value();
+      } catch (IOException e) {
+        throw unreadable(current, current, e);
+      }
+    }
+
+    @Override
+    public void next() {
+      byte[] previous = requireKey();
+      key = null;
+      try {
+        key = iterator.next();
+      } catch (IOException e) {
+        throw unreadable(previous, end, e);
+      }
+    }
+
+    @Override
+    public void close() {
+      key = null;
+      if (!released) {
+        released = true;
+        iterator.close();
+      }
+    }
+
+    /** Using an iterator that has no entry crashes the JVM. */
+    private byte[] requireKey() {
+      if (key == null) {
+        throw new IllegalStateException("the cursor has no current entry");
+      }
+      return key;
+    }
+  }
+}
