@@ -1,0 +1,73 @@
+package io.levee.leveldb.engine.backup;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.DirectoryLock;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The names in a backup's directory, and verified reads of its files. */
+record BackupFiles(Path directory) {
+
+  static final String MANIFEST = "backup.manifest";
+  static final String PIECES = "pieces";
+
+  Path manifestFile() {
+    return directory.resolve(MANIFEST);
+  }
+
+  Path pieces() {
+    return directory.resolve(PIECES);
+  }
+
+  DirectoryLock lock(boolean writing) throws IOException {
+    try {
+      return writing ? DirectoryLock.take(directory) : DirectoryLock.takeForReading(directory);
+    } catch (EngineException e) {
+      throw new EngineException(
+          e.code(),
+          "Another backup, restore or verification is using %s. Wait for it to finish."
+              .formatted(directory),
+          e);
+    }
+  }
+
+  Optional<BackupManifest> manifest() throws IOException {
+    return Files.exists(manifestFile())
+        ? Optional.of(BackupManifest.decode(Files.readAllBytes(manifestFile()), manifestFile()))
+        : Optional.empty();
+  }
+
+  /** Reads a piece, or fails with {@code CORRUPT}. */
+  Piece read(PieceId id) {
+    Path file = pieces().resolve(id.name());
+    try {
+      if (Files.size(file) != id.length()) {
+        throw damaged(file, "has " + Files.size(file) + " bytes instead of " + id.length(), null);
+      }
+      Piece piece = new Piece(id.name(), Files.readAllBytes(file));
+      if (!piece.isIntact()) {
+        throw damaged(file, "does not match its checksum", null);
+      }
+      return piece;
+    } catch (NoSuchFileException e) {
+      throw damaged(file, "is missing", e);
+    } catch (AccessDeniedException e) {
+      throw new EngineException(Code.DIRECTORY, "No permission to read " + file + ".", e);
+    } catch (IOException e) {
+      throw damaged(file, "cannot be read (" + e + ")", e);
+    }
+  }
+
+  private static EngineException damaged(Path file, String what, IOException cause) {
+    return new EngineException(
+        Code.CORRUPT,
+        "The backup is damaged: %s %s. Run the backup again, or use another one."
+            .formatted(file, what),
+        cause);
+  }
+}

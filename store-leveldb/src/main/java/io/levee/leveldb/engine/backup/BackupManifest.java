@@ -1,0 +1,107 @@
+package io.levee.leveldb.engine.backup;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The text file that makes a set of pieces a backup. {@code docs/backup.md} shows its format.
+ *
+ * @param storeId the store that was backed up
+ * @param commitNumber its last commit in the backup
+ * @param createdAt when the backup began
+ * @param index the name of the store's index; empty if it is unknown
+ * @param broker present if the store is a broker's; the broker's name, which may be empty
+ * @param pieces in key order
+ */
+public record BackupManifest(
+    UUID storeId,
+    long commitNumber,
+    Instant createdAt,
+    String index,
+    Optional<String> broker,
+    List<PieceId> pieces) {
+
+  private static final String MAGIC = "levee-backup ";
+  private static final String VERSION = MAGIC + "1\n";
+  private static final String CHECKSUM = "sha256 ";
+  private static final Pattern HEADER =
+      Pattern.compile(
+          "store (\\S+)\ncommit (\\d+)\ncreated (\\S+)\nindex (\\w*)\n(?:broker (\\S*)\n)?");
+  private static final Pattern PIECE = Pattern.compile("piece (" + Piece.NAME + ") (\\d+)");
+
+  /** The bytes of all pieces. */
+  public long bytes() {
+    return pieces.stream().mapToLong(PieceId::length).sum();
+  }
+
+  byte[] encode() {
+    StringBuilder text = new StringBuilder(VERSION);
+    text.append("store ").append(storeId).append("\ncommit ").append(commitNumber);
+    text.append("\ncreated ").append(createdAt).append("\nindex ").append(index).append('\n');
+    broker.ifPresent(
+        name -> text.append("broker ").append(URLEncoder.encode(name, UTF_8)).append('\n'));
+    for (PieceId piece : pieces) {
+      text.append("piece ").append(piece.name()).append(' ').append(piece.length()).append('\n');
+    }
+    return text.append(checksumLine(text.toString())).toString().getBytes(ISO_8859_1);
+  }
+
+  private static String checksumLine(String body) {
+    return CHECKSUM + Piece.sha256(body.getBytes(ISO_8859_1)) + "\n";
+  }
+
+  static BackupManifest decode(byte[] bytes, Path file) {
+    String text = new String(bytes, ISO_8859_1);
+    String body = text.substring(0, Math.max(0, text.lastIndexOf(CHECKSUM)));
+    if (!text.equals(body + checksumLine(body)) || !body.startsWith(MAGIC)) {
+      throw damaged(file, null);
+    }
+    if (!body.startsWith(VERSION)) {
+      throw new EngineException(
+          Code.DIRECTORY, file + " was written by a newer release of Levee. Use that release.");
+    }
+    try {
+      Matcher header = HEADER.matcher(body).region(VERSION.length(), body.length());
+      if (!header.lookingAt()) {
+        throw damaged(file, null);
+      }
+      return new BackupManifest(
+          UUID.fromString(header.group(1)),
+          Long.parseLong(header.group(2)),
+          Instant.parse(header.group(3)),
+          header.group(4),
+          Optional.ofNullable(header.group(5)).map(name -> URLDecoder.decode(name, UTF_8)),
+          body.substring(header.end()).lines().map(line -> piece(line, file)).toList());
+    } catch (IllegalArgumentException | DateTimeParseException e) {
+      throw damaged(file, e);
+    }
+  }
+
+  private static PieceId piece(String line, Path file) {
+    Matcher piece = PIECE.matcher(line);
+    if (!piece.matches()) {
+      throw damaged(file, null);
+    }
+    return new PieceId(piece.group(1), Integer.parseInt(piece.group(2)));
+  }
+
+  private static EngineException damaged(Path file, Exception cause) {
+    return new EngineException(
+        Code.CORRUPT,
+        file + " is damaged, so this backup cannot be restored or updated. Use another directory.",
+        cause);
+  }
+}

@@ -1,0 +1,216 @@
+package io.levee.leveldb.engine.backup;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.PositionalFile;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Adds pieces to a backup directory and then replaces its manifest. Until that rename, the previous
+ * backup is untouched; only afterwards are its pieces deleted.
+ */
+public final class BackupWriter implements AutoCloseable {
+
+  private static final String UNFINISHED = "backup.new";
+  private static final Set<String> OWN_NAMES =
+      Set.of(BackupFiles.PIECES, DirectoryLock.FILE, UNFINISHED);
+
+  /** Left free for the file system's own use. */
+  private static final long MARGIN_BYTES = 64 << 10;
+
+  private final BackupFiles files;
+  private final DirectoryLock lock;
+  private final FileStore disk;
+  private final Optional<BackupManifest> previous;
+  private final Set<String> intact = new HashSet<>();
+  private Optional<BackupManifest> current;
+  private boolean manifestInDoubt;
+
+  private BackupWriter(BackupFiles files, DirectoryLock lock) throws IOException {
+    this.files = files;
+    this.lock = lock;
+    this.disk = Files.getFileStore(files.directory());
+    this.previous = files.manifest();
+    this.current = previous;
+    Files.createDirectories(files.pieces());
+  }
+
+  /** Locks {@code directory}, which must be missing, empty or a backup. */
+  public static BackupWriter open(Path directory) throws IOException {
+    BackupFiles files = new BackupFiles(directory);
+    CopyTarget.requireOutsideStores(directory);
+    if (!Files.exists(files.manifestFile())) {
+      CopyTarget.requireEmpty(directory, OWN_NAMES);
+    }
+    Files.createDirectories(directory);
+    DirectoryLock lock = files.lock(true);
+    try {
+      return new BackupWriter(files, lock);
+    } catch (IOException | RuntimeException | Error e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  /** The backup that was there at the open. */
+  public Optional<BackupManifest> previous() {
+    return previous;
+  }
+
+  /**
+   * Verifies the pieces that are there, including those of a backup that was killed. A new backup
+   * builds only on intact pieces.
+   *
+   * @param warnings receives a line if there are others
+   * @return the names of the intact ones
+   */
+  public Set<String> verifyPieces(ProgressListener progress, List<String> warnings)
+      throws IOException {
+    List<Path> found = pieceFiles();
+    for (int i = 0; i < found.size(); i++) {
+      Path file = found.get(i);
+      if (isIntact(new PieceId(file.getFileName().toString(), (int) Files.size(file)))) {
+        intact.add(file.getFileName().toString());
+      }
+      progress.progress("Verifying the previous backup", i + 1, found.size());
+    }
+    long lost = namesOf(previous).stream().filter(name -> !intact.contains(name)).count();
+    if (lost > 0) {
+      warnings.add(
+          ("The previous backup in %s had missing or damaged files (%d). The new backup does not"
+                  + " depend on them. Check that disk.")
+              .formatted(files.directory(), lost));
+    }
+    return Collections.unmodifiableSet(intact);
+  }
+
+  private boolean isIntact(PieceId id) {
+    try {
+      files.read(id);
+      return true;
+    } catch (EngineException e) {
+      if (e.code() != Code.CORRUPT) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /** Reads a piece that {@link #verifyPieces} found. */
+  public Piece read(PieceId id) {
+    return files.read(id);
+  }
+
+  /** Stores {@code piece} unless it is there, and returns the bytes that were written. */
+  public long add(Piece piece) throws IOException {
+    if (intact.contains(piece.name())) {
+      return 0;
+    }
+    install(piece.bytes(), files.pieces().resolve(piece.name()));
+    return piece.bytes().length;
+  }
+
+  /** Makes {@code manifest} the backup. */
+  public void commit(BackupManifest manifest) throws IOException {
+    for (PieceId piece : manifest.pieces()) {
+      Path file = files.pieces().resolve(piece.name());
+      if (Files.size(file) != piece.length()) {
+        throw new IOException(file + " was changed during the backup");
+      }
+    }
+    DurableFiles.force(files.pieces());
+    for (Path parent = files.directory().toAbsolutePath();
+        parent != null;
+        parent = parent.getParent()) {
+      DurableFiles.forceIfPossible(parent);
+    }
+    install(manifest.encode(), files.manifestFile());
+    manifestInDoubt = true; // a power cut may still bring back either manifest
+    DurableFiles.force(files.directory());
+    current = Optional.of(manifest);
+    manifestInDoubt = false;
+  }
+
+  /**
+   * Syncing each piece keeps little dirty data in the page cache. On a shared disk, the store's own
+   * syncs would otherwise wait behind it.
+   */
+  private void install(byte[] bytes, Path target) throws IOException {
+    Path unfinished = files.directory().resolve(UNFINISHED);
+    Files.deleteIfExists(unfinished);
+    requireRoom(bytes.length, null);
+    try (PositionalFile file = PositionalFile.open(unfinished, CREATE_NEW, WRITE)) {
+      file.write(ByteBuffer.wrap(bytes), 0);
+      file.sync();
+    } catch (IOException e) {
+      requireRoom(bytes.length, e);
+      throw e;
+    }
+    if (!Arrays.equals(bytes, Files.readAllBytes(unfinished))) {
+      throw new IOException(unfinished + " does not read back as it was written");
+    }
+    Files.move(unfinished, target, ATOMIC_MOVE);
+  }
+
+  private void requireRoom(long bytes, IOException cause) throws IOException {
+    // Some network and FUSE file systems report no sizes.
+    if (disk.getUsableSpace() < bytes + MARGIN_BYTES && disk.getTotalSpace() > 0) {
+      throw new EngineException(
+          Code.DISK_FULL,
+          "The disk of %s is full. %s Free some space and run the backup again."
+              .formatted(
+                  files.directory(),
+                  previous.isPresent()
+                      ? "The previous backup is unchanged."
+                      : "No backup was made."),
+          cause);
+    }
+  }
+
+  private List<Path> pieceFiles() throws IOException {
+    return Spool.list(files.pieces(), "*").stream()
+        .filter(file -> Piece.NAME.matcher(file.getFileName().toString()).matches())
+        .toList();
+  }
+
+  private static Set<String> namesOf(Optional<BackupManifest> manifest) {
+    return manifest.stream()
+        .flatMap(found -> found.pieces().stream())
+        .map(PieceId::name)
+        .collect(Collectors.toSet());
+  }
+
+  /** Deletes the pieces that the manifest does not list, whether the backup succeeded or not. */
+  @Override
+  public void close() throws IOException {
+    try (lock) {
+      Files.deleteIfExists(files.directory().resolve(UNFINISHED));
+      if (!manifestInDoubt) {
+        Set<String> listed = namesOf(current);
+        for (Path file : pieceFiles()) {
+          if (!listed.contains(file.getFileName().toString())) {
+            Files.delete(file);
+          }
+        }
+      }
+    }
+  }
+}

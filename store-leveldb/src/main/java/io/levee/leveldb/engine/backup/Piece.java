@@ -1,0 +1,81 @@
+package io.levee.leveldb.engine.backup;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+
+/**
+ * A run of consecutive entries, and the unit in which a backup is stored.
+ *
+ * <pre>
+ *   piece = (key length u32, key, value length u32, value)*
+ *   name  = SHA-256 "-" CRC-32C, in hexadecimal
+ * </pre>
+ *
+ * <p>The hash tells whether a backup has the piece already. The checksum detects damage, at a
+ * fraction of the cost.
+ */
+public final class Piece {
+
+  static final Pattern NAME = Pattern.compile("[0-9a-f]{64}-[0-9a-f]{8}");
+
+  private final String name;
+  private final byte[] bytes;
+
+  Piece(String name, byte[] bytes) {
+    this.name = name;
+    this.bytes = bytes;
+  }
+
+  static Piece of(byte[] bytes) {
+    return new Piece(sha256(bytes) + "-" + checksum(bytes), bytes);
+  }
+
+  static String sha256(byte[] bytes) {
+    try {
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JDK has SHA-256", e);
+    }
+  }
+
+  private static String checksum(byte[] bytes) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes);
+    return HexFormat.of().toHexDigits((int) crc.getValue());
+  }
+
+  String name() {
+    return name;
+  }
+
+  byte[] bytes() {
+    return bytes;
+  }
+
+  public PieceId id() {
+    return new PieceId(name, bytes.length);
+  }
+
+  boolean isIntact() {
+    return name.endsWith(checksum(bytes));
+  }
+
+  /** Reports each key and its value, in key order. */
+  public void forEachEntry(BiConsumer<byte[], byte[]> visitor) {
+    ByteBuffer in = ByteBuffer.wrap(bytes);
+    while (in.hasRemaining()) {
+      visitor.accept(field(in), field(in));
+    }
+  }
+
+  private static byte[] field(ByteBuffer in) {
+    byte[] field = new byte[in.getInt()];
+    in.get(field);
+    return field;
+  }
+}

@@ -1,0 +1,9 @@
+package io.levee.leveldb.engine.backup;
+
+/**
+ * A {@link Piece} without its entries.
+ *
+ * @param name its file name
+ * @param length its bytes
+ */
+public record PieceId(String name, int length) {}

@@ -1,0 +1,222 @@
+package io.levee.leveldb.engine.backup;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers one {@link Spool} request, at most a few parts ahead of the client. */
+final class SnapshotSender implements Snapshot.Receiver {
+
+  private static final Logger log = LoggerFactory.getLogger(SnapshotServer.class);
+
+  private static final int PART_BYTES = 1 << 20;
+  private static final long PART_NANOS = 200_000_000;
+  private static final int WINDOW_PARTS = 4;
+  private static final int REQUEST_LINE_BYTES = 74;
+
+  private interface Frame {
+    void write() throws IOException;
+  }
+
+  private final Path directory;
+  private final Spool spool;
+  private final LocalSnapshot snapshot;
+  private final Duration timeout;
+  private final BooleanSupplier stopping;
+  private final ByteArrayOutputStream part = new ByteArrayOutputStream();
+  private final DataOutputStream frames = new DataOutputStream(part);
+  private long parts;
+  private long pieces;
+  private long partAtNanos = System.nanoTime() - PART_NANOS;
+  private long usableAtStart;
+  private boolean clientGone;
+
+  SnapshotSender(
+      Path directory,
+      Spool spool,
+      LocalSnapshot snapshot,
+      Duration timeout,
+      BooleanSupplier stopping) {
+    this.directory = directory;
+    this.spool = spool;
+    this.snapshot = snapshot;
+    this.timeout = timeout;
+    this.stopping = stopping;
+  }
+
+  /** Sends the snapshot, or a refusal if the request was not {@code admitted}. */
+  void run(boolean admitted) {
+    try {
+      answer(admitted);
+      long since = System.nanoTime();
+      while (!clientGone && !stopping.getAsBoolean()) {
+        clientGone = !Spool.exists(spool.request()) || isLate(since);
+        spool.pause();
+      }
+      if (clientGone) { // otherwise it still needs the last parts, and deletes them itself
+        spool.delete();
+      }
+    } catch (IOException | EngineException e) {
+      log.warn("Cannot delete the files of a backup request in {}: {}", directory, e.toString());
+    }
+  }
+
+  private void answer(boolean admitted) {
+    try {
+      if (!admitted) {
+        throw new EngineException(
+            Code.LOCKED, "Too many backups of " + directory + " are running. Try again later.");
+      }
+      log.info("Another process is backing up the store in {}.", directory);
+      usableAtStart = snapshot.usableBytes().getAsLong();
+      snapshot.read(known(), this);
+      frames.writeByte(Spool.END);
+      frames.writeLong(pieces);
+      writePart();
+      log.info("The store in {} has been read for the backup.", directory);
+    } catch (EngineException e) {
+      fail(e.code(), e.detail());
+    } catch (IOException | RuntimeException | OutOfMemoryError e) {
+      fail(Code.FAILED, "The process that has " + directory + " open cannot send it: " + e);
+    }
+  }
+
+  private Set<String> known() throws IOException {
+    if (!Files.isRegularFile(spool.request(), NOFOLLOW_LINKS)) {
+      throw new IOException(spool.request().getFileName() + " is not a regular file");
+    }
+    try (InputStream in = Files.newInputStream(spool.request(), NOFOLLOW_LINKS)) {
+      byte[] names = in.readNBytes(Spool.MAX_KNOWN_PIECES * REQUEST_LINE_BYTES);
+      return new String(names, ISO_8859_1).lines().collect(Collectors.toSet());
+    }
+  }
+
+  private void fail(Code code, String message) {
+    log.warn("A backup of the store in {} failed: {}", directory, message);
+    if (clientGone) {
+      return;
+    }
+    try {
+      part.reset();
+      frames.writeByte(Spool.FAILURE);
+      frames.writeUTF(code.name());
+      frames.writeUTF(message);
+      writePart();
+    } catch (IOException e) {
+      log.warn("Cannot report that failure to the backup's process: {}", e.toString());
+      clientGone = true;
+    }
+  }
+
+  @Override
+  public void begin(long expectedBytes) {
+    send(
+        () -> {
+          frames.writeByte(Spool.BEGIN);
+          frames.writeLong(expectedBytes);
+        });
+  }
+
+  @Override
+  public void changed(Piece piece) {
+    send(
+        () -> {
+          writeId(Spool.CHANGED, piece.id());
+          frames.write(piece.bytes());
+        });
+  }
+
+  @Override
+  public void unchanged(PieceId piece) {
+    send(() -> writeId(Spool.UNCHANGED, piece));
+  }
+
+  private void writeId(byte kind, PieceId piece) throws IOException {
+    pieces++;
+    frames.writeByte(kind);
+    frames.writeUTF(piece.name());
+    frames.writeInt(piece.length());
+  }
+
+  private void send(Frame frame) {
+    try {
+      requireRunning();
+      frame.write();
+      if (part.size() >= PART_BYTES || System.nanoTime() - partAtNanos >= PART_NANOS) {
+        awaitWindow();
+        requireSpoolRoom();
+        writePart();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void requireRunning() {
+    if (stopping.getAsBoolean()) {
+      throw new EngineException(
+          Code.CLOSED,
+          "The store in " + directory + " was closed during the backup. Run the backup again.");
+    }
+    if (!Spool.exists(spool.request())) {
+      clientGone = true;
+      throw new EngineException(Code.FAILED, "The other process has cancelled it.");
+    }
+  }
+
+  private void awaitWindow() throws IOException {
+    long since = System.nanoTime();
+    while (parts >= WINDOW_PARTS && Spool.exists(spool.part(parts - WINDOW_PARTS))) {
+      requireRunning();
+      snapshot.requireRoom(usableAtStart);
+      if (isLate(since)) {
+        clientGone = true;
+        throw new EngineException(
+            Code.FAILED, "The other process has read nothing for " + timeout.toSeconds() + " s.");
+      }
+      spool.pause();
+    }
+  }
+
+  private boolean isLate(long sinceNanos) {
+    return System.nanoTime() - sinceNanos > timeout.toNanos();
+  }
+
+  /** Below its floor the engine would stop. */
+  private void requireSpoolRoom() {
+    long usable = snapshot.usableBytes().getAsLong();
+    if (usable - part.size() - PART_BYTES < snapshot.floorBytes()) {
+      throw new EngineException(
+          Code.DISK_FULL,
+          ("Only %d bytes are free on the disk of %s, too few to pass the backup to another"
+                  + " process. Free some space, or back up through JMX.")
+              .formatted(usable, directory));
+    }
+  }
+
+  private void writePart() throws IOException {
+    Path file = spool.part(parts);
+    Files.write(Spool.unfinished(file), part.toByteArray(), CREATE_NEW);
+    Files.move(Spool.unfinished(file), file, ATOMIC_MOVE);
+    parts++;
+    part.reset();
+    partAtNanos = System.nanoTime();
+  }
+}

@@ -1,0 +1,126 @@
+package io.levee.leveldb.engine.backup;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Watches an open store's directory for {@link Spool} requests, and starts a sender for each. */
+public final class SnapshotServer {
+
+  private static final Logger log = LoggerFactory.getLogger(SnapshotServer.class);
+
+  private static final long TICK_NANOS = 250_000_000;
+  private static final int MAX_SENDERS = 4;
+
+  private final Path directory;
+  private final Path door;
+  private final LocalSnapshot snapshot;
+  private final Duration timeout;
+  private final Thread thread = new Thread(this::run, "levee-backup");
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final Map<String, CompletableFuture<Void>> senders = new HashMap<>();
+  private volatile boolean stopping;
+
+  /**
+   * A server that is not started yet.
+   *
+   * @param door the name of {@code directory} that stops working when another process takes the
+   *     store over, so that a former owner never answers
+   */
+  public SnapshotServer(Path directory, Path door, LocalSnapshot snapshot) {
+    this(directory, door, snapshot, Spool.TIMEOUT);
+  }
+
+  SnapshotServer(Path directory, Path door, LocalSnapshot snapshot, Duration timeout) {
+    this.directory = directory;
+    this.door = door;
+    this.snapshot = snapshot;
+    this.timeout = timeout;
+    thread.setDaemon(true);
+  }
+
+  /** Deletes what an earlier opening left, and begins to answer. */
+  public void start() {
+    try {
+      for (Path file : Spool.list(door, Spool.BELL + "*")) {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException e) {
+      log.warn("Cannot delete the files of an old backup request in {}", directory, e);
+    }
+    thread.start();
+  }
+
+  /** Fails the running backups, and returns when nothing reads the engine any more. */
+  public void stop() {
+    stopping = true;
+    LockSupport.unpark(thread);
+    if (thread.isAlive()) {
+      ended.join();
+    }
+  }
+
+  private void run() {
+    try {
+      boolean warned = false;
+      while (!stopping) {
+        try {
+          answerBell();
+          warned = false;
+        } catch (IOException e) {
+          if (!warned) {
+            log.warn("Cannot read the backup requests in {}", directory, e);
+          }
+          warned = true;
+        }
+        Thread.interrupted(); // or parking would return at once
+        LockSupport.parkNanos(this, TICK_NANOS);
+      }
+    } finally {
+      senders.values().forEach(CompletableFuture::join);
+      ended.complete(null);
+    }
+  }
+
+  private void answerBell() throws IOException {
+    Path bell = door.resolve(Spool.BELL);
+    if (!Spool.exists(bell)) {
+      return;
+    }
+    Files.deleteIfExists(bell);
+    senders.values().removeIf(CompletableFuture::isDone);
+    for (Path file : Spool.list(door, Spool.BELL + ".*")) {
+      Matcher request = Spool.REQUEST.matcher(file.getFileName().toString());
+      if (request.matches() && !senders.containsKey(request.group(1))) {
+        send(new Spool(door, request.group(1)));
+      }
+    }
+  }
+
+  private void send(Spool spool) {
+    SnapshotSender sender = new SnapshotSender(directory, spool, snapshot, timeout, () -> stopping);
+    boolean admitted = senders.size() < MAX_SENDERS;
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    Thread sending =
+        new Thread(
+            () -> {
+              try {
+                sender.run(admitted);
+              } finally {
+                done.complete(null);
+              }
+            },
+            "levee-backup-sender");
+    sending.setDaemon(true);
+    sending.start();
+    senders.put(spool.id(), done);
+  }
+}
