@@ -1,17 +1,9 @@
 package io.levee.activemq.config;
 
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.levee.store.ByteSizes;
 
-/**
- * Reads a number of bytes as an operator writes it: {@code 4096}, {@code 64kb}, {@code 512 mb},
- * {@code 2g}. Units are powers of 1,024 and may be written in any case.
- */
+/** A property that is a size, in the syntax of {@link ByteSizes}. */
 public final class ByteSize {
-
-  private static final Pattern TEXT = Pattern.compile("(\\d{1,15})\\s*([kmgt]?)i?b?");
-  private static final String UNITS = "kmgt";
 
   private ByteSize() {}
 
@@ -21,15 +13,10 @@ public final class ByteSize {
    * @param property what it was given for, for the error message
    */
   public static long parse(String property, String text) {
-    Matcher matcher = TEXT.matcher(text.strip().toLowerCase(Locale.ROOT));
-    if (!matcher.matches()) {
-      throw new IllegalArgumentException(
-          property
-              + " must be a number of bytes such as 1048576, 512mb or 2gb, not '"
-              + text
-              + "'");
+    try {
+      return ByteSizes.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(property + ": " + e.getMessage(), e);
     }
-    int unit = matcher.group(2).isEmpty() ? 0 : 1 + UNITS.indexOf(matcher.group(2));
-    return Math.multiplyExact(Long.parseLong(matcher.group(1)), 1L << (10 * unit));
   }
 }

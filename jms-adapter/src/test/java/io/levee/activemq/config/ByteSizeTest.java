@@ -20,6 +20,8 @@ final class ByteSizeTest {
     "512 MB, 536870912",
     "2g, 2147483648",
     "1GiB, 1073741824",
+    "1.5gb, 1610612736",
+    "1 G, 1073741824",
     "3tb, 3298534883328",
     "' 7b ', 7"
   })
@@ -28,7 +30,7 @@ final class ByteSizeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "mb", "-1", "1.5gb", "12 apples", "1e9"})
+  @ValueSource(strings = {"", "mb", "-1", "1.5", "12 apples", "1e9"})
   void anythingElseIsRefusedWithTheNameOfTheProperty(String text) {
     assertThatThrownBy(() -> ByteSize.parse("diskReserve", text))
         .isInstanceOf(IllegalArgumentException.class)
@@ -39,6 +41,7 @@ final class ByteSizeTest {
   @Test
   void aNumberThatDoesNotFitIsRefused() {
     assertThatThrownBy(() -> ByteSize.parse("diskReserve", "999999999999999tb"))
-        .isInstanceOf(ArithmeticException.class);
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("diskReserve: '999999999999999tb' is too large");
   }
 }

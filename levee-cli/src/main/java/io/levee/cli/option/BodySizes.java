@@ -6,7 +6,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Reads the size of a body, which has to fit into memory many times. */
 public final class BodySizes implements ITypeConverter<Integer> {
 
-  private static final int MAX_BYTES = 64 << 20;
+  public static final int MAX_BYTES = 64 << 20;
 
   @Override
   public Integer convert(String text) {

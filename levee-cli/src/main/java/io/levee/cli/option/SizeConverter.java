@@ -1,10 +1,10 @@
 package io.levee.cli.option;
 
-import org.apache.activemq.util.XBeanByteConverterUtil;
+import io.levee.store.ByteSizes;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads sizes as they are written in {@code activemq.xml}: {@code 4096}, {@code 64kb}. */
+/** Reads sizes as they are written in {@code activemq.xml}: {@code 4096}, {@code 1.5gb}. */
 public class SizeConverter implements ITypeConverter<Long> {
 
   private final long least;
@@ -36,9 +36,9 @@ public class SizeConverter implements ITypeConverter<Long> {
 
   private static long bytes(String text) {
     try {
-      return XBeanByteConverterUtil.convertToLongBytes(text);
+      return ByteSizes.parse(text);
     } catch (IllegalArgumentException e) {
-      throw new TypeConversionException("'" + text + "' is not a size such as 64kb, 512mb or 2gb");
+      throw new TypeConversionException(e.getMessage());
     }
   }
 }
