@@ -1,0 +1,227 @@
+package io.levee.activemq;
+
+import io.levee.activemq.access.AdapterLog;
+import java.io.IOException;
+import java.util.Locale;
+import org.apache.activemq.broker.LockableServiceSupport;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The attributes of {@code <kahaDB>}, for configurations that keep them on Levee's bean. One that
+ * has an equivalent is mapped to it. One that only tunes KahaDB is ignored, with a warning that
+ * says what to use instead. One that protects data, and that Levee cannot honour, is refused.
+ */
+abstract class KahaDbAttributes extends LockableServiceSupport {
+
+  private static final String INDEX =
+      "Levee has no page file. Use blockCacheSize to size its read cache, and writeBufferSize to space its checkpoints.";
+  private static final String SEGMENTS =
+      "Use writeBufferSize: a log segment is half of it, and is preallocated.";
+  private static final String CHECKPOINTS =
+      "Use writeBufferSize: it is the amount of log between two checkpoints.";
+  private static final String BATCHES =
+      "Levee sizes its write batches itself. Use concurrentStoreAndDispatchQueues to turn background writes off.";
+  private static final String SYNCS =
+      "Levee syncs every synchronous send and every commit. For fewer syncs, use transactions, or useAsyncSend in the producers.";
+  private static final String CLEANUP =
+      "Levee reclaims disk space continuously. Use diskReserve to keep space free.";
+  private static final String CHECKSUMS =
+      "Levee always writes and verifies checksums. Use 'levee check' to verify a whole store.";
+  private static final String DAMAGE =
+      "Levee stops at damage. Use 'levee repair', or skipDamagedMessages to keep running.";
+  private static final String ONE_DIRECTORY =
+      "Use directory: Levee keeps the index together with the log.";
+  private static final String ARCHIVE =
+      "Levee deletes consumed messages and keeps no archive. Use 'levee backup', or TopicLogPlugin to retain topic messages.";
+  private static final String TOPICS =
+      "Levee stores a topic message before dispatch. Use concurrentStoreAndDispatchQueues for queues.";
+  private static final String AUDIT =
+      "Levee detects a duplicate of any stored message. Use maxFailoverProducersToTrack for the number of producers.";
+
+  public abstract void setInDoubtAtStart(String outcome);
+
+  abstract void trackAtLeast(int producers);
+
+  /** Sets {@code inDoubtAtStart}: {@code NEVER} means {@code keep}. */
+  public void setPurgeRecoveredXATransactionStrategy(String strategy) {
+    setInDoubtAtStart(
+        switch (strategy.strip().toUpperCase(Locale.ROOT)) {
+          case "NEVER" -> "keep";
+          case "COMMIT" -> "commit";
+          case "ROLLBACK" -> "rollback";
+          default ->
+              throw new IllegalArgumentException(
+                  "purgeRecoveredXATransactionStrategy must be NEVER, COMMIT or ROLLBACK, not '"
+                      + strategy
+                      + "'");
+        });
+  }
+
+  /** Raises the number of producers that duplicate detection remembers, 10,000 by default. */
+  public void setMaxFailoverProducersToTrack(int producers) {
+    trackAtLeast(producers);
+  }
+
+  /** Sets the {@code lockAcquireSleepInterval} of the current locker, in milliseconds. */
+  public void setDatabaseLockedWaitDelay(int millis) throws IOException {
+    getLocker().setLockAcquireSleepInterval(millis);
+  }
+
+  /** Refuses {@code true}: an operator who relies on the archive would find it empty. */
+  public void setArchiveDataLogs(boolean archive) {
+    if (archive) {
+      throw refusal("archiveDataLogs", ARCHIVE);
+    }
+    ignore("archiveDataLogs", ARCHIVE);
+  }
+
+  /** Always refuses: the factory may encrypt or relocate KahaDB's files. */
+  public void setDataFileFactory(Object unused) {
+    throw refusal(
+        "dataFileFactory",
+        "Use directory, on a file system that encrypts or replicates as needed.");
+  }
+
+  /** Always refuses: in-doubt branches would be recovered under other ids. */
+  public void setTransactionIdTransformer(Object unused) {
+    throw refusal(
+        "transactionIdTransformer",
+        "Levee stores transaction ids unchanged. Use one adapter for all destinations, without mKahaDB.");
+  }
+
+  // The rest take text, so that whatever KahaDB accepted leads to the warning.
+
+  public void setIndexCacheSize(String unused) {
+    ignore("indexCacheSize", INDEX);
+  }
+
+  public void setIndexWriteBatchSize(String unused) {
+    ignore("indexWriteBatchSize", INDEX);
+  }
+
+  public void setEnableIndexWriteAsync(String unused) {
+    ignore("enableIndexWriteAsync", INDEX);
+  }
+
+  public void setEnableIndexDiskSyncs(String unused) {
+    ignore("enableIndexDiskSyncs", INDEX);
+  }
+
+  public void setEnableIndexRecoveryFile(String unused) {
+    ignore("enableIndexRecoveryFile", INDEX);
+  }
+
+  public void setEnableIndexPageCaching(String unused) {
+    ignore("enableIndexPageCaching", INDEX);
+  }
+
+  public void setUseIndexLFRUEviction(String unused) {
+    ignore("useIndexLFRUEviction", INDEX);
+  }
+
+  public void setIndexLFUEvictionFactor(String unused) {
+    ignore("indexLFUEvictionFactor", INDEX);
+  }
+
+  public void setJournalMaxFileLength(String unused) {
+    ignore("journalMaxFileLength", SEGMENTS);
+  }
+
+  public void setPreallocationScope(String unused) {
+    ignore("preallocationScope", SEGMENTS);
+  }
+
+  public void setPreallocationStrategy(String unused) {
+    ignore("preallocationStrategy", SEGMENTS);
+  }
+
+  public void setCheckpointInterval(String unused) {
+    ignore("checkpointInterval", CHECKPOINTS);
+  }
+
+  public void setJournalMaxWriteBatchSize(String unused) {
+    ignore("journalMaxWriteBatchSize", BATCHES);
+  }
+
+  public void setMaxAsyncJobs(String unused) {
+    ignore("maxAsyncJobs", BATCHES);
+  }
+
+  public void setEnableJournalDiskSyncs(String unused) {
+    ignore("enableJournalDiskSyncs", SYNCS);
+  }
+
+  public void setJournalDiskSyncStrategy(String unused) {
+    ignore("journalDiskSyncStrategy", SYNCS);
+  }
+
+  public void setJournalDiskSyncInterval(String unused) {
+    ignore("journalDiskSyncInterval", SYNCS);
+  }
+
+  public void setCleanupInterval(String unused) {
+    ignore("cleanupInterval", CLEANUP);
+  }
+
+  public void setCleanupOnStop(String unused) {
+    ignore("cleanupOnStop", CLEANUP);
+  }
+
+  public void setEnableAckCompaction(String unused) {
+    ignore("enableAckCompaction", CLEANUP);
+  }
+
+  public void setCompactAcksAfterNoGC(String unused) {
+    ignore("compactAcksAfterNoGC", CLEANUP);
+  }
+
+  public void setCompactAcksIgnoresStoreGrowth(String unused) {
+    ignore("compactAcksIgnoresStoreGrowth", CLEANUP);
+  }
+
+  public void setChecksumJournalFiles(String unused) {
+    ignore("checksumJournalFiles", CHECKSUMS);
+  }
+
+  public void setCheckForCorruptJournalFiles(String unused) {
+    ignore("checkForCorruptJournalFiles", CHECKSUMS);
+  }
+
+  public void setIgnoreMissingJournalfiles(String unused) {
+    ignore("ignoreMissingJournalfiles", DAMAGE);
+  }
+
+  public void setForceRecoverIndex(String unused) {
+    ignore("forceRecoverIndex", DAMAGE);
+  }
+
+  public void setArchiveCorruptedIndex(String unused) {
+    ignore("archiveCorruptedIndex", DAMAGE);
+  }
+
+  public void setIndexDirectory(String unused) {
+    ignore("indexDirectory", ONE_DIRECTORY);
+  }
+
+  public void setDirectoryArchive(String unused) {
+    ignore("directoryArchive", ARCHIVE);
+  }
+
+  public void setConcurrentStoreAndDispatchTopics(String unused) {
+    ignore("concurrentStoreAndDispatchTopics", TOPICS);
+  }
+
+  public void setFailoverProducersAuditDepth(String unused) {
+    ignore("failoverProducersAuditDepth", AUDIT);
+  }
+
+  private static void ignore(String attribute, String advice) {
+    LoggerFactory.getLogger(AdapterLog.NAME)
+        .warn("Ignoring the KahaDB attribute {}. {}", attribute, advice);
+  }
+
+  private static IllegalArgumentException refusal(String attribute, String advice) {
+    return new IllegalArgumentException(
+        "Levee does not support the KahaDB attribute " + attribute + "; remove it. " + advice);
+  }
+}
