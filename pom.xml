@@ -22,6 +22,7 @@
   <modules>
     <module>store-api</module>
     <module>store-engine</module>
+    <module>store-rocksdb</module>
     <module>store-testkit</module>
     <module>store-leveldb</module>
     <module>dtx</module>
@@ -119,6 +120,11 @@
       <dependency>
         <groupId>io.levee</groupId>
         <artifactId>levee-store-leveldb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.levee</groupId>
+        <artifactId>levee-store-rocksdb</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

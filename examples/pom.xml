@@ -70,6 +70,11 @@
       <artifactId>levee-store-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-rocksdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -43,6 +43,18 @@ class ModuleDirectionTest {
   }
 
   @Test
+  void theRocksDbBindingKnowsTheEngineSeamOnly() {
+    classes()
+        .that()
+        .resideInAPackage("io.levee.rocksdb..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage("java..", "io.levee.rocksdb..", "io.levee.engine..", "org.rocksdb..")
+        .because("the store's tests need it on machines without LevelDB")
+        .check(LEVEE);
+  }
+
+  @Test
   void theStoreKnowsNoBrokerAndNoTransactionManager() {
     classes()
         .that()

@@ -5,6 +5,7 @@ import io.levee.activemq.config.Choice;
 import io.levee.activemq.lifecycle.OtherBroker;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.xa.InDoubt;
+import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import java.util.Optional;
 import org.apache.activemq.broker.BrokerService;
@@ -109,6 +110,14 @@ abstract class AdapterSettings extends LockableServiceSupport {
   public void setLogValueSize(String size) {
     long bytes = ByteSize.parse("logValueSize", size);
     options = options.withLogValueBytes((int) Math.min(Integer.MAX_VALUE, bytes));
+  }
+
+  /**
+   * The index of a new store: {@code leveldb} or {@code rocksdb}. By default it is LevelDB where
+   * its library loads, and RocksDB elsewhere. An existing store keeps its index.
+   */
+  public void setIndex(String index) {
+    options = options.withIndex(IndexType.parse(index));
   }
 
   /** How much memory holds what was read from disk. */

@@ -1,10 +1,12 @@
 package io.levee.leveldb;
 
+import io.levee.engine.IndexType;
 import io.levee.leveldb.commit.CommitSettings;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.plan.Limits;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -39,6 +41,9 @@ import java.util.function.Consumer;
  * @param logValueBytes records of this size and more stay in the commit log, uncompressed; smaller
  *     ones are copied into LevelDB. At 1 MiB, the maximum, all are: that compresses them, and
  *     writes each several times
+ * @param index the index of a new store. If empty, the system property {@code levee.index} decides,
+ *     or else LevelDB is used where its library loads and RocksDB elsewhere. An existing store
+ *     keeps its index
  */
 public record StoreOptions(
     long writeBufferBytes,
@@ -59,7 +64,8 @@ public record StoreOptions(
     long flushIntervalMillis,
     boolean skipDamagedMessages,
     InstantSource clock,
-    int logValueBytes) {
+    int logValueBytes,
+    Optional<IndexType> index) {
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -95,6 +101,7 @@ public record StoreOptions(
 
   public StoreOptions {
     Objects.requireNonNull(clock, "clock");
+    Objects.requireNonNull(index, "index");
     within("writeBufferBytes", writeBufferBytes, 64 * KIB, 1 << 30);
     within("blockCacheBytes", blockCacheBytes, 64 * KIB, 64L << 30);
     within("maxOpenFiles", maxOpenFiles, 74, 50_000);
@@ -170,6 +177,50 @@ public record StoreOptions(
         EngineOptions.defaults().filedBytes());
   }
 
+  /** With the default {@link #index}. */
+  public StoreOptions(
+      long writeBufferBytes,
+      long blockCacheBytes,
+      int maxOpenFiles,
+      int inlineBytes,
+      int chunkBytes,
+      int maxHeaderBytes,
+      long maxBodyBytes,
+      int maxNameBytes,
+      int maxRetainedBytes,
+      int maxValueBytes,
+      long maxTransactionBytes,
+      int maxProducers,
+      long diskReserveBytes,
+      long housekeepingIntervalMillis,
+      int flushCommits,
+      long flushIntervalMillis,
+      boolean skipDamagedMessages,
+      InstantSource clock,
+      int logValueBytes) {
+    this(
+        writeBufferBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        inlineBytes,
+        chunkBytes,
+        maxHeaderBytes,
+        maxBodyBytes,
+        maxNameBytes,
+        maxRetainedBytes,
+        maxValueBytes,
+        maxTransactionBytes,
+        maxProducers,
+        diskReserveBytes,
+        housekeepingIntervalMillis,
+        flushCommits,
+        flushIntervalMillis,
+        skipDamagedMessages,
+        clock,
+        logValueBytes,
+        Optional.empty());
+  }
+
   private static void within(String name, long value, long least, long most) {
     if (value < least || value > most) {
       throw new IllegalArgumentException(
@@ -196,7 +247,9 @@ public record StoreOptions(
     long bufferInReserve =
         diskReserveBytes == 0 ? writeBufferBytes : (diskReserveBytes - FIRST_LEVEL_BYTES) / 12;
     long engineBufferBytes = Math.max(64 * KIB, Math.min(writeBufferBytes, bufferInReserve));
-    return EngineOptions.defaults()
+    return index
+        .map(EngineOptions.defaults()::withIndex)
+        .orElseGet(EngineOptions::defaults)
         .withWriteBufferBytes(engineBufferBytes)
         .withBlockCacheBytes(blockCacheBytes)
         .withMaxOpenFiles(maxOpenFiles)
@@ -317,6 +370,11 @@ public record StoreOptions(
     return with(changed -> changed.logValueBytes = logValueBytes);
   }
 
+  /** The same with {@code index} as the {@link #index} of a new store. */
+  public StoreOptions withIndex(IndexType index) {
+    return with(changed -> changed.index = Optional.of(index));
+  }
+
   /** Checked when all of it is together, so that no setting is named twice for each other one. */
   private StoreOptions with(Consumer<Settings> change) {
     Settings changed = new Settings(this);
@@ -345,6 +403,7 @@ public record StoreOptions(
     private boolean skipDamagedMessages;
     private InstantSource clock;
     private int logValueBytes;
+    private Optional<IndexType> index;
 
     Settings(StoreOptions from) {
       writeBufferBytes = from.writeBufferBytes;
@@ -366,6 +425,7 @@ public record StoreOptions(
       skipDamagedMessages = from.skipDamagedMessages;
       clock = from.clock;
       logValueBytes = from.logValueBytes;
+      index = from.index;
     }
 
     StoreOptions toOptions() {
@@ -388,7 +448,8 @@ public record StoreOptions(
           flushIntervalMillis,
           skipDamagedMessages,
           clock,
-          logValueBytes);
+          logValueBytes,
+          index);
     }
   }
 }

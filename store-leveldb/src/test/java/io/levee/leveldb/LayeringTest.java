@@ -127,9 +127,9 @@ class LayeringTest {
   void onlyOneClassNamesTheStorageLibrary() {
     noClasses()
         .that()
-        .doNotHaveFullyQualifiedName("io.levee.leveldb.engine.index.LevelDbIndex")
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.engine.index.LevelDbDatabase")
         .and()
-        .haveNameNotMatching("io\\.levee\\.leveldb\\.engine\\.index\\.LevelDbIndex\\$.*")
+        .haveNameNotMatching("io\\.levee\\.leveldb\\.engine\\.index\\.LevelDbDatabase\\$.*")
         .should()
         .dependOnClassesThat(resideInAnyPackage("org.iq80..", "org.fusesource.."))
         .because("misuse of a native handle ends the process; one class is small enough to check")

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The default engine: a commit log in front of a LevelDB or RocksDB index. A write is one append to the log. A
- * background thread moves keys and small values into the index; larger values stay in the log.
+ * The default engine: a commit log in front of a LevelDB or RocksDB index. A write is one append to
+ * the log. A background thread moves keys and small values into the index; larger values stay in
+ * the log.
  *
  * <p>Keys that begin with eight zero bytes and {@code "levee"} are reserved for the engine.
  */
