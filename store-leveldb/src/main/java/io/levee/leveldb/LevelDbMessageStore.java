@@ -22,6 +22,7 @@ import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
+import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import io.levee.store.StoreMetrics;
 import io.levee.store.StoreStatus;
@@ -41,8 +42,14 @@ public final class LevelDbMessageStore implements MessageStore {
 
   private final StoreComponents parts;
   private final Access access;
+  private final Optional<Path> home;
 
   private LevelDbMessageStore(StoreComponents parts) {
+    this(parts, null);
+  }
+
+  private LevelDbMessageStore(StoreComponents parts, Path directory) {
+    this.home = Optional.ofNullable(directory);
     this.parts = parts;
     this.access = parts.access;
   }
@@ -56,7 +63,7 @@ public final class LevelDbMessageStore implements MessageStore {
    *     changed
    */
   public static LevelDbMessageStore open(Path directory, StoreOptions options) {
-    return new LevelDbMessageStore(StoreOpener.open(directory, options));
+    return new LevelDbMessageStore(StoreOpener.open(directory, options), directory);
   }
 
   /**
@@ -67,7 +74,7 @@ public final class LevelDbMessageStore implements MessageStore {
    *     there is no store
    */
   public static LevelDbMessageStore openExisting(Path directory, StoreOptions options) {
-    return new LevelDbMessageStore(StoreOpener.openExisting(directory, options));
+    return new LevelDbMessageStore(StoreOpener.openExisting(directory, options), directory);
   }
 
   /**
@@ -80,7 +87,7 @@ public final class LevelDbMessageStore implements MessageStore {
    * @throws StoreException as {@link #openExisting}
    */
   public static LevelDbMessageStore openReadOnly(Path directory, StoreOptions options) {
-    return new LevelDbMessageStore(StoreOpener.openReadOnly(directory, options));
+    return new LevelDbMessageStore(StoreOpener.openReadOnly(directory, options), directory);
   }
 
   /** As {@link #open(Engine, StoreOptions)}, but never writes to {@code engine}. */
@@ -291,7 +298,7 @@ public final class LevelDbMessageStore implements MessageStore {
    * The copy opens like a closed store. It has every commit that was confirmed before the call, and
    * no part of a commit without the rest. Commits go on meanwhile.
    *
-   * <p>On the same file system the copy shares its full log segments with the store by hard links.
+   * <p>The copy shares no file with this store. For repeated copies, {@link #backupTo} writes less.
    *
    * @throws StoreException {@code DIRECTORY_UNUSABLE} or {@code DISK_FULL} if the copy cannot be
    *     written, which does not affect this store; {@code READ_ONLY} if it was opened read-only
@@ -303,6 +310,22 @@ public final class LevelDbMessageStore implements MessageStore {
           parts.engine.checkpointTo(directory);
           return directory;
         });
+  }
+
+  /** As {@link #backupTo(Path, ProgressListener)}, without progress. */
+  public BackupInfo backupTo(Path destination) {
+    return backupTo(destination, ProgressListener.NONE);
+  }
+
+  /**
+   * Backs this store up while commits go on. {@link StoreBackup#create} describes the destination,
+   * the result and the errors. A {@link #close} ends the backup with {@code STORE_CLOSED}.
+   *
+   * @param progress must not write to this store or close it
+   */
+  public BackupInfo backupTo(Path destination, ProgressListener progress) {
+    access.requireOpen();
+    return StoreBackup.create(parts, home, destination, progress);
   }
 
   @Override

@@ -49,6 +49,10 @@ final class StoreComponents {
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
 
   final Engine engine;
+
+  /** For a backup, whose one long scan would distort the page latencies. */
+  final Engine unmeasured;
+
   final StoreOptions options;
   final Image image;
   final Visible visible = new Visible();
@@ -70,6 +74,7 @@ final class StoreComponents {
   private final boolean readOnly;
 
   StoreComponents(Engine unmeasured, StoreOptions options, Image image, boolean readOnly) {
+    this.unmeasured = unmeasured;
     this.options = options;
     this.image = image;
     this.readOnly = readOnly;

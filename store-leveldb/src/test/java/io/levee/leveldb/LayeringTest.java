@@ -107,6 +107,8 @@ class LayeringTest {
         .definedBy("io.levee.leveldb.engine.index")
         .layer("migration")
         .definedBy("io.levee.leveldb.engine.migration")
+        .layer("backup")
+        .definedBy("io.levee.leveldb.engine.backup")
         .layer("directory")
         .definedBy("io.levee.leveldb.engine.directory")
         .whereLayer("engine")
@@ -117,8 +119,10 @@ class LayeringTest {
         .mayOnlyBeAccessedByLayers("engine")
         .whereLayer("index")
         .mayOnlyBeAccessedByLayers("engine", "migration")
+        .whereLayer("backup")
+        .mayOnlyBeAccessedByLayers("store", "engine")
         .whereLayer("directory")
-        .mayOnlyBeAccessedByLayers("engine", "log", "index", "migration")
+        .mayOnlyBeAccessedByLayers("engine", "backup", "log", "index", "migration")
         .because("the log must work with any index")
         .check(STORE);
   }

@@ -9,6 +9,8 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.RawEngine;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.engine.Opening.Held;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
+import io.levee.leveldb.engine.backup.SnapshotServer;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.Index;
@@ -50,7 +52,9 @@ public final class LevelDbEngine implements RawEngine {
   private final IndexWriter writer;
   private final Checkpointer checkpointer;
   private final Maintenance maintenance;
-  private final StoreCopier copier;
+  private final EngineOptions options;
+  private final LocalSnapshot snapshot;
+  private final SnapshotServer backups;
   private final DiskUsage usage;
 
   LevelDbEngine(
@@ -61,6 +65,7 @@ public final class LevelDbEngine implements RawEngine {
       Index index,
       Duration stallTime) {
     this.held = held;
+    this.options = options;
     this.location = held.location();
     this.space = held.space();
     this.commitLog = commitLog;
@@ -87,7 +92,13 @@ public final class LevelDbEngine implements RawEngine {
                 location, index, writer, checkpoint, segments, options.segmentBytes()),
             new SpaceReclaimer(
                 location, options, checkpoint, views, segments, commitLog.pool(), space, usage));
-    copier = new StoreCopier(location, options, views, index, segments, commitLog.pool());
+    snapshot =
+        new LocalSnapshot(
+            visitor -> reads.scan(EngineOptions.ALL_KEYS, visitor),
+            () -> approximateSizeBytes(EngineOptions.ALL_KEYS),
+            space::usableBytes,
+            options.floorBytes());
+    backups = new SnapshotServer(directory, location.door(), snapshot);
   }
 
   /**
@@ -138,6 +149,7 @@ public final class LevelDbEngine implements RawEngine {
 
   void start() {
     maintenance.start();
+    backups.start();
   }
 
   /** Moves the values of format 1 value files into the log. Returns warnings about what stays. */
@@ -207,7 +219,7 @@ public final class LevelDbEngine implements RawEngine {
   @Override
   public void checkpointTo(Path directory) {
     checkpointer.checkpoint();
-    copier.copyTo(directory);
+    StoreCopier.write(directory, options, snapshot::forEachEntry);
   }
 
   @Override
@@ -227,6 +239,7 @@ public final class LevelDbEngine implements RawEngine {
 
   @Override
   public void close() {
+    backups.stop();
     maintenance.stop();
     try (var lock = held.lock();
         segments;

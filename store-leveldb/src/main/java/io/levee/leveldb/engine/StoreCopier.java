@@ -1,150 +1,126 @@
 package io.levee.leveldb.engine;
 
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
 import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
-import io.levee.leveldb.engine.directory.DirectoryLock;
-import io.levee.leveldb.engine.directory.DiskSpace;
+import io.levee.leveldb.engine.backup.CopyTarget;
 import io.levee.leveldb.engine.directory.DurableFiles;
-import io.levee.leveldb.engine.directory.Epoch;
-import io.levee.leveldb.engine.directory.NumberedFiles;
-import io.levee.leveldb.engine.directory.StoreDirectory;
-import io.levee.leveldb.engine.index.Index;
-import io.levee.leveldb.engine.index.IndexFiles;
-import io.levee.leveldb.engine.index.IndexReader;
-import io.levee.leveldb.engine.index.LevelDbIndex;
-import io.levee.leveldb.engine.log.CommitLog;
-import io.levee.leveldb.engine.log.SegmentFiles;
-import io.levee.leveldb.engine.log.SegmentPool;
+import io.levee.store.Internal;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Writes a consistent copy of a running store. A snapshot of the index names the segments that
- * belong to it, and an open read view keeps them from being freed meanwhile.
+ * Writes a stream of entries as a new store, for a restore or a copy of a running store.
  *
- * <p>The index is copied entry by entry. Sealed segments are hard-linked where possible.
+ * <p>The store is built in a subdirectory and then moved up. No release opens a directory with that
+ * subdirectory in it, so a copy that was killed never passes for a store.
  */
-final class StoreCopier {
+@Internal
+public final class StoreCopier {
 
-  private static final int BATCH_BYTES = 2 << 20;
+  private static final String STAGING = "incomplete-copy";
+  private static final int BATCH_BYTES = 1 << 20;
 
-  private final StoreLocation location;
-  private final EngineOptions options;
-  private final ReadViews views;
-  private final IndexReader index;
-  private final SegmentFiles segments;
-  private final SegmentPool pool;
+  private StoreCopier() {}
 
-  StoreCopier(
-      StoreLocation location,
-      EngineOptions options,
-      ReadViews views,
-      IndexReader index,
-      SegmentFiles segments,
-      SegmentPool pool) {
-    this.location = location;
-    this.options = options;
-    this.views = views;
-    this.index = index;
-    this.segments = segments;
-    this.pool = pool;
-  }
-
-  /** Copies the store as of its latest checkpoint. An unfinished copy refuses to open. */
-  @SuppressWarnings("try") // the lock and the view are only held
-  void copyTo(Path directory) {
+  /**
+   * Creates a store in {@code directory}, which must be missing or empty. After a failure the
+   * directory is as it was.
+   *
+   * @param entries reports all keys and values to the visitor that it is given
+   */
+  public static void write(
+      Path directory, EngineOptions options, Consumer<BiConsumer<byte[], byte[]>> entries) {
     try {
-      requireUnused(directory);
-      StoreDirectory copy = StoreDirectory.at(directory);
-      try (DirectoryLock lock = DirectoryLock.take(copy.path());
-          ReadViews.View pin = views.enter();
-          IndexReader.Cursor snapshot = index.cursor(EngineOptions.ALL_KEYS)) {
-        write(copy, snapshot);
+      CopyTarget.requireEmpty(directory, Set.of());
+      CopyTarget.requireOutsideStores(directory);
+      Path existing = CopyTarget.firstExisting(directory);
+      Path staging = Files.createDirectory(Files.createDirectories(directory).resolve(STAGING));
+      try {
+        DurableFiles.force(directory);
+        load(staging, withLibraryIn(directory, options), entries);
+        moveUp(staging, directory);
+      } catch (IOException | RuntimeException | Error e) {
+        remove(directory, existing, e);
+        throw e;
       }
     } catch (IOException e) {
-      throw location.failure(
-          Code.DIRECTORY, "the checkpoint in " + directory + " cannot be written; delete it: ", e);
+      throw new EngineException(
+          Code.DIRECTORY, "Cannot write a store into " + directory + ": " + e, e);
     }
   }
 
-  private void requireUnused(Path directory) throws IOException {
-    Path existing = directory.toAbsolutePath().normalize();
-    while (!Files.exists(existing)) {
-      existing = existing.getParent();
+  /** A library that is loaded must not move. */
+  private static EngineOptions withLibraryIn(Path directory, EngineOptions options) {
+    return options.withNativeDirectory(options.indexSettings(directory).nativeDirectory());
+  }
+
+  private static void load(
+      Path staging, EngineOptions options, Consumer<BiConsumer<byte[], byte[]>> entries) {
+    try (Engine engine = LevelDbEngine.open(staging, options).engine()) {
+      Batch batch = new Batch();
+      entries.accept(
+          (key, value) -> {
+            batch.put(key, value);
+            if (batch.sizeBytes() >= BATCH_BYTES) {
+              engine.write(batch, Durability.BUFFERED);
+              batch.clear();
+            }
+          });
+      engine.write(batch, Durability.SYNC);
     }
-    if (existing.toRealPath().startsWith(location.directory())) {
-      throw new EngineException(
-          Code.DIRECTORY, directory + " is inside the store; choose a directory outside it");
+  }
+
+  private static void moveUp(Path staging, Path directory) throws IOException {
+    for (Path file : list(staging)) {
+      Files.move(file, directory.resolve(file.getFileName()), ATOMIC_MOVE);
     }
-    if (Files.isDirectory(directory)) {
-      try (Stream<Path> files = Files.list(directory)) {
-        if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
-          throw new EngineException(
-              Code.DIRECTORY,
-              directory + " is not empty; choose a new directory for the checkpoint");
+    DurableFiles.force(directory);
+    Files.delete(staging);
+    DurableFiles.force(directory);
+  }
+
+  /** Empties {@code directory}, and removes it with its parents up to {@code existing}. */
+  private static void remove(Path directory, Path existing, Throwable failure) {
+    try {
+      for (Path file : list(directory)) {
+        if (!file.endsWith("lost+found") && !file.endsWith(STAGING)) {
+          deleteTree(file);
         }
       }
+      deleteTree(directory.resolve(STAGING));
+      for (Path made = directory.toAbsolutePath();
+          !made.equals(existing);
+          made = made.getParent()) {
+        Files.delete(made);
+      }
+    } catch (IOException e) {
+      failure.addSuppressed(e);
     }
   }
 
-  private void write(StoreDirectory copy, IndexReader.Cursor snapshot) throws IOException {
-    Checkpoint checkpoint = Checkpoint.read(snapshot, location.directory()).orElseThrow();
-    DiskSpace space = new DiskSpace(copy.path(), options.floorBytes());
-    space.requireRoomFor(BATCH_BYTES);
-    Epoch epoch = Epoch.raise(copy.path());
-    copy.beginCreation();
-    CommitLog.markEnd(copy.path(), checkpoint.storeId(), checkpoint.position());
-    StoreDirectory.markFormat(copy.path());
-    for (Path values : NumberedFiles.in(location.door(), NumberedFiles.VALUES).values()) {
-      space.requireRoomFor(Files.size(values));
-      DurableFiles.force(Files.copy(values, copy.path().resolve(values.getFileName())));
-    }
-    Index target =
-        LevelDbIndex.open(copy.path(), epoch, options.indexSettings(location.directory()), true);
-    try (WatchedIndex watched = new WatchedIndex(target, copy.path(), WatchedIndex.STALL_TIME)) {
-      copyEntries(snapshot, watched, space);
-    }
-    copySegments(checkpoint, copy.path(), space); // last, so that a partial copy misses one
-    IndexFiles.markClosed(copy.path());
-    copy.endCreation();
-  }
-
-  private void copySegments(Checkpoint checkpoint, Path copy, DiskSpace space) throws IOException {
-    for (Map.Entry<Long, Checkpoint.Usage> entry : checkpoint.segments().entrySet()) {
-      long segment = entry.getKey();
-      Path target = SegmentFiles.path(copy, segment);
-      if (segment == checkpoint.position().segment() || !link(segment, target)) {
-        space.requireRoomFor(entry.getValue().length());
-        segments.copy(segment, entry.getValue().length(), target);
+  private static void deleteTree(Path root) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
       }
     }
   }
 
-  private boolean link(long segment, Path target) throws IOException {
-    pool.forbidReuse(segment); // overwriting it would change the copy
-    try {
-      Files.createLink(target, SegmentFiles.path(location.door(), segment));
-      return true;
-    } catch (FileSystemException | UnsupportedOperationException e) {
-      return false; // another file system; copying reports any other cause
-    }
-  }
-
-  private void copyEntries(IndexReader.Cursor snapshot, WatchedIndex target, DiskSpace space) {
-    Batch batch = new Batch();
-    for (snapshot.seek(new byte[0]); snapshot.key() != null; ) {
-      batch.put(snapshot.key(), snapshot.value());
-      snapshot.next();
-      if (batch.sizeBytes() >= BATCH_BYTES || snapshot.key() == null) {
-        space.requireRoomFor(2L * batch.sizeBytes() + options.writeBufferBytes());
-        target.write(batch);
-        batch.clear();
-      }
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
     }
   }
 }

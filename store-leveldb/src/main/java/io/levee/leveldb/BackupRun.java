@@ -1,0 +1,181 @@
+package io.levee.leveldb;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.backup.BackupManifest;
+import io.levee.leveldb.engine.backup.BackupWriter;
+import io.levee.leveldb.engine.backup.Piece;
+import io.levee.leveldb.engine.backup.PieceId;
+import io.levee.leveldb.engine.backup.Snapshot;
+import io.levee.leveldb.key.FormatRecord;
+import io.levee.leveldb.key.HeadRecord;
+import io.levee.leveldb.key.KeyText;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.recovery.Recovery;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Writes one snapshot into a backup directory, if it is intact and may replace what is there. */
+final class BackupRun implements Snapshot.Receiver {
+
+  private static final byte[] FORMAT_KEY = Keys.store(FormatRecord.NAME);
+  private static final byte[] HEAD_KEY = Keys.store(HeadRecord.NAME);
+
+  private final Path destination;
+  private final BackupWriter writer;
+  private final ProgressListener progress;
+  private final List<PieceId> pieces = new ArrayList<>();
+  private FormatRecord format;
+  private HeadRecord head;
+  private long expectedBytes;
+  private long bytes;
+  private long copiedBytes;
+
+  private BackupRun(Path destination, BackupWriter writer, ProgressListener progress) {
+    this.destination = destination;
+    this.writer = writer;
+    this.progress = progress;
+  }
+
+  /**
+   * What is backed up.
+   *
+   * @param directory as the caller named it; empty for a store on an engine of the caller's
+   * @param warnings what opening it found
+   */
+  record Source(Snapshot snapshot, Optional<Path> directory, List<String> warnings) {}
+
+  static BackupInfo run(Source source, Path destination, Instant now, ProgressListener progress)
+      throws IOException {
+    Optional<String> broker =
+        source.directory().isPresent()
+            ? BrokerLayout.brokerOf(source.directory().get())
+            : Optional.empty();
+    String index = "";
+    List<String> warnings = new ArrayList<>(source.warnings());
+    try (BackupWriter writer = BackupWriter.open(destination)) {
+      BackupRun run = new BackupRun(destination, writer, progress);
+      run.copy(source.snapshot(), writer.verifyPieces(progress, warnings));
+      BackupManifest manifest =
+          new BackupManifest(
+              run.format.storeId(), run.head.commitNumber(), now, index, broker, run.pieces);
+      writer.commit(manifest);
+      return info(manifest, run.copiedBytes, warnings);
+    }
+  }
+
+  static BackupInfo info(BackupManifest manifest, long copiedBytes, List<String> warnings) {
+    return new BackupInfo(
+        manifest.storeId(),
+        manifest.commitNumber(),
+        manifest.createdAt(),
+        manifest.bytes(),
+        copiedBytes,
+        warnings);
+  }
+
+  /** Says that it is the store that is damaged, and not the backup. */
+  static EngineException ofSource(EngineException e) {
+    return e.code() == Code.CORRUPT
+        ? new EngineException(
+            Code.CORRUPT, "The store is damaged, so it was not backed up: " + e.detail(), e)
+        : e;
+  }
+
+  private void copy(Snapshot snapshot, Set<String> known) {
+    try {
+      snapshot.read(known, this);
+      requireStore();
+    } catch (EngineException e) {
+      throw ofSource(e);
+    }
+  }
+
+  @Override
+  public void begin(long expected) {
+    expectedBytes = expected;
+  }
+
+  @Override
+  public void changed(Piece piece) {
+    if (pieces.isEmpty()) {
+      identify(piece);
+    }
+    piece.forEachEntry(BackupRun::requireSealed);
+    try {
+      copiedBytes += writer.add(piece);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    count(piece.id());
+  }
+
+  @Override
+  public void unchanged(PieceId piece) {
+    if (pieces.isEmpty()) {
+      identify(writer.read(piece));
+    }
+    count(piece);
+  }
+
+  private void count(PieceId piece) {
+    pieces.add(piece);
+    bytes += piece.length();
+    progress.progress("Backing up", bytes, Math.max(bytes, expectedBytes));
+  }
+
+  private static void requireSealed(byte[] key, byte[] value) {
+    if (!Seal.isIntact(key, value)) {
+      throw new EngineException(
+          Code.CORRUPT,
+          "the value of " + KeyText.key(key) + " does not match its checksum; run levee repair");
+    }
+  }
+
+  /** The store's id and commit number have the lowest keys, so the first piece has both. */
+  private void identify(Piece first) {
+    first.forEachEntry(
+        (key, value) -> {
+          if (Arrays.equals(key, FORMAT_KEY)) {
+            format = FormatRecord.fromBytes(key, value);
+            Recovery.requireKnown(format);
+          } else if (Arrays.equals(key, HEAD_KEY)) {
+            head = HeadRecord.fromBytes(key, value);
+          }
+        });
+    requireStore();
+    writer.previous().ifPresent(this::requireSuccessorOf);
+  }
+
+  private void requireStore() {
+    if (format == null || head == null) {
+      throw new EngineException(
+          Code.DIRECTORY, "The directory has no message store's records. Check the path.");
+    }
+  }
+
+  private void requireSuccessorOf(BackupManifest previous) {
+    if (!previous.storeId().equals(format.storeId())) {
+      throw new EngineException(
+          Code.DIRECTORY,
+          "%s holds a backup of another store (%s, not %s). Choose another directory."
+              .formatted(destination, previous.storeId(), format.storeId()));
+    }
+    if (previous.commitNumber() > head.commitNumber()) {
+      throw new EngineException(
+          Code.DIRECTORY,
+          ("The backup in %s is newer than the store (commit %d, the store is at %d), and is not"
+                  + " overwritten. Choose another directory.")
+              .formatted(destination, previous.commitNumber(), head.commitNumber()));
+    }
+  }
+}

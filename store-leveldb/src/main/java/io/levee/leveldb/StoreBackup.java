@@ -1,0 +1,181 @@
+package io.levee.leveldb;
+
+import static java.util.Objects.requireNonNull;
+
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.OpenedEngine;
+import io.levee.leveldb.engine.backup.BackupReader;
+import io.levee.leveldb.engine.backup.LocalSnapshot;
+import io.levee.leveldb.engine.backup.RemoteSnapshot;
+import io.levee.leveldb.engine.backup.Snapshot;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.ProgressListener;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Creates, verifies and restores backups. A backup is a directory that holds a store as of one
+ * commit, with checksums. It is not a store itself: {@link #restore} makes one from it.
+ *
+ * <p>Every method throws {@link StoreException}: {@code CORRUPT} if what it reads is damaged or
+ * incomplete, {@code DIRECTORY_UNUSABLE} for a wrong or unwritable directory, {@code
+ * DIRECTORY_LOCKED} while another call uses the backup, {@code DISK_FULL}, and {@code INTERRUPTED}.
+ * After a failure the store and the previous backup are as they were.
+ */
+public final class StoreBackup {
+
+  private static final KeyRange ALL_KEYS = KeyRange.closedOpen(new byte[0], Keys.BEYOND_ALL.end());
+
+  private interface Work {
+    BackupInfo run(ProgressListener progress) throws IOException;
+  }
+
+  private StoreBackup() {}
+
+  /**
+   * Backs up the store in {@code directory}, which may be stopped or open in any process. The
+   * backup has every commit that was confirmed before the call, and no part of a commit without the
+   * rest. An application that has the store open calls {@link LevelDbMessageStore#backupTo}.
+   *
+   * <p>A stopped store is only read, and cannot be opened for writing meanwhile. A running one is
+   * reached through temporary files in its directory, so the caller needs write access there.
+   *
+   * @param directory a store, or the directory of a broker's adapter
+   * @param destination missing, empty, or an earlier backup of this store. That backup is replaced,
+   *     and only what has changed is written.
+   * @throws StoreException also {@code STORE_CLOSED} if a running store stops meanwhile
+   */
+  public static BackupInfo create(Path directory, Path destination, ProgressListener progress) {
+    requireNonNull(directory, "directory");
+    return translating(
+        "Cannot back up to " + requireNonNull(destination, "destination"),
+        progress,
+        listener -> createFrom(directory, destination, listener));
+  }
+
+  /** Reads the whole backup and checks every checksum. Writes nothing. */
+  public static BackupInfo verify(Path backup, ProgressListener progress) {
+    return translating(
+        "Cannot verify " + requireNonNull(backup, "backup"),
+        progress,
+        listener -> {
+          try (BackupReader reader = BackupReader.open(backup)) {
+            reader.forEachPiece("Verifying", listener, piece -> {});
+            return BackupRun.info(reader.manifest(), 0, List.of());
+          }
+        });
+  }
+
+  /** Restores with {@link StoreOptions#DEFAULT} and without progress. */
+  public static BackupInfo restore(Path backup, Path directory) {
+    return restore(backup, directory, StoreOptions.DEFAULT, ProgressListener.NONE);
+  }
+
+  /**
+   * Verifies the backup and writes it as a closed store. The backup of a broker's store becomes a
+   * broker's directory, with the store in the subdirectory {@code store}.
+   *
+   * @param directory missing or empty
+   * @param options how the new store's files are written; it can be opened with others
+   */
+  public static BackupInfo restore(
+      Path backup, Path directory, StoreOptions options, ProgressListener progress) {
+    requireNonNull(directory, "directory");
+    requireNonNull(options, "options");
+    return translating(
+        "Cannot restore " + requireNonNull(backup, "backup"),
+        progress,
+        listener -> RestoreRun.run(backup, directory, options, listener));
+  }
+
+  static BackupInfo create(
+      StoreComponents store, Optional<Path> home, Path destination, ProgressListener progress) {
+    long floorBytes = store.options.engineOptions().floorBytes();
+    Snapshot snapshot = snapshotOf(store.unmeasured, floorBytes, store.access::requireOpen);
+    BackupRun.Source source = new BackupRun.Source(snapshot, home, List.of());
+    return translating(
+        "Cannot back up to " + requireNonNull(destination, "destination"),
+        progress,
+        listener -> BackupRun.run(source, destination, now(store.options), listener));
+  }
+
+  private static BackupInfo createFrom(Path directory, Path destination, ProgressListener progress)
+      throws IOException {
+    Instant now = now(StoreOptions.DEFAULT);
+    Path store = BrokerLayout.storeIn(directory);
+    OpenedEngine opened;
+    try {
+      opened = LevelDbEngine.openReadOnly(store, StoreOptions.DEFAULT.engineOptions());
+    } catch (EngineException e) {
+      if (e.code() != EngineException.Code.LOCKED) {
+        throw BackupRun.ofSource(e);
+      }
+      BackupRun.Source running =
+          new BackupRun.Source(new RemoteSnapshot(store), Optional.of(directory), List.of());
+      return BackupRun.run(running, destination, now, progress);
+    }
+    try (Engine engine = opened.engine()) {
+      List<String> warnings = new ArrayList<>(opened.report().warnings(store));
+      BackupRun.Source stopped =
+          new BackupRun.Source(snapshotOf(engine, 0, () -> {}), Optional.of(directory), warnings);
+      return BackupRun.run(stopped, destination, now, progress);
+    }
+  }
+
+  /** A close waits for the scan, so {@code requireOpen} ends it. */
+  private static Snapshot snapshotOf(Engine engine, long floorBytes, Runnable requireOpen) {
+    return new LocalSnapshot(
+        visitor ->
+            engine.scan(
+                ALL_KEYS,
+                (key, value) -> {
+                  requireOpen.run();
+                  return visitor.visit(key, value);
+                }),
+        () -> engine.approximateSizeBytes(ALL_KEYS),
+        engine::usableDiskBytes,
+        floorBytes);
+  }
+
+  private static Instant now(StoreOptions options) {
+    return Instant.ofEpochMilli(options.clock().millis());
+  }
+
+  private static BackupInfo translating(String failure, ProgressListener progress, Work work) {
+    requireNonNull(progress, "progress");
+    try {
+      return work.run(
+          (phase, done, total) -> {
+            requireUninterrupted(failure, null);
+            progress.progress(phase, done, total);
+          });
+    } catch (EngineException e) {
+      requireUninterrupted(failure, e);
+      throw Errors.of(e);
+    } catch (IOException | UncheckedIOException e) {
+      requireUninterrupted(failure, e);
+      Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
+      throw new StoreException(
+          Code.DIRECTORY_UNUSABLE,
+          failure + ": " + cause + ". Check the path, its permissions and its disk.",
+          cause);
+    }
+  }
+
+  private static void requireUninterrupted(String failure, Exception cause) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new StoreException(Code.INTERRUPTED, failure + ": the call was interrupted.", cause);
+    }
+  }
+}
