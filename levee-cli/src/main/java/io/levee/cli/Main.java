@@ -10,10 +10,12 @@ import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.demo.DemoCommand;
+import io.levee.cli.option.DecodedArguments;
 import io.levee.cli.xa.XaCommand;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.IntSupplier;
@@ -35,6 +37,7 @@ import picocli.CommandLine.Spec;
     description = "Runs an ActiveMQ broker on a Levee store, and inspects stores on disk.",
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
+    preprocessor = DecodedArguments.class,
     subcommands = {
       DemoCommand.class,
       BrokerCommand.class,
@@ -112,6 +115,7 @@ public final class Main implements Callable<Integer> {
     Main main = new Main();
     CommandLine levee =
         new CommandLine(main)
+            .registerConverter(Path.class, DecodedArguments::path)
             .setExecutionStrategy(main::execute)
             .setParameterExceptionHandler(Main::explain)
             .setExecutionExceptionHandler(main::report)

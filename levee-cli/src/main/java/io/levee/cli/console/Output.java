@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -51,6 +52,16 @@ public final class Output {
   /** Starts a progress bar on standard error. The caller closes it before printing the result. */
   public ProgressBar progressBar() {
     return new ProgressBar(spec.commandLine().getErr(), Boolean.getBoolean("levee.errorTerminal"));
+  }
+
+  /**
+   * Starts a progress display that belongs to the text result: on standard output, unless that is
+   * reserved for JSON.
+   */
+  public Progress narration(Supplier<String> text) {
+    return json
+        ? new Progress(spec.commandLine().getErr(), Boolean.getBoolean("levee.errorTerminal"), text)
+        : new Progress(out(), Progress.onTerminal(), text);
   }
 
   private static String toJson(Object report) {
