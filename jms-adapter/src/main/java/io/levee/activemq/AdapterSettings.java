@@ -9,7 +9,6 @@ import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import java.util.Optional;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.LockableServiceSupport;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
 
@@ -17,7 +16,7 @@ import org.apache.activemq.util.DefaultIOExceptionHandler;
  * What an operator sets of the {@link LeveePersistenceAdapter}, whose properties these are. Each is
  * checked when it is set, and counts from the next start on.
  */
-abstract class AdapterSettings extends LockableServiceSupport {
+abstract class AdapterSettings extends KahaDbAttributes {
 
   private static final long MIN_TRANSACTION_BYTES = 8 << 20;
   private static final long MAX_TRANSACTION_BYTES = 512 << 20;
@@ -39,6 +38,11 @@ abstract class AdapterSettings extends LockableServiceSupport {
 
   final StoreOptions options() {
     return options;
+  }
+
+  @Override
+  final void trackAtLeast(int producers) {
+    options = options.withMaxProducers(Math.max(options.maxProducers(), producers));
   }
 
   final TransactionLimits limits() {
@@ -156,6 +160,7 @@ abstract class AdapterSettings extends LockableServiceSupport {
    * rollback}, all of them are ended so before the first client connects, and their managers are
    * told when they ask. Each branch is logged.
    */
+  @Override
   public void setInDoubtAtStart(String outcome) {
     inDoubt = Choice.parse(InDoubt.class, "inDoubtAtStart", outcome);
   }
