@@ -2,6 +2,7 @@ package io.levee.cli.client;
 
 import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Progress;
 import io.levee.cli.console.Stopwatch;
@@ -33,7 +34,18 @@ import picocli.CommandLine.Spec;
       "Consumes messages from a queue or JMS topic and counts them.",
       "The messages are acknowledged and their contents discarded."
     },
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Example:",
+      "  levee receive --queue orders --count 10000 --consumers 4",
+      "",
+      "Exit status:",
+      "  0  --count messages were consumed, or all that there were",
+      "  1  fewer than --count arrived, or the broker went away or refused",
+      "  2  invalid command line",
+      "  3  no broker was reached"
+    })
 public final class ReceiveCommand implements Callable<Integer> {
 
   private static final int PREFETCH = 1000;
@@ -85,6 +97,8 @@ public final class ReceiveCommand implements Callable<Integer> {
       description = "Consume the topic through this durable subscription.")
   private String subscription;
 
+  @Mixin private Output output;
+
   @Spec private CommandSpec spec;
 
   private final AtomicLong wanted = new AtomicLong();
@@ -96,26 +110,35 @@ public final class ReceiveCommand implements Callable<Integer> {
     requireSensible();
     wanted.set(count == null ? Long.MAX_VALUE : count);
     Stopwatch watch = new Stopwatch();
+    try {
+      receiveAll();
+    } catch (JMSException e) {
+      if (!connected) {
+        throw e;
+      }
+      output.print(ClientReport.of(target, received.sum(), watch, false), out -> {});
+      throw BrokenOff.of(e, target.url(), Plural.of(received.sum(), "confirmed acknowledgement"));
+    }
+    boolean complete = count == null || received.sum() == count;
+    output.print(
+        ClientReport.of(target, received.sum(), watch, complete),
+        out -> out.println("received " + watch.rate(received.sum())));
+    return complete ? Exit.DONE : Exit.BAD;
+  }
+
+  @SuppressWarnings("try") // the progress display only has to be closed
+  private void receiveAll() throws Exception {
     try (Crew crew = new Crew();
-        Progress progress =
-            new Progress(spec.commandLine().getOut(), Progress.onTerminal(), this::progress)) {
+        Progress progress = output.narration(this::progress)) {
       for (int consumer = 0; consumer < consumers; consumer++) {
         crew.start(this::receive);
       }
-      join(crew);
-      progress.println("received " + watch.rate(received.sum()));
-    }
-    return count == null || received.sum() == count ? Exit.DONE : Exit.BAD;
-  }
-
-  /** Once a connection was made, a failure does not undo what was confirmed before it. */
-  private void join(Crew crew) throws Exception {
-    try {
-      crew.join();
-    } catch (JMSException e) {
-      crew.stop();
-      String done = Plural.of(received.sum(), "confirmed acknowledgement");
-      throw connected ? BrokenOff.of(e, target.url(), done) : e;
+      try {
+        crew.join();
+      } catch (JMSException e) {
+        crew.stop();
+        throw e;
+      }
     }
   }
 

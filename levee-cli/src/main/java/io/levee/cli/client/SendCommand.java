@@ -1,31 +1,55 @@
 package io.levee.cli.client;
 
 import io.levee.cli.console.BrokenOff;
+import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Progress;
 import io.levee.cli.console.Stopwatch;
 import io.levee.cli.option.BodySizes;
 import io.levee.cli.option.Counts;
-import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 @Command(
     name = "send",
-    description = "Sends test messages to a broker and waits for its confirmations.",
-    mixinStandardHelpOptions = true)
+    description =
+        "Sends test messages, files or lines to a broker and waits for its confirmations.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee send --queue orders --count 10000 --size 4kb",
+      "  levee send --queue orders --file order.json",
+      "  levee send --queue orders --file - --lines < orders.jsonl",
+      "",
+      "Exit status:",
+      "  0  all messages were sent",
+      "  1  the broker went away or refused, or the input turned out invalid;",
+      "     the error says how many sends were confirmed",
+      "  2  invalid command line",
+      "  3  nothing was sent: no broker, or unreadable or invalid input"
+    })
 public final class SendCommand implements Callable<Integer> {
 
   @Mixin private Target target;
@@ -63,6 +87,23 @@ public final class SendCommand implements Callable<Integer> {
       description = "Send non-persistent messages, which a broker restart discards.")
   private boolean nonPersistent;
 
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      arity = "1..*",
+      description =
+          "Send each file as one UTF-8 text message, instead of test messages."
+              + " '-' is standard input.")
+  private List<Path> files;
+
+  @Option(names = "--lines", description = "With --file, send each line as one message.")
+  private boolean lines;
+
+  @Option(names = "--bytes", description = "With --file, send bytes messages instead of text.")
+  private boolean binary;
+
+  @Mixin private Output output;
+
   @Spec private CommandSpec spec;
 
   private final LongAdder sent = new LongAdder();
@@ -70,29 +111,50 @@ public final class SendCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    requireCompatibleOptions();
+    List<Bodies> shares =
+        files == null ? generatedShares() : List.of(new FileBodies(files, lines, binary));
     Stopwatch watch = new Stopwatch();
-    try (Crew crew = new Crew();
-        Progress progress =
-            new Progress(spec.commandLine().getOut(), Progress.onTerminal(), this::progress)) {
-      for (int producer = 0; producer < producers; producer++) {
-        int first = share(producer);
-        int end = share(producer + 1);
-        crew.start(() -> send(first, end));
+    try {
+      sendAll(shares);
+    } catch (JMSException e) {
+      if (!connected) {
+        throw e;
       }
-      join(crew);
-      progress.println("sent " + watch.rate(sent.sum()));
+      output.print(ClientReport.of(target, sent.sum(), watch, false), out -> {});
+      throw BrokenOff.of(e, target.url(), confirmed());
+    } catch (IOException e) {
+      if (sent.sum() == 0) {
+        throw e;
+      }
+      output.print(ClientReport.of(target, sent.sum(), watch, false), out -> {});
+      output.warn("levee send: Stopped after " + confirmed() + ": " + ErrorLine.of(e));
+      return Exit.BAD;
     }
+    output.print(
+        ClientReport.of(target, sent.sum(), watch, true),
+        out -> out.println("sent " + watch.rate(sent.sum())));
     return Exit.DONE;
   }
 
-  /** Once a connection was made, a failure does not undo what was confirmed before it. */
-  private void join(Crew crew) throws Exception {
-    try {
-      crew.join();
-    } catch (JMSException e) {
-      crew.stop();
-      throw connected ? BrokenOff.of(e, target.url(), Plural.of(sent.sum(), "confirmed send")) : e;
+  private void requireCompatibleOptions() {
+    List<String> unusable =
+        files == null ? List.of("--lines", "--bytes") : List.of("--count", "--size", "--producers");
+    for (String option : unusable) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        String problem = files == null ? " requires --file" : " cannot be used with --file";
+        throw new ParameterException(spec.commandLine(), option + problem);
+      }
     }
+    if (files != null && Collections.frequency(files, FileBodies.STANDARD_INPUT) > 1) {
+      throw new ParameterException(spec.commandLine(), "Standard input can be read only once");
+    }
+  }
+
+  private List<Bodies> generatedShares() {
+    return IntStream.range(0, producers)
+        .mapToObj(producer -> Bodies.generated(share(producer), share(producer + 1), size))
+        .toList();
   }
 
   /** Where the messages of a producer begin. */
@@ -100,13 +162,34 @@ public final class SendCommand implements Callable<Integer> {
     return (int) ((long) count * producer / producers);
   }
 
-  private String progress() {
-    return Progress.bar(sent.sum(), count) + String.format(" %,d of %,d sent", sent.sum(), count);
+  @SuppressWarnings("try") // the progress display only has to be closed
+  private void sendAll(List<Bodies> shares) throws Exception {
+    try (Crew crew = new Crew();
+        Progress progress = output.narration(this::progress)) {
+      shares.forEach(bodies -> crew.start(() -> send(bodies)));
+      try {
+        crew.join();
+      } catch (JMSException e) {
+        crew.stop();
+        throw e;
+      }
+    }
   }
 
-  private void send(int first, int end) throws JMSException {
+  private String confirmed() {
+    return Plural.of(sent.sum(), "confirmed send");
+  }
+
+  private String progress() {
+    return files == null
+        ? Progress.bar(sent.sum(), count) + String.format(" %,d of %,d sent", sent.sum(), count)
+        : String.format("%,d sent", sent.sum());
+  }
+
+  private void send(Bodies bodies) throws IOException, JMSException {
     ActiveMQConnectionFactory connections = target.connections();
-    try (Connection connection = connect(connections);
+    try (bodies;
+        Connection connection = connect(connections);
         Session session =
             transacted == null
                 ? connection.createSession(false, Session.AUTO_ACKNOWLEDGE)
@@ -114,43 +197,31 @@ public final class SendCommand implements Callable<Integer> {
         MessageProducer producer = session.createProducer(target.destination())) {
       producer.setDeliveryMode(
           nonPersistent ? DeliveryMode.NON_PERSISTENT : DeliveryMode.PERSISTENT);
-      if (transacted == null) {
-        sendEach(session, producer, first, end);
-      } else {
-        sendInTransactions(session, producer, first, end);
+      int unconfirmed = 0;
+      for (Optional<Message> next; (next = bodies.next(session)).isPresent(); ) {
+        producer.send(next.get());
+        unconfirmed++;
+        if (transacted == null || unconfirmed == transacted) {
+          confirm(session, unconfirmed);
+          unconfirmed = 0;
+        }
+      }
+      if (unconfirmed > 0) {
+        confirm(session, unconfirmed);
       }
     }
+  }
+
+  private void confirm(Session session, int messages) throws JMSException {
+    if (transacted != null) {
+      session.commit();
+    }
+    sent.add(messages);
   }
 
   private Connection connect(ActiveMQConnectionFactory connections) throws JMSException {
     Connection connection = connections.createConnection();
     connected = true;
     return connection;
-  }
-
-  private void sendEach(Session session, MessageProducer producer, int first, int end)
-      throws JMSException {
-    for (int number = first; number < end; number++) {
-      producer.send(message(session, number));
-      sent.increment();
-    }
-  }
-
-  private void sendInTransactions(Session session, MessageProducer producer, int first, int end)
-      throws JMSException {
-    for (int from = first; from < end; from += transacted) {
-      int to = Math.min(end, from + transacted);
-      for (int number = from; number < to; number++) {
-        producer.send(message(session, number));
-      }
-      session.commit();
-      sent.add(to - from);
-    }
-  }
-
-  private BytesMessage message(Session session, int number) throws JMSException {
-    BytesMessage message = session.createBytesMessage();
-    message.writeBytes(Payload.of(number, size));
-    return message;
   }
 }
