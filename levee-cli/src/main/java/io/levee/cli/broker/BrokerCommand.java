@@ -1,18 +1,22 @@
 package io.levee.cli.broker;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.levee.cli.broker.StoreBroker.Settings;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Printable;
 import io.levee.cli.option.SizeConverter;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -25,6 +29,10 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Ctrl-C and SIGTERM shut the broker down cleanly.",
+      "With --json, each event (standby, ready) is one line of JSON.",
+      "",
+      "Example:",
+      "  levee broker --directory data --port 61616 --disk-reserve 1.5gb",
       "",
       "Exit status:",
       "  130  stopped by Ctrl-C",
@@ -96,6 +104,8 @@ public final class BrokerCommand implements Callable<Integer> {
       description = "Stop when standard input closes, so the broker exits with its parent.")
   private boolean stopWithStdin;
 
+  @Mixin private Output output;
+
   @Spec private CommandSpec spec;
 
   private final AtomicBoolean stopping = new AtomicBoolean();
@@ -103,8 +113,7 @@ public final class BrokerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     requireSensible();
-    PrintWriter out = spec.commandLine().getOut();
-    Consumer<String> whenLocked = reason -> out.println("levee broker on standby: " + reason);
+    Consumer<String> whenLocked = this::announceStandby;
     StoreBroker broker = new StoreBroker(settings(), noWait ? null : whenLocked);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(broker), "levee-stop"));
     if (stopWithStdin) {
@@ -112,7 +121,7 @@ public final class BrokerCommand implements Callable<Integer> {
     }
     try {
       broker.start();
-      out.printf("levee broker ready on %s, store %s%n", broker.address(), settings().directory());
+      announceReady(String.valueOf(broker.address()));
       broker.awaitStop();
     } catch (IOException e) {
       // Somebody who has lost patience with a start wants to hear no reason.
@@ -124,6 +133,26 @@ public final class BrokerCommand implements Callable<Integer> {
       throw new IOException("The broker stopped unexpectedly. Run with --verbose to see why.");
     }
     return Exit.DONE;
+  }
+
+  private void announceStandby(String reason) {
+    announce(event("standby").put("reason", reason), "levee broker on standby: " + reason);
+  }
+
+  private void announceReady(String address) {
+    announce(
+        event("ready").put("address", address),
+        "levee broker ready on " + address + ", store " + settings().directory());
+  }
+
+  private ObjectNode event(String name) {
+    ObjectNode event = JsonNodeFactory.instance.objectNode();
+    return event.put("event", name).put("directory", settings().directory().toString());
+  }
+
+  /** One line, so that a script can wait for it while the broker keeps running. */
+  private void announce(ObjectNode event, String text) {
+    output.out().println(Printable.of(output.isJson() ? event.toString() : text));
   }
 
   private void requireSensible() throws IOException {

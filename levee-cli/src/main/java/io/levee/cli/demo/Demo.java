@@ -4,14 +4,13 @@ import io.levee.cli.admin.CheckCommand;
 import io.levee.cli.admin.StoreFigures;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.client.Crew;
+import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Progress;
 import io.levee.cli.console.Stopwatch;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,19 +40,19 @@ final class Demo {
   private final DemoPlan plan;
   private final Path directory;
   private final Ledger ledger;
-  private final PrintWriter out;
+  private final Output output;
   private final Progress progress;
   private final Crew producers = new Crew();
   private final Crew consumers = new Crew();
   private volatile boolean drained;
   private BrokerProcess broker;
 
-  Demo(DemoPlan plan, Path directory, PrintWriter out) {
+  Demo(DemoPlan plan, Path directory, Output output) {
     this.plan = plan;
     this.directory = directory;
     this.ledger = new Ledger(plan.messages());
-    this.out = out;
-    this.progress = new Progress(out, Progress.onTerminal(), this::progressText);
+    this.output = output;
+    this.progress = output.narration(this::progressText);
   }
 
   private String progressText() {
@@ -66,11 +65,19 @@ final class Demo {
         ledger.acknowledgedCount());
   }
 
-  /** Runs it; answers whether nothing was lost, duplicated or left faulty. */
-  boolean run() throws Exception {
+  DemoReport run() throws Exception {
     try (progress;
         producers;
         consumers) {
+      progress.println(
+          String.join(
+              ", ",
+              Plural.of(plan.messages(), "persistent message")
+                  + " of "
+                  + Plural.of(plan.sizeBytes(), "byte"),
+              Plural.of(plan.producers(), "producer"),
+              Plural.of(plan.consumers(), "consumer"),
+              Plural.of(plan.kills(), "kill")));
       startBroker(0);
       work();
       broker.stop();
@@ -156,28 +163,17 @@ final class Demo {
     }
   }
 
-  private boolean report() throws Exception {
-    long lost = ledger.lostCount();
-    long duplicated = ledger.duplicatedCount();
-    out.printf(
-        "consumed in commits whose reply was lost: %,d%n", ledger.acknowledgedInDoubtCount());
-    boolean whole = checkStore();
-    out.printf(
-        "sent=%d received=%d lost=%d duplicated=%d%n",
-        ledger.sentCount(), consumedCount(), lost, duplicated);
-    return lost == 0 && duplicated == 0 && whole;
-  }
-
-  private boolean checkStore() throws Exception {
-    StorePlace place = StorePlace.in(directory, out::println);
+  private DemoReport report() throws Exception {
+    StorePlace place = StorePlace.in(directory, output::warn);
     StoreFigures figures = StoreFigures.of(place);
-    List<String> faults = CheckCommand.faults(place);
-    faults.forEach(out::println);
-    out.printf(
-        "store checked: %s, %s left, %,d bytes on disk%n",
-        Plural.of(faults.size(), "fault"),
-        Plural.of(figures.messageCount(), "message"),
+    return new DemoReport(
+        ledger.sentCount(),
+        consumedCount(),
+        ledger.acknowledgedInDoubtCount(),
+        ledger.lostCount(),
+        ledger.duplicatedCount(),
+        CheckCommand.faults(place),
+        figures.messageCount(),
         figures.diskBytes());
-    return faults.isEmpty() && figures.messageCount() == 0;
   }
 }

@@ -1,7 +1,7 @@
 package io.levee.cli.demo;
 
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.Plural;
+import io.levee.cli.console.Output;
 import io.levee.cli.option.BodySizes;
 import io.levee.cli.option.Counts;
 import java.io.IOException;
@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "demo",
@@ -22,7 +21,18 @@ import picocli.CommandLine.Spec;
       "Kills a broker under load, restarts it, and counts lost and duplicated messages.",
       "The last line of output is 'sent=<n> received=<n> lost=<n> duplicated=<n>'."
     },
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Example:",
+      "  levee demo --messages 20000 --kills 3",
+      "",
+      "Exit status:",
+      "  0  no message was lost or duplicated, and the store is intact",
+      "  1  messages were lost or duplicated, or the store is damaged",
+      "  2  invalid command line",
+      "  3  the demo could not run"
+    })
 public final class DemoCommand implements Callable<Integer> {
 
   @Option(
@@ -67,22 +77,15 @@ public final class DemoCommand implements Callable<Integer> {
           "New or empty data directory, kept after the run (default: a temporary directory).")
   private Path directory;
 
-  @Spec private CommandSpec spec;
+  @Mixin private Output output;
 
   @Override
   public Integer call() throws Exception {
     DemoPlan plan = new DemoPlan(messages, size, producers, consumers, kills);
     Path place = directory == null ? Files.createTempDirectory("levee-demo-") : prepare(directory);
-    spec.commandLine()
-        .getOut()
-        .printf(
-            "%s of %s, %s, %s, %s%n",
-            Plural.of(messages, "persistent message"),
-            Plural.of(size, "byte"),
-            Plural.of(producers, "producer"),
-            Plural.of(consumers, "consumer"),
-            Plural.of(kills, "kill"));
-    boolean good = new Demo(plan, place, spec.commandLine().getOut()).run();
+    DemoReport report = new Demo(plan, place, output).run();
+    output.print(report, report::print);
+    boolean good = report.passed();
     if (good && directory == null) {
       delete(place);
     }

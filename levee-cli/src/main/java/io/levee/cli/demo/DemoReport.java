@@ -1,0 +1,35 @@
+package io.levee.cli.demo;
+
+import io.levee.cli.console.Plural;
+import java.io.PrintWriter;
+import java.util.List;
+
+/**
+ * The result of the demo.
+ *
+ * @param receivedInDoubt consumed in commits whose reply was lost; part of {@code received}
+ * @param faults what the final check of the store found
+ */
+record DemoReport(
+    long sent,
+    long received,
+    long receivedInDoubt,
+    long lost,
+    long duplicated,
+    List<String> faults,
+    long messagesLeft,
+    long diskBytes) {
+
+  boolean passed() {
+    return lost == 0 && duplicated == 0 && faults.isEmpty() && messagesLeft == 0;
+  }
+
+  void print(PrintWriter out) {
+    out.printf("consumed in commits whose reply was lost: %,d%n", receivedInDoubt);
+    faults.forEach(out::println);
+    out.printf(
+        "store checked: %s, %s left, %,d bytes on disk%n",
+        Plural.of(faults.size(), "fault"), Plural.of(messagesLeft, "message"), diskBytes);
+    out.printf("sent=%d received=%d lost=%d duplicated=%d%n", sent, received, lost, duplicated);
+  }
+}
