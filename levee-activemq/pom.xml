@@ -16,10 +16,29 @@
   <description>The zip to unpack into an ActiveMQ installation, and its tests.</description>
 
   <dependencies>
-    <!-- What the archive holds: this, and what it brings along. -->
+    <!-- What the archive holds: the adapter with its dependencies, and the command. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-jms-adapter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-cli</artifactId>
+      <version>${project.version}</version>
+      <type>zip</type>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Only in the RocksDB variant. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-rocksdb</artifactId>
+      <scope>runtime</scope>
     </dependency>
 
     <!-- What an installation of ActiveMQ holds: src/test/assembly/activemq.xml puts it in its place. -->
@@ -106,6 +125,50 @@
 
   <build>
     <plugins>
+      <!-- A library that the command no longer uses must not stay behind from an earlier build. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>remove-unpacked-command</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/cli</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>runtime-lib</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>unpack-command</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>levee-cli</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/cli</outputDirectory>
+              <markersDirectory>${project.build.directory}/cli</markersDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
@@ -120,6 +183,21 @@
               <appendAssemblyId>false</appendAssemblyId>
               <descriptors>
                 <descriptor>src/main/assembly/zip.xml</descriptor>
+              </descriptors>
+            </configuration>
+          </execution>
+          <!-- In a directory of its own, so that target/levee-activemq-*.zip names one file. -->
+          <execution>
+            <id>zip-with-rocksdb</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/rocksdb</outputDirectory>
+              <recompressZippedFiles>false</recompressZippedFiles>
+              <descriptors>
+                <descriptor>src/main/assembly/rocksdb.xml</descriptor>
               </descriptors>
             </configuration>
           </execution>
@@ -167,6 +245,7 @@
             <configuration>
               <systemPropertyVariables>
                 <levee.zip>${project.build.directory}/${project.build.finalName}.zip</levee.zip>
+                <levee.cli.zip>${maven.multiModuleProjectDirectory}/levee-cli/target/levee-cli-${project.version}.zip</levee.cli.zip>
                 <levee.installation>${project.build.directory}/activemq</levee.installation>
               </systemPropertyVariables>
             </configuration>

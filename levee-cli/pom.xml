@@ -31,6 +31,12 @@
       <groupId>io.levee</groupId>
       <artifactId>levee-store-leveldb</artifactId>
     </dependency>
+    <!-- For ./levee and the RocksDB variant of the zip. The plain zip leaves it out. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-rocksdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-dtx</artifactId>
@@ -95,6 +101,43 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <configuration>
+          <finalName>${project.artifactId}-${project.version}</finalName>
+        </configuration>
+        <executions>
+          <execution>
+            <id>zip</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <appendAssemblyId>false</appendAssemblyId>
+              <descriptors>
+                <descriptor>src/main/assembly/zip.xml</descriptor>
+              </descriptors>
+            </configuration>
+          </execution>
+          <!-- In a directory of its own, so that target/levee-cli-*.zip names one file. -->
+          <execution>
+            <id>zip-with-rocksdb</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/rocksdb</outputDirectory>
+              <recompressZippedFiles>false</recompressZippedFiles>
+              <descriptors>
+                <descriptor>src/main/assembly/rocksdb.xml</descriptor>
+              </descriptors>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -1,0 +1,79 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- What both variants of the zip hold. The zip of levee-activemq takes its command and manual from here too. -->
+<component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0"
+           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/assembly-component-2.2.0.xsd">
+  <fileSets>
+    <fileSet>
+      <directory>src/main/zip</directory>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <excludes>
+        <exclude>bin/*</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/zip</directory>
+      <outputDirectory />
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+      <lineEnding>unix</lineEnding>
+      <includes>
+        <include>bin/levee</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>src/main/zip</directory>
+      <outputDirectory />
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <lineEnding>dos</lineEnding>
+      <includes>
+        <include>bin/levee.bat</include>
+      </includes>
+    </fileSet>
+    <!-- The operator pages. They link only to each other; ManualTest checks that. -->
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/docs</directory>
+      <outputDirectory>docs</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>backup.md</include>
+        <include>broker-log-topics.md</include>
+        <include>commands.md</include>
+        <include>configure.md</include>
+        <include>export.md</include>
+        <include>inspect.md</include>
+        <include>install.md</include>
+        <include>kahadb-differences.md</include>
+        <include>monitor.md</include>
+        <include>operate.md</include>
+        <include>platforms.md</include>
+        <include>repair.md</include>
+        <include>troubleshoot.md</include>
+      </includes>
+    </fileSet>
+  </fileSets>
+  <files>
+    <file>
+      <source>${maven.multiModuleProjectDirectory}/LICENSE</source>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
+  <dependencySets>
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
+      <useProjectArtifact>true</useProjectArtifact>
+      <scope>runtime</scope>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <excludes>
+        <exclude>io.levee:levee-store-rocksdb</exclude>
+        <exclude>org.rocksdb:rocksdbjni</exclude>
+      </excludes>
+    </dependencySet>
+  </dependencySets>
+</component>
