@@ -4,6 +4,7 @@ import io.levee.store.StoreException.Code;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Does a transaction again for as long as others are faster. */
 final class Attempts {
@@ -18,9 +19,13 @@ final class Attempts {
   }
 
   <T> T transact(Function<StoreTransaction, T> work) {
+    return repeatOnConflict(() -> once(work));
+  }
+
+  static <T> T repeatOnConflict(Supplier<T> transaction) {
     for (int attempt = 1; ; attempt++) {
       try {
-        return once(work);
+        return transaction.get();
       } catch (StoreException e) {
         if (e.code() != Code.CONFLICT || attempt == MOST) {
           throw e;

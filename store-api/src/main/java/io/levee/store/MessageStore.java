@@ -10,7 +10,8 @@ import java.util.function.Function;
 
 /**
  * A durable, transactional message store. Declare a {@link Destination}, write to it in a
- * {@linkplain #begin transaction}, and read it with {@link #browse}.
+ * {@linkplain #begin transaction}, and consume it with a {@link QueueConsumer} or a {@link
+ * #workQueue}.
  *
  * <p>All methods are thread-safe. Reads return committed state, and a message becomes visible only
  * once its commit has reached the requested durability.
@@ -93,6 +94,23 @@ public interface MessageStore extends AutoCloseable {
     return new Attempts(this).transact(work);
   }
 
+  /**
+   * Returns a view of {@code queue} that leases each message to one worker. It declares the
+   * dead-letter channel of {@code options} if that does not exist.
+   *
+   * @throws StoreException {@code UNKNOWN_DESTINATION}, {@code WRONG_KIND} if it is not a queue,
+   *     {@code NAME_TOO_LONG} (channel), {@code READ_ONLY}
+   * @throws UnsupportedOperationException if this implementation has no work queues
+   */
+  default WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no work queues");
+  }
+
+  /** Returns a work queue with the {@linkplain WorkQueueOptions#DEFAULT default} options. */
+  default WorkQueue workQueue(Destination queue) {
+    return workQueue(queue, WorkQueueOptions.DEFAULT);
+  }
+
   /** Returns the operations on distributed (XA) transaction branches. */
   DtxStore dtx();
 
@@ -136,7 +154,7 @@ public interface MessageStore extends AutoCloseable {
   }
 
   /**
-   * Returns a page of a destination's messages in sequence order, without removing them.
+   * Returns a page of a destination's messages in sequence order, without removing or leasing them.
    *
    * @throws StoreException {@code UNKNOWN_DESTINATION}, {@code UNKNOWN_LANE}
    */
@@ -144,6 +162,18 @@ public interface MessageStore extends AutoCloseable {
 
   /** Returns the message at {@code position}, or empty if it no longer exists. */
   Optional<StoredMessage> read(Position position);
+
+  /**
+   * Returns the whole body of a message of this store, whatever its size. Call it before the
+   * message is removed. {@link #openBody} streams a body that should not be held in memory.
+   *
+   * @throws StoreException {@code MESSAGE_GONE} if the body has to be read from the store and the
+   *     message is no longer at its position; {@code MESSAGE_TOO_LARGE} if the body exceeds the
+   *     size of an array, about 2 GiB
+   */
+  default Bytes readBody(StoredMessage message) {
+    return message.body().orElseGet(() -> Bodies.read(this, message));
+  }
 
   /**
    * Reads one chunk of a message's payload.

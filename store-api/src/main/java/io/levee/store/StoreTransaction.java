@@ -82,6 +82,24 @@ public interface StoreTransaction {
   void consume(Position position);
 
   /**
+   * Permanently removes a message received from a {@link WorkQueue}. The commit, or the prepare of
+   * an XA branch, fails with {@code DELIVERY_LAPSED} unless the delivery is still valid, so the
+   * effects of this transaction happen exactly once. Acknowledging the same delivery again in one
+   * transaction adds no operation.
+   *
+   * <p>A later {@link #move}, {@link #deadLetter}, {@link #restore} or {@link #consume} of the same
+   * message in this transaction replaces the removal, and the delivery is still checked.
+   *
+   * <p>A rollback counts as a failed attempt: the lease then expires after the backoff. A prepared
+   * branch holds the message until its outcome, regardless of the lease.
+   *
+   * @throws UnsupportedOperationException if this implementation has no work queues
+   */
+  default void acknowledge(QueueDelivery delivery) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no work queues");
+  }
+
+  /**
    * Moves a message to the end of another destination, into lane 0 if the target lacks the
    * message's lane. It keeps its expiry and redelivery count, and its identity unless the target
    * already holds a message with that identity. A missing message is handled as in {@link

@@ -7,8 +7,8 @@ import java.util.Optional;
  *
  * @param position where it lies
  * @param header its header
- * @param body the payload when it is small enough to lie with the header; otherwise empty, and read
- *     with {@link MessageStore#openBody} or {@link MessageStore#readChunk}
+ * @param body the payload if it is within the store's inline limit, and otherwise empty. Use {@link
+ *     MessageStore#readBody} to read a body of any size
  * @param bodySize how many bytes the payload has, wherever it lies
  * @param identity the producer's name for it, if it has one
  * @param expiresAtMillis when it expires, in milliseconds since the epoch; 0 for never

@@ -3,6 +3,7 @@ package io.levee.store.topic;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import io.levee.store.worker.ConsumerLog;
 
 /** Works off the messages of a group, one at a time on each thread of its {@link TopicConsumer}. */
 @FunctionalInterface
@@ -24,30 +25,52 @@ public interface DeliveryHandler {
 
   /**
    * Is told that {@link #handle} threw, or that its commit was refused, and answers what becomes of
-   * the message. Unless it says otherwise the group hands it out again, and in the end gives up on
-   * it, as its options say. What this throws ends the consumer.
+   * the message. By default it logs {@code cause}, and the group redelivers the message until its
+   * delivery limit. What this throws ends the consumer.
    *
    * @param cause what it was; around a throwable that is no such exception there is one
    */
   default Settlement failed(Delivery delivery, RuntimeException cause) {
+    ConsumerLog.warn(
+        "Delivery %d of message %d of topic %s to group %s failed: %s"
+            .formatted(
+                delivery.deliveries(),
+                delivery.position(),
+                delivery.topic(),
+                delivery.group(),
+                cause),
+        cause);
     return Settlement.RETRY;
   }
 
   /**
    * Is told that a message cannot be read. It stays with the group, which hands it out again after
    * its deadline, and in the end gives up on it, as its options say. The others go on; but where
-   * the group has no more in flight than such messages, the consumer {@linkplain #ended ends}.
+   * the group has no more in flight than such messages, the consumer {@linkplain #ended ends}. By
+   * default it logs {@code damage}.
    */
-  default void unreadable(StoreException damage) {}
-
-  /** Is told how many messages the topic did not hold any more when it was their turn. */
-  default void lapsed(long messages) {}
+  default void unreadable(StoreException damage) {
+    ConsumerLog.warn(
+        "A topic consumer skipped an unreadable message. " + damage.getMessage(), damage);
+  }
 
   /**
-   * Nothing more will come, and nothing is being handled.
+   * Is told how many messages the topic did not hold any more when it was their turn. By default it
+   * logs the number.
+   */
+  default void lapsed(long messages) {
+    ConsumerLog.warn(
+        "A topic consumer missed %d messages that retention had already removed."
+            .formatted(messages));
+  }
+
+  /**
+   * Nothing more will come, and nothing is being handled. By default it logs {@code reason}.
    *
    * @param reason what {@link #failed} threw, or why there are no more messages, such as a {@link
    *     StoreException} with {@code STORE_CLOSED} or {@code NOT_A_GROUP}
    */
-  default void ended(Throwable reason) {}
+  default void ended(Throwable reason) {
+    ConsumerLog.stopped("A topic consumer", reason);
+  }
 }

@@ -32,6 +32,8 @@ final class ListenerTail implements TopicSubscription, Runnable {
     } catch (Throwable e) { // a listener in another language may throw anything
       if (!closed) {
         listener.ended(e);
+      } else {
+        TailCursor.logAfterClose(e);
       }
     }
   }

@@ -52,6 +52,8 @@ final class PublisherTail implements Flow.Subscription, Runnable {
     } catch (Throwable e) { // a subscriber in another language may throw anything
       if (!isCancelled()) {
         subscriber.onError(e);
+      } else {
+        TailCursor.logAfterClose(e);
       }
     }
   }

@@ -4,7 +4,9 @@ import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
- * What becomes of a message that a group has handed out.
+ * What a handler wants done with a message of a consumer group or of a {@link
+ * io.levee.store.WorkQueue}. For a work queue, {@link #RETRY} and {@link #REJECT} mean its {@code
+ * retry} and {@code reject}.
  *
  * @param kind what happens to it
  * @param delayMillis when a message that is given back is handed out again, 0 or more; empty for

@@ -3,6 +3,7 @@ package io.levee.store.topic;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.topic.Seek.From;
+import io.levee.store.worker.ConsumerLog;
 import java.util.List;
 
 /** Follows the end of a topic, page after page. Used by one thread, and closed by any. */
@@ -104,6 +105,16 @@ final class TailCursor {
     closed = true;
     if (waiting != null) {
       waiting.interrupt();
+    }
+  }
+
+  /** Logs a failure that came too late for its subscriber, unless closing has caused it. */
+  static void logAfterClose(Throwable failure) {
+    boolean closing =
+        failure instanceof StoreException e
+            && (e.code() == Code.INTERRUPTED || e.code() == Code.STORE_CLOSED);
+    if (!closing) {
+      ConsumerLog.warn("A topic subscription failed while it was closing: " + failure, failure);
     }
   }
 

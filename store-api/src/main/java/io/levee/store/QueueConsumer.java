@@ -1,0 +1,74 @@
+package io.levee.store;
+
+/**
+ * Runs a handler for the messages of a queue on its own daemon threads. Each message comes with the
+ * transaction that acknowledges it, so what the handler writes there happens exactly once.
+ *
+ * <pre>{@code
+ * QueueConsumer consumer = QueueConsumer.start(store, orders, 4, (order, tx) -> {
+ *   tx.enqueue(invoices, Message.of(Bytes.EMPTY, order.readBody()));
+ *   return Settlement.ACKNOWLEDGE;
+ * });
+ * }</pre>
+ *
+ * <p>A temporary refusal by the store, such as a full disk, is retried and does not count as a
+ * failed attempt. Thread-safe. {@link io.levee.store.topic.TopicConsumer} does the same for log
+ * topics.
+ */
+public final class QueueConsumer implements AutoCloseable {
+
+  private final QueueWorkers workers;
+
+  private QueueConsumer(QueueWorkers workers) {
+    this.workers = workers;
+  }
+
+  /**
+   * Starts consuming {@code queue} with the {@linkplain WorkQueueOptions#DEFAULT default} options.
+   *
+   * @throws StoreException as {@link MessageStore#workQueue(Destination)}
+   */
+  public static QueueConsumer start(
+      MessageStore store, Destination queue, int workers, QueueHandler handler) {
+    return start(store, store.workQueue(queue), workers, handler);
+  }
+
+  /**
+   * Starts consuming {@code queue}.
+   *
+   * @param queue a work queue of {@code store}
+   * @param workers how many messages are handled at once, at least 1
+   */
+  public static QueueConsumer start(
+      MessageStore store, WorkQueue queue, int workers, QueueHandler handler) {
+    QueueWorkers pool = new QueueWorkers(store, queue, workers, handler);
+    pool.start();
+    return new QueueConsumer(pool);
+  }
+
+  /**
+   * Returns whether the consumer has neither been closed nor {@linkplain QueueHandler#ended ended}.
+   */
+  public boolean isRunning() {
+    return workers.isRunning();
+  }
+
+  /**
+   * Handles messages until none is available, and then closes the consumer. Messages that are
+   * waiting for a retry stay in the queue. A temporary refusal by the store {@linkplain
+   * QueueHandler#ended ends} the consumer instead of being retried.
+   */
+  public void drain() {
+    workers.drain();
+  }
+
+  /**
+   * Stops receiving and waits for running handlers, without interrupting them. It does not wait if
+   * a handler calls it, or once the calling thread is interrupted. Must not be called on the
+   * committing thread (see {@link StoreTransaction#beforeVisible}).
+   */
+  @Override
+  public void close() {
+    workers.close();
+  }
+}

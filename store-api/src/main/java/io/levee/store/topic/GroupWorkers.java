@@ -1,0 +1,131 @@
+package io.levee.store.topic;
+
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Category;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction;
+import io.levee.store.worker.ConsumerLog;
+import io.levee.store.worker.WorkerPool;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** The workers of a {@link TopicConsumer}. */
+final class GroupWorkers extends WorkerPool<Delivery> {
+
+  /** A poll commits and is not interrupted, so a worker checks this often whether to stop. */
+  private static final long WAIT_MILLIS = 100;
+
+  private final MessageStore store;
+  private final ConsumerGroup group;
+  private final DeliveryHandler handler;
+  private final AtomicInteger unreadable = new AtomicInteger(); // in a row
+
+  GroupWorkers(MessageStore store, ConsumerGroup group, int workers, DeliveryHandler handler) {
+    super(Objects.requireNonNull(group, "group").name(), workers);
+    this.store = Objects.requireNonNull(store, "store");
+    this.group = group;
+    this.handler = Objects.requireNonNull(handler, "handler");
+  }
+
+  /** Polls one message at a time, so that none waits behind a slow one. */
+  @Override
+  protected boolean processNext(boolean draining) {
+    Deliveries next;
+    try {
+      next = retrying(() -> group.poll(1, draining ? 0 : WAIT_MILLIS));
+    } catch (StoreException e) {
+      skipUnreadable(e);
+      return true;
+    }
+    if (!next.messages().isEmpty() || (unreadable.get() > 0 && hasRoom())) {
+      unreadable.set(0);
+    }
+    if (next.lapsed() > 0) {
+      handler.lapsed(next.lapsed());
+    }
+    next.messages().forEach(this::process);
+    return next.lapsed() > 0 || !next.messages().isEmpty();
+  }
+
+  private boolean hasRoom() {
+    GroupInfo now = group.info();
+    return now.inFlight() < now.options().maxInFlight();
+  }
+
+  /** Unreadable messages stop the consumer only when they fill the group's in-flight limit. */
+  private void skipUnreadable(StoreException damage) {
+    if (damage.code() != Code.CORRUPT
+        || unreadable.incrementAndGet() >= group.info().options().maxInFlight()) {
+      throw damage;
+    }
+    handler.unreadable(damage);
+  }
+
+  @Override
+  protected void transact(Consumer<StoreTransaction> work) {
+    store.transact(
+        transaction -> {
+          work.accept(transaction);
+          return null;
+        });
+  }
+
+  @Override
+  protected void acknowledge(Delivery delivery, StoreTransaction transaction) {
+    transaction.acknowledge(delivery);
+  }
+
+  @Override
+  protected Settlement handle(Delivery delivery, StoreTransaction transaction) {
+    return handler.handle(delivery, transaction);
+  }
+
+  @Override
+  protected void fail(Delivery delivery, RuntimeException cause) {
+    settle(delivery, handler.failed(delivery, cause));
+  }
+
+  /** A message that the dead-letter topic refuses stays in the group and is retried. */
+  @Override
+  protected void settle(Delivery delivery, Settlement settlement) {
+    Settlement effective =
+        settlement.kind() == Settlement.Kind.RETRY && isOverLimit(delivery)
+            ? Settlement.retryAfterMillis(group.info().options().ackDeadlineMillis())
+            : settlement;
+    try {
+      retrying(() -> effective.settle(group, delivery));
+    } catch (StoreException e) {
+      if (settlement.kind() != Settlement.Kind.REJECT || e.category() != Category.REFUSED) {
+        throw e;
+      }
+      ConsumerLog.warn(
+          "Group %s cannot dead-letter message %d of topic %s and will redeliver it. %s"
+              .formatted(group.name(), delivery.position(), delivery.topic(), e.getMessage()));
+      settle(delivery, Settlement.RETRY);
+    }
+  }
+
+  /** Whether the group should have given up on the message, but could not. */
+  private boolean isOverLimit(Delivery delivery) {
+    int limit = group.info().options().maxDeliveries();
+    return limit > 0 && delivery.deliveries() > limit;
+  }
+
+  @Override
+  protected void extend(Delivery delivery) {
+    long deadline = group.info().options().ackDeadlineMillis();
+    group.extend(delivery, deadline + Math.min(PAUSE_MILLIS, Long.MAX_VALUE - deadline));
+  }
+
+  @Override
+  protected void giveBack(Delivery delivery, Throwable cause) {
+    group.retry(delivery, 0);
+  }
+
+  @Override
+  protected void ended(Throwable reason) {
+    handler.ended(reason);
+  }
+}
