@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
@@ -96,6 +97,14 @@ public sealed interface Intent {
     }
   }
 
+  /**
+   * Refuse the transaction unless a work queue's lease is valid and its message exists.
+   *
+   * @param removes false if a later operation of the transaction moves or removes the message
+   */
+  record AcknowledgeLease(Position position, BooleanSupplier valid, boolean removes)
+      implements Intent {}
+
   /** Move a message to another destination. */
   record Move(Position position, Destination target) implements Intent {
     @Override
@@ -120,8 +129,12 @@ public sealed interface Intent {
     }
   }
 
-  /** Count a failed delivery. */
-  record RecordRedelivery(Position position) implements Intent {}
+  /** Count a failed delivery, unless the count has reached {@code limit}. */
+  record RecordRedelivery(Position position, int limit) implements Intent {
+    public RecordRedelivery(Position position) {
+      this(position, Integer.MAX_VALUE);
+    }
+  }
 
   /** Replace the header of a message. */
   record UpdateHeader(Position position, Bytes header) implements Intent {
@@ -302,6 +315,12 @@ public sealed interface Intent {
 
     /** Messages whose turn it was, and that the topic does not hold any more. */
     void lapsed(long messages);
+
+    /** A message that has reached the group's delivery limit, and is removed from the group. */
+    void givenUp(long position, int deliveries);
+
+    /** A message at the delivery limit that stays, because the dead-letter topic refuses it. */
+    void notGivenUp(long position, String refusal);
   }
 
   /** What becomes of a message that was handed out. */

@@ -5,6 +5,7 @@ import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.plan.PendingView;
 import io.levee.leveldb.visible.Visible;
 import io.levee.store.Receipt;
+import io.levee.store.worker.ConsumerLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ final class CommitPublisher {
     visible.publish(touched, durable);
     // After publishing, so that an observer can read the keys it is notified of.
     writtenKeys.forEach(observer);
+    visible.listener().ifPresent(queues -> writtenKeys.forEach(queues::keyWritten));
     writtenKeys.clear();
     measure(planned);
     answers.forEach(Runnable::run);
@@ -65,6 +67,8 @@ final class CommitPublisher {
       IllegalStateException wrapped =
           new IllegalStateException(
               "beforeVisible threw; the transaction is committed: " + receipt, e);
+      // The caller of an asynchronous commit may never look at its future.
+      ConsumerLog.warn("A beforeVisible action threw " + e + ". The transaction is committed.", e);
       return () -> answer.completeExceptionally(wrapped);
     }
   }

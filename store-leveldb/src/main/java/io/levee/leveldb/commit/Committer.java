@@ -7,6 +7,7 @@ import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.plan.PendingView;
+import io.levee.leveldb.visible.QueueListener;
 import io.levee.leveldb.visible.Visible;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
@@ -41,6 +42,7 @@ public final class Committer implements Runnable {
 
   private final InstantSource clock;
   private final boolean readOnly;
+  private final Visible visible;
   private final CommitQueue queue;
   private final DueMessages dueMessages;
   private final FlushPolicy flushing;
@@ -63,6 +65,7 @@ public final class Committer implements Runnable {
     WrittenKeys writtenKeys = new WrittenKeys();
     this.clock = settings.clock();
     this.readOnly = readOnly;
+    this.visible = visible;
     this.queue = new CommitQueue(measures.queueFull());
     this.dueMessages = new DueMessages(engine, image);
     this.flushing = new FlushPolicy(settings.flushCommits(), settings.flushIntervalMillis());
@@ -116,6 +119,7 @@ public final class Committer implements Runnable {
   /** Refuses what comes from now on, answers what waits, and returns when that is done. */
   public void stop() {
     queue.end(closed());
+    visible.listener().ifPresent(QueueListener::storeStopped);
     boolean interrupted = false;
     while (thread.isAlive() && !isCurrentThread()) {
       try {
@@ -273,6 +277,7 @@ public final class Committer implements Runnable {
       boolean takenOver = cause.code() == Code.TAKEN_OVER;
       failure = takenOver ? cause : failed(cause); // before all that may fail as well
       queue.end(failure);
+      visible.listener().ifPresent(QueueListener::storeStopped);
       log.error("The store has stopped: {}{}", cause.getMessage(), takenOver ? "" : AGAIN, cause);
     }
   }

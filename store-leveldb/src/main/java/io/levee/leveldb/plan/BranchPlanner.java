@@ -127,6 +127,8 @@ final class BranchPlanner {
       if (!hold(Kind.ACKNOWLEDGE, acknowledge.position(), Optional.empty(), "")) {
         QueuePlanner.requireOptional(acknowledge);
       }
+    } else if (intent instanceof Intent.AcknowledgeLease leased) {
+      acknowledge(leased);
     } else if (intent instanceof Intent.Move move) {
       DestinationImage target = QueuePlanner.target(move, draft);
       hold(Kind.MOVE, move.position(), Optional.of(target), "");
@@ -145,6 +147,16 @@ final class BranchPlanner {
       commitBytes += 256 + 2 * intent.weightBytes();
     }
     ordinal++;
+  }
+
+  private void acknowledge(Intent.AcknowledgeLease intent) {
+    QueuePlanner.requireLeased(intent, draft);
+    if (taken.contains(intent.position())) {
+      throw QueuePlanner.lapsed(intent);
+    }
+    if (intent.removes()) {
+      hold(Kind.ACKNOWLEDGE, intent.position(), Optional.empty(), "");
+    }
   }
 
   private static StoreException notInBranch(Intent intent) {

@@ -49,6 +49,8 @@ public final class Planner {
       PollPlanner.poll(poll, draft);
     } else if (intent instanceof Intent.SettleDeliveries settle) {
       GroupPlanner.settle(settle, draft);
+    } else if (intent instanceof Intent.AcknowledgeLease leased) {
+      QueuePlanner.acknowledge(leased, draft);
     } else {
       planSeldom(intent, draft);
     }

@@ -101,6 +101,7 @@ final class PollPlanner {
     } else if (usedUp && isGivenUp(position, deliveries)) {
       land(position);
       givenUp++;
+      intent.handedOut().givenUp(position, deliveries);
     } else {
       room.take(position);
       handOut(position, deliveries + 1);
@@ -117,6 +118,7 @@ final class PollPlanner {
       if (e.category() != Category.REFUSED) {
         throw e;
       }
+      intent.handedOut().notGivenUp(position, e.getMessage());
       return false;
     }
   }

@@ -124,6 +124,33 @@ final class QueuePlanner {
     draft.outcome(Status.APPLIED, position);
   }
 
+  static void acknowledge(Intent.AcknowledgeLease intent, Draft draft) {
+    EntryOutline outline = requireLeased(intent, draft);
+    if (intent.removes()) {
+      remove(intent.position(), outline, false, draft);
+    }
+    draft.outcome(Status.APPLIED, intent.position());
+  }
+
+  static EntryOutline requireLeased(Intent.AcknowledgeLease intent, Draft draft) {
+    Optional<EntryOutline> outline =
+        intent.valid().getAsBoolean() ? draft.outline(intent.position()) : Optional.empty();
+    if (outline.isEmpty()) {
+      throw lapsed(intent);
+    }
+    draft.requireFree(intent.position());
+    return outline.get();
+  }
+
+  static StoreException lapsed(Intent.AcknowledgeLease intent) {
+    return new StoreException(
+        Code.DELIVERY_LAPSED,
+        ("Cannot acknowledge the message at %s: another worker took over its expired lease, or"
+                + " it was already settled or removed. The transaction was not applied. If the"
+                + " work takes longer than the lease, extend the lease.")
+            .formatted(intent.position()));
+  }
+
   /** Refuses to go on without a message that another has taken. */
   static void requireOptional(Intent.Acknowledge intent) {
     if (intent.required()) {
@@ -211,7 +238,9 @@ final class QueuePlanner {
     }
     draft.requireFree(position);
     int before = draft.redeliveries(position);
-    draft.add(new RedeliveryCounted(position, before + 1, before == 0));
+    if (before < intent.limit()) {
+      draft.add(new RedeliveryCounted(position, before + 1, before == 0));
+    }
     draft.outcome(Status.APPLIED, position);
   }
 

@@ -10,6 +10,7 @@ import io.levee.store.topic.Deliveries;
 import io.levee.store.topic.Delivery;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicPage;
+import io.levee.store.worker.ConsumerLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -22,6 +23,7 @@ final class HandedOut implements Intent.PollListener {
   private final String topic;
   private final String group;
   private final TreeMap<Long, Handed> messages = new TreeMap<>();
+  private final List<String> warnings = new ArrayList<>(0);
   private long lapsed;
 
   HandedOut(String topic, String group) {
@@ -37,6 +39,25 @@ final class HandedOut implements Intent.PollListener {
   @Override
   public void lapsed(long count) {
     lapsed = count;
+  }
+
+  @Override
+  public void givenUp(long position, int deliveries) {
+    warnings.add(
+        "Group %s gave up on message %d of topic %s after %d deliveries."
+            .formatted(group, position, topic, deliveries));
+  }
+
+  @Override
+  public void notGivenUp(long position, String refusal) {
+    warnings.add(
+        "Group %s cannot dead-letter message %d of topic %s and redelivers it. %s"
+            .formatted(group, position, topic, refusal));
+  }
+
+  /** Called after the commit, so that the writer does not wait for the log. */
+  void logWarnings() {
+    warnings.forEach(ConsumerLog::warn);
   }
 
   /**

@@ -14,6 +14,7 @@ import io.levee.store.topic.Delivery;
 import io.levee.store.topic.GroupInfo;
 import io.levee.store.topic.GroupOptions;
 import io.levee.store.topic.Seek;
+import io.levee.store.worker.ConsumerLog;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -128,6 +129,7 @@ public final class StoredGroup implements ConsumerGroup {
               return new Intent.Poll(view.id(), name, limit, first, lapsed, handedOut);
             });
     access.executeThroughInterrupts(List.of(poll), CommitDurability.BUFFERED);
+    handedOut.logWarnings();
     return topics.reading(topic, view -> handedOut.read(require(poll, view), topics.pages()));
   }
 
@@ -187,7 +189,13 @@ public final class StoredGroup implements ConsumerGroup {
 
   @Override
   public boolean reject(Delivery delivery) {
-    return settle(delivery, Settling.REJECT, 0);
+    boolean rejected = settle(delivery, Settling.REJECT, 0);
+    if (rejected) {
+      ConsumerLog.warn(
+          "Group %s gave up on message %d of topic %s: it was rejected."
+              .formatted(delivery.group(), delivery.position(), delivery.topic()));
+    }
+    return rejected;
   }
 
   private boolean settle(Delivery delivery, Settling how, long delayMillis) {

@@ -4,6 +4,7 @@ import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Settling;
 import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.commit.Commit;
+import io.levee.leveldb.lease.Lease;
 import io.levee.leveldb.topic.PendingAppend;
 import io.levee.leveldb.topic.StoredGroup;
 import io.levee.leveldb.topic.StoredTopics;
@@ -14,6 +15,7 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
+import io.levee.store.QueueDelivery;
 import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -26,8 +28,10 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicPage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -53,6 +57,7 @@ public final class BufferedTransaction implements StoreTransaction {
   private final List<PendingAppend> appends = new ArrayList<>(0);
   private final Set<Acknowledged> acknowledged = new HashSet<>(0);
   private final List<Consumer<Receipt>> beforeVisible = new ArrayList<>();
+  private Map<Lease, Integer> leases = Map.of(); // with the index of each acknowledgement
   private long bytes;
   private boolean usesReserve;
   private boolean ended;
@@ -84,11 +89,36 @@ public final class BufferedTransaction implements StoreTransaction {
   @Override
   public void consume(Position position) {
     add(new Intent.Acknowledge(nonNull(position), true));
+    replaceRemoval(position);
+  }
+
+  @Override
+  public void acknowledge(QueueDelivery delivery) {
+    requireOpen();
+    Lease lease = Lease.of(delivery);
+    if (!leases.containsKey(lease)) {
+      add(lease.acknowledgement(access));
+      if (leases.isEmpty()) {
+        leases = new HashMap<>();
+      }
+      leases.put(lease, intents.size() - 1);
+    }
+  }
+
+  /** A handler's message is acknowledged first. Moving it afterwards must not find it gone. */
+  private void replaceRemoval(Position position) {
+    leases.forEach(
+        (lease, index) -> {
+          if (lease.position().equals(position)) {
+            intents.set(index, lease.check(access));
+          }
+        });
   }
 
   @Override
   public void move(Position position, Destination target) {
     add(new Intent.Move(nonNull(position), nonNull(target)));
+    replaceRemoval(position);
   }
 
   @Override
@@ -101,11 +131,13 @@ public final class BufferedTransaction implements StoreTransaction {
               + reason.length());
     }
     add(new Intent.DeadLetter(nonNull(position), nonNull(channel), nonNull(reason)));
+    replaceRemoval(position);
   }
 
   @Override
   public void restore(Position position, Optional<Destination> target) {
     add(new Intent.Restore(nonNull(position), nonNull(target)));
+    replaceRemoval(position);
   }
 
   @Override
@@ -285,11 +317,15 @@ public final class BufferedTransaction implements StoreTransaction {
     }
     requireOpen();
     ended = true;
+    leases.keySet().forEach(Lease::preparing);
     return everything();
   }
 
   @Override
   public void rollback() {
+    if (!ended) {
+      leases.keySet().forEach(Lease::rollBack);
+    }
     ended = true;
     intents.clear();
   }

@@ -105,6 +105,16 @@ public final class Visible {
   private final VisibleTopics topics = new VisibleTopics(other -> find(other).isPresent());
   private final AtomicLong branchesInDoubt = new AtomicLong();
   private final Traffic traffic = new Traffic();
+  private volatile Optional<QueueListener> listener = Optional.empty();
+
+  /** Sets the one listener. It is told of every batch that is written after this call. */
+  public void listen(QueueListener queues) {
+    listener = Optional.of(queues);
+  }
+
+  public Optional<QueueListener> listener() {
+    return listener;
+  }
 
   /** Shows readers what was read from disk; messages are counted as traffic from here on. */
   public void open(Image.Touched everything) {
@@ -157,11 +167,16 @@ public final class Visible {
     if (before == null) {
       return;
     }
-    before.heldInPlace().forEach(held -> holds.remove(held.position(), held.bytes()));
+    before.heldInPlace().forEach(held -> release(held.position(), held.bytes()));
     if (branch.isEmpty()) {
       branches.remove(number);
       branchesById.remove(before.record().id(), before);
     }
+  }
+
+  private void release(Position position, long bytes) {
+    holds.remove(position, bytes);
+    listener.ifPresent(queues -> queues.holdReleased(position));
   }
 
   private static int inDoubt(Optional<BranchImage> branch) {
@@ -189,6 +204,7 @@ public final class Visible {
     } else {
       waitingForErasing.remove(view.id());
     }
+    listener.ifPresent(queues -> queues.destinationChanged(view));
   }
 
   private NavigableMap<Bytes, SubscriptionView> ofTopic(int topicId) {

@@ -1,0 +1,172 @@
+package io.levee.leveldb.lease;
+
+import io.levee.leveldb.key.CountersRecord;
+import io.levee.leveldb.read.MessageReader;
+import io.levee.leveldb.visible.Visible.DestinationView;
+import io.levee.store.Page;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
+import io.levee.store.StoredMessage;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Decides which message of a queue is dispatched next. Each lane is scanned once, a page at a time.
+ * A scanned message has a slot until it leaves the queue, so the cost of a dispatch depends neither
+ * on the backlog nor on the number of consumed messages. Not thread-safe.
+ */
+final class DispatchIndex {
+
+  private static final int PAGE_MESSAGES = 128;
+  private static final long PAGE_BYTES = 256 << 10;
+
+  /** A scanned message. It is either ready, or scheduled, or suspended and in neither set. */
+  static final class Slot {
+    final Position position;
+    Lease lease; // null unless it is leased
+    private StoredMessage prefetched; // null once it was dispatched or changed
+    private long dueAtMillis;
+
+    private Slot(Position position) {
+      this.position = position;
+    }
+
+    long dueAtMillis() {
+      return dueAtMillis;
+    }
+  }
+
+  private static final Comparator<Slot> BY_POSITION = (a, b) -> a.position.compareTo(b.position);
+
+  private final MessageReader messages;
+  private final long[] scannedThrough;
+  private final NavigableMap<Position, Slot> slots = new TreeMap<>();
+  private final NavigableSet<Slot> ready = new TreeSet<>(BY_POSITION);
+  private final NavigableSet<Slot> scheduled =
+      new TreeSet<>(Comparator.comparingLong(Slot::dueAtMillis).thenComparing(BY_POSITION));
+
+  DispatchIndex(MessageReader messages, int lanes) {
+    this.messages = messages;
+    this.scannedThrough = new long[lanes];
+  }
+
+  /** Returns the first slot in priority order that is due, or null. */
+  Slot first(DestinationView queue, long nowMillis) {
+    while (nextDueAtMillis() <= nowMillis) {
+      ready.add(scheduled.pollFirst());
+    }
+    for (int lane = 0; lane < scannedThrough.length; lane++) {
+      while (!isReady(lane) && hasUnscanned(queue, lane)) {
+        scan(queue, lane);
+      }
+      if (isReady(lane)) {
+        return ready.first();
+      }
+    }
+    return null;
+  }
+
+  private boolean isReady(int lane) {
+    return !ready.isEmpty() && ready.first().position.lane() == lane;
+  }
+
+  private boolean hasUnscanned(DestinationView queue, int lane) {
+    CountersRecord.Lane counters = queue.counters().lanes().get(lane);
+    return counters.count() > 0 && counters.tail() > scannedThrough[lane];
+  }
+
+  /** A page skips what a branch holds. {@link #rescan} adds it if the branch rolls back. */
+  private void scan(DestinationView queue, int lane) {
+    Page<StoredMessage> page =
+        messages.page(
+            queue, new PageRequest(lane, scannedThrough[lane], PAGE_MESSAGES, PAGE_BYTES));
+    for (StoredMessage message : page.items()) {
+      add(message.position()).prefetched = message;
+      scannedThrough[lane] = message.position().sequence();
+    }
+    if (!page.more()) {
+      scannedThrough[lane] = queue.counters().lanes().get(lane).tail();
+    }
+  }
+
+  private Slot add(Position position) {
+    Slot slot = new Slot(position);
+    slots.put(position, slot);
+    ready.add(slot);
+    return slot;
+  }
+
+  /** Adds a slot for a message without one that the scan has passed. */
+  void rescan(Position position) {
+    if (position.sequence() <= scannedThrough[position.lane()]) {
+      add(position);
+    }
+  }
+
+  /** Whether {@link #first} may find something, leaving aside scheduled slots. */
+  boolean hasCandidates(DestinationView queue) {
+    boolean any = !ready.isEmpty();
+    for (int lane = 0; lane < scannedThrough.length && !any; lane++) {
+      any = hasUnscanned(queue, lane);
+    }
+    return any;
+  }
+
+  long nextDueAtMillis() {
+    return scheduled.isEmpty() ? Long.MAX_VALUE : scheduled.first().dueAtMillis;
+  }
+
+  /** Returns the slot at {@code position}, or null. */
+  Slot find(Position position) {
+    return slots.get(position);
+  }
+
+  /** Returns the slot's message, or empty if it is gone. */
+  Optional<StoredMessage> read(Slot slot) {
+    StoredMessage prefetched = slot.prefetched;
+    slot.prefetched = null;
+    return prefetched != null ? Optional.of(prefetched) : messages.read(slot.position);
+  }
+
+  void invalidate(Slot slot) {
+    slot.prefetched = null;
+  }
+
+  void schedule(Slot slot, long dueAtMillis) {
+    suspend(slot);
+    slot.dueAtMillis = dueAtMillis;
+    scheduled.add(slot);
+  }
+
+  void suspend(Slot slot) {
+    if (!ready.remove(slot)) {
+      scheduled.remove(slot);
+    }
+  }
+
+  void remove(Slot slot) {
+    suspend(slot);
+    slots.remove(slot.position);
+    if (slot.lease != null) {
+      slot.lease.setValid(false);
+    }
+  }
+
+  /** Removes the slots below the low watermarks, where a purge leaves messages to be erased. */
+  void trim(DestinationView queue) {
+    for (int lane = 0; lane < scannedThrough.length; lane++) {
+      long low = queue.counters().lanes().get(lane).low();
+      Position head = new Position(queue.id(), lane, 1);
+      Map.Entry<Position, Slot> first = slots.ceilingEntry(head);
+      while (first != null && first.getKey().lane() == lane && first.getKey().sequence() < low) {
+        remove(first.getValue());
+        first = slots.ceilingEntry(head);
+      }
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.levee.leveldb.lease;
+
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.commit.Access;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.QueueDelivery;
+import io.levee.store.StoredMessage;
+import io.levee.store.WorkQueueOptions;
+import java.util.Objects;
+import java.util.OptionalLong;
+
+/**
+ * One delivery of a message. It is valid until its {@link LeaseTable} revokes it, which a takeover
+ * does before it commits anything. The writer checks that when it plans an acknowledgement.
+ */
+public final class Lease implements QueueDelivery {
+
+  private final StoredWorkQueue source;
+  private final LeaseTable table;
+  private final StoredMessage message;
+  private volatile boolean valid = true;
+  private volatile boolean prepared;
+  private volatile boolean rolledBack;
+
+  Lease(StoredWorkQueue source, LeaseTable table, StoredMessage message) {
+    this.source = source;
+    this.table = table;
+    this.message = message;
+  }
+
+  /** Returns the lease behind {@code delivery}. */
+  public static Lease of(QueueDelivery delivery) {
+    if (Objects.requireNonNull(delivery, "delivery") instanceof Lease lease) {
+      return lease;
+    }
+    throw new IllegalArgumentException("The delivery does not come from this store: " + delivery);
+  }
+
+  @Override
+  public Destination queue() {
+    return source.destination();
+  }
+
+  @Override
+  public StoredMessage message() {
+    return message;
+  }
+
+  @Override
+  public Bytes readBody() {
+    return source.store().readBody(message);
+  }
+
+  /** Returns the acknowledgement for a transaction of the store behind {@code access}. */
+  public Intent.AcknowledgeLease acknowledgement(Access access) {
+    return new Intent.AcknowledgeLease(position(), () -> isValidIn(access), true);
+  }
+
+  /** Like {@link #acknowledgement}, but leaves the message to a later operation. */
+  public Intent.AcknowledgeLease check(Access access) {
+    return new Intent.AcknowledgeLease(position(), () -> isValidIn(access), false);
+  }
+
+  /** Notes that an XA branch with the acknowledgement is being prepared. */
+  public void preparing() {
+    prepared = true;
+  }
+
+  /** Notes that a transaction with the acknowledgement was rolled back before it was prepared. */
+  public void rollBack() {
+    rolledBack = true;
+    table.extend(this, options().backoffMillis(attempt()));
+  }
+
+  /**
+   * Notes that a branch has released the message, and returns the delay until it is available, or
+   * empty if that branch did not have this lease. The first rollback is often another resource's
+   * fault, but repeated ones must not spin.
+   */
+  OptionalLong branchEnded() {
+    if (!prepared) {
+      return OptionalLong.empty();
+    }
+    prepared = false;
+    rolledBack = true;
+    return OptionalLong.of(attempt() == 1 ? 0 : options().backoffMillis(attempt()));
+  }
+
+  /** Why the attempt failed, if the lease is taken over. */
+  String takeoverReason() {
+    return rolledBack ? "the transaction was rolled back" : "the lease expired";
+  }
+
+  boolean isValidIn(Access access) {
+    return valid && source.belongsTo(access);
+  }
+
+  boolean isValid() {
+    return valid;
+  }
+
+  void setValid(boolean valid) {
+    this.valid = valid;
+  }
+
+  LeaseTable table() {
+    return table;
+  }
+
+  WorkQueueOptions options() {
+    return source.options();
+  }
+
+  @Override
+  public String toString() {
+    return "attempt %d at message %s of %s".formatted(attempt(), position(), queue());
+  }
+}
