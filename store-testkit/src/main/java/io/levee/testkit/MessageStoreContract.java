@@ -22,6 +22,7 @@ import io.levee.testkit.contract.logtopic.SequenceContract;
 import io.levee.testkit.contract.logtopic.TailContract;
 import io.levee.testkit.contract.logtopic.TopicConsumerContract;
 import io.levee.testkit.contract.queue.AcknowledgeContract;
+import io.levee.testkit.contract.queue.BlockingReceiveContract;
 import io.levee.testkit.contract.queue.BrowseContract;
 import io.levee.testkit.contract.queue.DeadLetterContract;
 import io.levee.testkit.contract.queue.DestinationContract;
@@ -29,8 +30,10 @@ import io.levee.testkit.contract.queue.EnqueueContract;
 import io.levee.testkit.contract.queue.ExpiryContract;
 import io.levee.testkit.contract.queue.IdentityContract;
 import io.levee.testkit.contract.queue.LargeBodyContract;
+import io.levee.testkit.contract.queue.LeaseContract;
 import io.levee.testkit.contract.queue.MoveContract;
 import io.levee.testkit.contract.queue.PurgeContract;
+import io.levee.testkit.contract.queue.QueueConsumerContract;
 import io.levee.testkit.contract.xa.BranchContract;
 import io.levee.testkit.contract.xa.BranchEffectContract;
 import io.levee.testkit.contract.xa.BranchWorkContract;
@@ -79,6 +82,30 @@ public abstract class MessageStoreContract {
 
   @Nested
   class Acknowledging extends AcknowledgeContract {
+    @Override
+    public StoreFixture newFixture() {
+      return MessageStoreContract.this.newFixture();
+    }
+  }
+
+  @Nested
+  class Leases extends LeaseContract {
+    @Override
+    public StoreFixture newFixture() {
+      return MessageStoreContract.this.newFixture();
+    }
+  }
+
+  @Nested
+  class BlockingReceives extends BlockingReceiveContract {
+    @Override
+    public StoreFixture newFixture() {
+      return MessageStoreContract.this.newFixture();
+    }
+  }
+
+  @Nested
+  class QueueConsumers extends QueueConsumerContract {
     @Override
     public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();

@@ -22,6 +22,8 @@ import io.levee.store.StoreStatus;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.store.Subscriptions;
+import io.levee.store.WorkQueue;
+import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Topics;
 import io.levee.testkit.model.ModelStore;
 import java.io.InputStream;
@@ -150,6 +152,11 @@ public final class StoreModel implements MessageStore {
   @Override
   public int expire(long nowMillis, int limit) {
     return store.expire(nowMillis, limit);
+  }
+
+  @Override
+  public WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
+    return store.workQueue(queue, options);
   }
 
   @Override

@@ -69,6 +69,7 @@ public final class EveryCall {
 
   private void messages(MessageStore store) {
     calls.put("browse", () -> store.browse(QUEUE, PageRequest.first(1)));
+    calls.put("workQueue", () -> store.workQueue(QUEUE));
     calls.put("read", () -> store.read(POSITION));
     calls.put("readChunk", () -> store.readChunk(POSITION, 0));
     calls.put("openBody", () -> store.openBody(POSITION));

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /** Makes random steps in the life of a few branches; many are refused. */
 final class RandomBranches {
 
-  private static final List<BranchId> BRANCHES =
+  static final List<BranchId> BRANCHES =
       IntStream.range(0, 6)
           .mapToObj(number -> new BranchId(number, Bytes.utf8("g"), Bytes.utf8("b" + number)))
           .toList();

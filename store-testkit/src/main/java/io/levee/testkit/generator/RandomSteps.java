@@ -24,6 +24,7 @@ public final class RandomSteps {
   private final RandomPlaces places;
   private final RandomTransactions transactions;
   private final RandomBranches branches;
+  private final RandomLeases leases;
   private final RandomLogs logs;
   private final Map<Destination, DestinationOptions> destinations = RandomVocabulary.destinations();
 
@@ -34,6 +35,7 @@ public final class RandomSteps {
     this.places = places;
     this.transactions = transactions;
     this.branches = new RandomBranches(random, transactions);
+    this.leases = new RandomLeases(random, places);
   }
 
   /** Declares every destination of the vocabulary. */
@@ -56,6 +58,9 @@ public final class RandomSteps {
     }
     if (random.nextInt(12) == 0) {
       return logs.next();
+    }
+    if (random.nextInt(5) == 0) {
+      return leases.next();
     }
     int choice = random.nextInt(1000);
     if (choice < (storedMessages > MANY ? 100 : 8)) {

@@ -26,6 +26,7 @@ import io.levee.store.Position;
 import io.levee.store.Receipt.Outcome;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import io.levee.store.topic.DelayedAppend;
 import io.levee.store.topic.DelayedMessage;
@@ -128,6 +129,11 @@ final class ModelCommit {
   Outcome consume(Position position) {
     refuseUnless(state.find(position).isPresent(), MESSAGE_GONE, position);
     return acknowledge(position);
+  }
+
+  void requireLeased(Position position, boolean valid) {
+    refuseUnless(valid && state.find(position).isPresent(), Code.DELIVERY_LAPSED, position);
+    state.requireFree(position);
   }
 
   private void requireFreeIfThere(Position position) {

@@ -113,13 +113,17 @@ final class ModelDtx implements DtxStore {
   }
 
   private void rollback(BranchId id, Optional<State> remembered) {
-    model.change(
-        next -> {
-          ModelBranch branch = end(next, id, remembered);
-          ModelCommit commit = model.commitOn(next);
-          branch.promises().values().forEach(promise -> promise.givingBack().accept(commit));
-          return branch;
-        });
+    ModelBranch ended =
+        model.change(
+            next -> {
+              ModelBranch branch = end(next, id, remembered);
+              ModelCommit commit = model.commitOn(next);
+              branch.promises().values().forEach(promise -> promise.givingBack().accept(commit));
+              return branch;
+            });
+    for (ModelPromise promise : ended.promises().values()) {
+      promise.operation().position().ifPresent(model.leases()::branchRolledBack);
+    }
   }
 
   /** Takes a prepared branch out of the state; answers it as it was. */

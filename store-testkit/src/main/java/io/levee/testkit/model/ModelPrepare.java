@@ -127,6 +127,11 @@ final class ModelPrepare {
         keeping);
   }
 
+  void requireLeased(Position position, boolean valid) {
+    checks.requireLeased(
+        position, valid && promises.values().stream().noneMatch(p -> p.holds(position)));
+  }
+
   void consume(Position position) {
     boolean there =
         state.find(position).isPresent()

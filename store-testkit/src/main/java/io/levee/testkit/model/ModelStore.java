@@ -37,6 +37,8 @@ import io.levee.store.StoreStatus;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.store.Subscriptions;
+import io.levee.store.WorkQueue;
+import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Topics;
 import io.levee.testkit.StoreLimits;
 import java.io.InputStream;
@@ -68,6 +70,7 @@ public final class ModelStore implements MessageStore {
   private final StoreLimits limits;
   private final InstantSource clock;
   private final ExecutorService committer = Executors.newSingleThreadExecutor(ModelStore::thread);
+  private final ModelLeases leases = new ModelLeases(this);
   private volatile ModelState state;
   private volatile boolean closed;
 
@@ -266,6 +269,11 @@ public final class ModelStore implements MessageStore {
   }
 
   @Override
+  public WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
+    return ModelWorkQueue.open(this, queue, options);
+  }
+
+  @Override
   public DtxStore dtx() {
     return new ModelDtx(this);
   }
@@ -456,6 +464,14 @@ public final class ModelStore implements MessageStore {
 
   static long takeNumber() {
     return CONTENT_IDS.incrementAndGet();
+  }
+
+  ModelLeases leases() {
+    return leases;
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   StoreLimits limits() {

@@ -8,6 +8,7 @@ import io.levee.store.Item;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
+import io.levee.store.QueueDelivery;
 import io.levee.store.Receipt;
 import io.levee.store.Receipt.Outcome;
 import io.levee.store.StoreException;
@@ -43,6 +44,8 @@ final class ModelTransaction implements StoreTransaction {
   private final ModelReads reads;
   private final Set<List<Object>> settled = new HashSet<>();
   private final Set<List<Object>> acknowledged = new HashSet<>();
+  private final Set<ModelLease> leases = new HashSet<>();
+  private final Set<ModelLease> replaced = new HashSet<>();
   private long bytes;
   private boolean committed;
   private boolean rolledBack;
@@ -77,6 +80,33 @@ final class ModelTransaction implements StoreTransaction {
   public void consume(Position position) {
     Objects.requireNonNull(position, "position");
     add(commit -> commit.consume(position), prepare -> prepare.consume(position));
+    replaceRemoval(position);
+  }
+
+  @Override
+  public void acknowledge(QueueDelivery delivery) {
+    checkOpen();
+    ModelLease lease = ModelLease.of(delivery);
+    Position position = lease.position();
+    if (leases.add(lease)) {
+      add(
+          commit -> {
+            commit.requireLeased(position, lease.isValidIn(model));
+            return replaced.contains(lease)
+                ? new Outcome(Receipt.Status.APPLIED, Optional.of(position))
+                : commit.acknowledge(position);
+          },
+          prepare -> {
+            prepare.requireLeased(position, lease.isValidIn(model));
+            if (!replaced.contains(lease)) {
+              prepare.consume(position);
+            }
+          });
+    }
+  }
+
+  private void replaceRemoval(Position position) {
+    leases.stream().filter(lease -> lease.position().equals(position)).forEach(replaced::add);
   }
 
   @Override
@@ -88,6 +118,7 @@ final class ModelTransaction implements StoreTransaction {
           prepare.checkTarget(target);
           prepare.hold(Kind.MOVE, position, Optional.of(target), c -> c.moveHeld(position, target));
         });
+    replaceRemoval(position);
   }
 
   @Override
@@ -108,11 +139,13 @@ final class ModelTransaction implements StoreTransaction {
               Optional.of(target),
               c -> c.deadLetterHeld(position, channel, reason));
         });
+    replaceRemoval(position);
   }
 
   @Override
   public void restore(Position position, Optional<Destination> target) {
     add(commit -> commit.restore(position, target), prepare -> prepare.restore(position, target));
+    replaceRemoval(position);
   }
 
   @Override
@@ -287,6 +320,7 @@ final class ModelTransaction implements StoreTransaction {
     if (!rolledBack) {
       checkOpen();
       rolledBack = true;
+      leases.forEach(model.leases()::rolledBack);
     }
   }
 
@@ -297,6 +331,7 @@ final class ModelTransaction implements StoreTransaction {
     }
     checkOpen();
     committed = true;
+    leases.forEach(model.leases()::preparing);
     List<Operation> all = new ArrayList<>();
     reads.expectations().forEach(each -> all.add(new Operation(commit -> null, each.promise())));
     all.addAll(operations);

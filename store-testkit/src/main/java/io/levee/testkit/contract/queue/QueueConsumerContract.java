@@ -1,0 +1,269 @@
+package io.levee.testkit.contract.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.levee.store.BranchId;
+import io.levee.store.Bytes;
+import io.levee.store.DeadLetter;
+import io.levee.store.Destination;
+import io.levee.store.QueueConsumer;
+import io.levee.store.QueueDelivery;
+import io.levee.store.QueueHandler;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Settlement;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A handler that consumes a queue on several threads. */
+public abstract class QueueConsumerContract extends WorkQueueContractCase {
+
+  private final List<QueueConsumer> consumers = new ArrayList<>();
+  private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<Throwable> ended = new CompletableFuture<>();
+
+  @AfterEach
+  void closeConsumers() {
+    consumers.forEach(QueueConsumer::close);
+  }
+
+  /** Starts a consumer that records its failures and its end. */
+  private QueueConsumer start(int workers, QueueHandler handler) {
+    QueueHandler recording =
+        new QueueHandler() {
+          @Override
+          public Settlement handle(QueueDelivery delivery, StoreTransaction transaction)
+              throws Exception {
+            return handler.handle(delivery, transaction);
+          }
+
+          @Override
+          public Settlement failed(QueueDelivery delivery, Throwable cause) {
+            failures.add(cause);
+            return Settlement.RETRY;
+          }
+
+          @Override
+          public void ended(Destination destination, Throwable reason) {
+            ended.complete(reason);
+          }
+        };
+    consumers.add(QueueConsumer.start(store, queue, workers, recording));
+    return consumers.get(consumers.size() - 1);
+  }
+
+  private static Settlement bill(QueueDelivery delivery, StoreTransaction transaction) {
+    transaction.enqueue(BILLS, message(text(delivery)));
+    return Settlement.ACKNOWLEDGE;
+  }
+
+  @Test
+  void theResultOfTheHandlerSettlesTheMessage() {
+    putAll(ORDERS, "good", "retry", "later", "reject");
+
+    start(
+            2,
+            (delivery, tx) -> {
+              bill(delivery, tx);
+              return switch (text(delivery)) {
+                case "retry" -> Settlement.RETRY;
+                case "later" -> Settlement.retryAfterMillis(300);
+                case "reject" -> Settlement.REJECT;
+                default -> Settlement.ACKNOWLEDGE;
+              };
+            })
+        .drain();
+
+    assertThat(bodies(BILLS)).containsExactly("good");
+    assertThat(bodies(DEAD)).containsExactly("reject");
+    assertThat(text(receiveAfter(100))).isEqualTo("retry");
+    assertThat(receiveAfter(200).attempt()).isEqualTo(2);
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void anExceptionDiscardsTheWritesAndBecomesTheReasonOfTheDeadLetter() {
+    queue = store.workQueue(ORDERS, THREE_ATTEMPTS.backingOff(List.of(0L, 0L, 1L)));
+    put(ORDERS, "a");
+
+    start(
+            4,
+            (delivery, tx) -> {
+              bill(delivery, tx);
+              throw new IOException("no mail server", new IllegalStateException("refused"));
+            })
+        .drain();
+
+    assertThat(failures).hasSize(3).allMatch(IOException.class::isInstance);
+    assertThat(bodies(BILLS)).isEmpty();
+    assertThat(deadLetters())
+        .extracting(DeadLetter::reason)
+        .containsExactly(
+            "java.io.IOException: no mail server;"
+                + " caused by java.lang.IllegalStateException: refused");
+  }
+
+  @Test
+  void aRefusedCommitANullResultAndAnErrorAreFailedAttempts() {
+    putAll(ORDERS, "refused", "null", "error", "good");
+
+    start(
+            1,
+            (delivery, tx) -> {
+              switch (text(delivery)) {
+                case "refused" -> tx.enqueue(Destination.queue("missing"), message("x"));
+                case "error" -> throw new AssertionError("bug");
+                default -> Thread.currentThread().interrupt();
+              }
+              return text(delivery).equals("null") ? null : bill(delivery, tx);
+            })
+        .drain();
+
+    assertThat(failures)
+        .extracting(failure -> failure.getClass().getSimpleName())
+        .containsExactly("StoreException", "NullPointerException", "AssertionError");
+    assertThat(bodies(BILLS)).containsExactly("good");
+    assertThat(ended).isNotDone();
+  }
+
+  @Test
+  void conflictingHandlersHaveEachEffectOnceAndNoFailure() {
+    Bytes key = Bytes.utf8("sum");
+    store.collections().declare("totals");
+    commit(tx -> IntStream.rangeClosed(1, 60).forEach(i -> tx.enqueue(ORDERS, message("" + i))));
+
+    start(
+            4,
+            (delivery, tx) -> {
+              int sum = Integer.parseInt(tx.get("totals", key).map(Bytes::toUtf8).orElse("0"));
+              tx.put("totals", key, Bytes.utf8("" + (sum + Integer.parseInt(text(delivery)))));
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
+
+    assertThat(store.collections().get("totals", key)).contains(Bytes.utf8("1830"));
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void aHandlerThatOutlivesItsLeaseHasNoEffect() {
+    put(ORDERS, "a");
+
+    start(
+            1,
+            (delivery, tx) -> {
+              receiveAfter(LEASE_MILLIS);
+              return bill(delivery, tx);
+            })
+        .drain();
+
+    assertThat(failures)
+        .singleElement()
+        .matches(failure -> ((StoreException) failure).code() == Code.DELIVERY_LAPSED);
+    assertThat(bodies(BILLS)).isEmpty();
+    assertThat(bodies(ORDERS)).containsExactly("a");
+  }
+
+  @Test
+  void closeWaitsForARunningHandlerAndDoesNotInterruptIt() throws InterruptedException {
+    CountDownLatch handling = new CountDownLatch(1);
+    CountDownLatch proceed = new CountDownLatch(1);
+    QueueConsumer consumer =
+        start(
+            3,
+            (delivery, tx) -> {
+              handling.countDown();
+              proceed.await();
+              return bill(delivery, tx);
+            });
+    put(ORDERS, "a");
+    handling.await();
+
+    Thread closing = new Thread(consumer::close);
+    closing.start();
+    eventually().until(() -> !consumer.isRunning() && closing.getState() == Thread.State.WAITING);
+    proceed.countDown();
+    closing.join();
+    put(ORDERS, "after the close");
+
+    assertThat(bodies(BILLS)).containsExactly("a");
+    assertThat(receiveAll()).containsExactly("after the close");
+    assertThat(failures).isEmpty();
+    assertThat(ended).isNotDone();
+  }
+
+  @Test
+  void removingTheQueueEndsTheConsumer() {
+    QueueConsumer consumer = start(3, QueueConsumerContract::bill);
+
+    store.remove(ORDERS);
+
+    assertThat(((StoreException) resultOf(ended)).code()).isEqualTo(Code.UNKNOWN_DESTINATION);
+    assertThat(consumer.isRunning()).isFalse();
+  }
+
+  @Test
+  void closingTheStoreEndsTheConsumer() {
+    start(3, QueueConsumerContract::bill);
+
+    store.close();
+
+    assertThat(((StoreException) resultOf(ended)).code()).isEqualTo(Code.STORE_CLOSED);
+  }
+
+  @Test
+  void runningOutOfMemoryEndsTheConsumerAndCountsAsAnAttempt() {
+    put(ORDERS, "a");
+
+    start(
+        3,
+        (delivery, tx) -> {
+          throw new OutOfMemoryError("simulated");
+        });
+
+    assertThat(resultOf(ended)).isInstanceOf(OutOfMemoryError.class);
+    assertThat(receiveAfter(100).attempt()).isEqualTo(2);
+  }
+
+  @Test
+  void aTemporaryRefusalIsNoFailedAttempt() {
+    BranchId branch = new BranchId(1, Bytes.utf8("global"), Bytes.EMPTY);
+    Bytes key = Bytes.utf8("key");
+    store.collections().declare("totals");
+    StoreTransaction holder = store.begin();
+    holder.put("totals", key, Bytes.EMPTY);
+    store.dtx().prepare(branch, holder);
+    put(ORDERS, "a");
+    AtomicInteger calls = new AtomicInteger();
+
+    start(
+        1,
+        (delivery, tx) -> {
+          if (calls.incrementAndGet() == 2) {
+            store.dtx().rollback(branch);
+          }
+          tx.put("totals", key, Bytes.utf8("attempt " + delivery.attempt()));
+          return Settlement.ACKNOWLEDGE;
+        });
+
+    eventually().until(() -> bodies(ORDERS).isEmpty());
+    assertThat(store.collections().get("totals", key)).contains(Bytes.utf8("attempt 1"));
+    assertThat(failures).isEmpty();
+  }
+
+  @Test
+  void aConsumerNeedsAWorker() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> QueueConsumer.start(store, ORDERS, 0, QueueConsumerContract::bill));
+  }
+}

@@ -1,0 +1,74 @@
+package io.levee.testkit.model;
+
+import io.levee.store.Position;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The leases and delays of an open model, which a reopened one does not inherit. Callers that need
+ * several steps synchronize on it. The committing thread never does.
+ */
+final class ModelLeases {
+
+  private final ModelStore model;
+  private final Map<Position, ModelLease> leases = new HashMap<>();
+  private final Map<Position, Long> availableAtMillis = new HashMap<>();
+
+  ModelLeases(ModelStore model) {
+    this.model = model;
+  }
+
+  synchronized boolean isAvailable(Position position) {
+    return availableAtMillis.getOrDefault(position, Long.MIN_VALUE) <= model.nowMillis();
+  }
+
+  /** Returns the lease on a message that was not settled, whether or not it has expired. */
+  synchronized Optional<ModelLease> find(Position position) {
+    return Optional.ofNullable(leases.get(position)).filter(lease -> !lease.revoked);
+  }
+
+  synchronized void grant(ModelLease lease) {
+    leases.put(lease.position(), lease);
+    delay(lease.position(), lease.options.leaseMillis());
+  }
+
+  synchronized void delay(Position position, long millis) {
+    long now = model.nowMillis();
+    availableAtMillis.put(position, now + Math.min(millis, Long.MAX_VALUE - now));
+  }
+
+  synchronized boolean isActive(ModelLease lease) {
+    ModelState state = model.state();
+    return lease.isValidIn(model)
+        && state.find(lease.position()).isPresent()
+        && !state.isHeld(lease.position());
+  }
+
+  synchronized void preparing(ModelLease lease) {
+    lease.prepared = true;
+  }
+
+  synchronized void rolledBack(ModelLease lease) {
+    if (!model.isClosed() && isActive(lease)) {
+      expire(lease, lease.options.backoffMillis(lease.attempt()));
+    }
+  }
+
+  /** A prepared branch that held the message at {@code position} was rolled back. */
+  synchronized void branchRolledBack(Position position) {
+    find(position)
+        .filter(lease -> lease.prepared)
+        .ifPresent(
+            lease -> {
+              lease.prepared = false;
+              int attempt = lease.attempt();
+              expire(lease, attempt == 1 ? 0 : lease.options.backoffMillis(attempt));
+            });
+  }
+
+  private void expire(ModelLease lease, long inMillis) {
+    lease.takeoverReason = "the transaction was rolled back";
+    delay(lease.position(), inMillis);
+  }
+}
