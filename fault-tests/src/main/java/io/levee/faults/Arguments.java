@@ -1,5 +1,6 @@
 package io.levee.faults;
 
+import io.levee.engine.IndexType;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 record Arguments(
     long seed,
     int jobs,
+    Optional<IndexType> index,
     OptionalInt round,
     Optional<Path> baseline,
     Optional<Path> fixtures,
@@ -25,6 +27,7 @@ record Arguments(
   static Arguments parse(List<String> words) {
     long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
     int jobs = 2;
+    Optional<IndexType> index = defaultIndex();
     OptionalInt round = OptionalInt.empty();
     Optional<Path> baseline = Optional.empty();
     Optional<Path> fixtures = Optional.empty();
@@ -39,6 +42,7 @@ record Arguments(
       switch (word) {
         case "--seed" -> seed = Long.parseLong(rest.pop());
         case "--jobs" -> jobs = atLeast(1, word, rest.pop());
+        case "--index" -> index = Optional.of(IndexType.parse(rest.pop()));
         case "--round" -> round = OptionalInt.of(atLeast(0, word, rest.pop()));
         case "--baseline" -> baseline = Optional.of(Path.of(rest.pop()).toAbsolutePath());
         case "--fixtures" -> fixtures = Optional.of(Path.of(rest.pop()));
@@ -49,7 +53,13 @@ record Arguments(
     if (selections.isEmpty()) {
       throw new IllegalArgumentException("Name at least one campaign");
     }
-    return new Arguments(seed, jobs, round, baseline, fixtures, keep, List.copyOf(selections));
+    return new Arguments(
+        seed, jobs, index, round, baseline, fixtures, keep, List.copyOf(selections));
+  }
+
+  /** Child JVMs do not inherit the system property. */
+  static Optional<IndexType> defaultIndex() {
+    return Optional.ofNullable(System.getProperty("levee.index")).map(IndexType::parse);
   }
 
   private static List<Selection> select(String word) {
@@ -82,9 +92,10 @@ record Arguments(
   }
 
   String rerunCommand(Campaign campaign, int rounds, int badRound) {
-    return "scripts/fault-campaign --seed %d%s --round %d %s=%d"
+    return "scripts/fault-campaign --seed %d%s%s --round %d %s=%d"
         .formatted(
             seed,
+            index.map(type -> " --index " + type.id()).orElse(""),
             baseline.map(directory -> " --baseline " + directory).orElse(""),
             badRound,
             campaign.name(),

@@ -1,11 +1,13 @@
 package io.levee.faults;
 
+import io.levee.engine.IndexType;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -28,14 +30,26 @@ final class JvmLauncher {
 
   private final Path directory;
   private final String classPath;
+  private final List<String> indexOptions;
 
-  private JvmLauncher(Path directory, String classPath) {
+  private JvmLauncher(Path directory, String classPath, Optional<IndexType> index) {
     this.directory = directory;
     this.classPath = classPath;
+    this.indexOptions = index.map(this::indexOptions).orElse(List.of());
+  }
+
+  /**
+   * RocksDB's library is 14 MB, which would dominate every copy of a store and every small disk.
+   */
+  private List<String> indexOptions(IndexType index) {
+    String choice = "-Dlevee.index=" + index.id();
+    return index == IndexType.ROCKSDB
+        ? List.of(choice, "-Dlevee.native.dir=" + directory.resolve("native"))
+        : List.of(choice);
   }
 
   /** Copies the class path to {@code directory}, so a build during a campaign does no harm. */
-  static JvmLauncher prepare(List<Path> classPath, Path directory)
+  static JvmLauncher prepare(List<Path> classPath, Path directory, Optional<IndexType> index)
       throws IOException, InterruptedException {
     Files.createDirectories(directory);
     List<String> jars = new ArrayList<>();
@@ -48,7 +62,7 @@ final class JvmLauncher {
         jars.add(Files.copy(entry, jar).toString());
       }
     }
-    JvmLauncher launcher = new JvmLauncher(directory, String.join(File.pathSeparator, jars));
+    JvmLauncher launcher = new JvmLauncher(directory, String.join(File.pathSeparator, jars), index);
     launcher.archiveClasses();
     return launcher;
   }
@@ -89,6 +103,7 @@ final class JvmLauncher {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(OPTIONS);
+    command.addAll(indexOptions);
     command.add("-XX:ErrorFile=" + directory.resolve("hs_err_%p.log"));
     if (Files.exists(archive())) {
       command.add("-XX:SharedArchiveFile=" + archive());

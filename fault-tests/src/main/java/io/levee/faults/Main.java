@@ -14,8 +14,8 @@ final class Main {
   static final int CANNOT_BE_TRIED = 3;
 
   private static final String USAGE =
-      "Usage: fault-campaign [--seed N] [--jobs N] [--baseline DIR] [--keep DIR] [--round N]"
-          + " (all | kill | power-cut | io-error | damage | disk-full)[=ROUNDS]...";
+      "Usage: fault-campaign [--seed N] [--jobs N] [--index NAME] [--baseline DIR] [--keep DIR]"
+          + " [--round N] (all | kill | power-cut | io-error | damage | disk-full)[=ROUNDS]...";
 
   private Main() {}
 
@@ -55,7 +55,12 @@ final class Main {
     out.println("seed " + arguments.seed());
     Path work = Files.createTempDirectory("levee-faults-");
     try (Testbed testbed =
-        new Testbed(Testbed.ownClassPath(), work, arguments.baseline(), arguments.fixtures())) {
+        new Testbed(
+            Testbed.ownClassPath(),
+            work,
+            arguments.baseline(),
+            arguments.fixtures(),
+            arguments.index())) {
       return runCampaigns(testbed, arguments, out);
     } finally {
       Directories.delete(work);

@@ -1,5 +1,6 @@
 package io.levee.faults;
 
+import io.levee.engine.IndexType;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -31,16 +32,24 @@ final class Testbed implements AutoCloseable {
    * @param work an empty directory, which the caller deletes
    * @param baseline a built checkout that writes format 1
    * @param fixtures a directory of zipped format 1 stores, used without a baseline
+   * @param index of the stores that the product creates; empty for the default
    */
-  Testbed(List<Path> classPath, Path work, Optional<Path> baseline, Optional<Path> fixtures)
+  Testbed(
+      List<Path> classPath,
+      Path work,
+      Optional<Path> baseline,
+      Optional<Path> fixtures,
+      Optional<IndexType> index)
       throws IOException, InterruptedException {
     this.work = work;
     this.fixtures = fixtures;
-    this.product = JvmLauncher.prepare(classPath, work.resolve("product"));
+    this.product = JvmLauncher.prepare(classPath, work.resolve("product"), index);
     this.baseline =
         baseline.isEmpty()
             ? Optional.empty()
-            : Optional.of(JvmLauncher.prepare(classPath(baseline.get()), work.resolve("baseline")));
+            : Optional.of(
+                JvmLauncher.prepare(
+                    classPath(baseline.get()), work.resolve("baseline"), Optional.empty()));
     this.inspectors = new Inspectors(product);
     this.memory = createMemoryDirectory(work);
   }

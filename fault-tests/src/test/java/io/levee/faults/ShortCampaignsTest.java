@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.engine.IndexType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -31,16 +32,21 @@ class ShortCampaignsTest {
 
   @BeforeAll
   static void prepare(@TempDir Path work) throws IOException, InterruptedException {
+    testbed = testbed(work, Arguments.defaultIndex());
+  }
+
+  private static Testbed testbed(Path work, Optional<IndexType> index)
+      throws IOException, InterruptedException {
     List<Path> classPath =
         Testbed.ownClassPath().stream()
             .filter(entry -> Files.isDirectory(entry) || isStoreJar(entry))
             .toList();
-    testbed = new Testbed(classPath, work, Optional.empty(), Optional.of(FIXTURES));
+    return new Testbed(classPath, work, Optional.empty(), Optional.of(FIXTURES), index);
   }
 
   /** As in scripts/fault-campaign: the broker's jars would only slow down each child JVM. */
   private static boolean isStoreJar(Path jar) {
-    return jar.getFileName().toString().matches("(levee-store|leveldbjni|slf4j).*");
+    return jar.getFileName().toString().matches("(levee-store|leveldbjni|rocksdbjni|slf4j).*");
   }
 
   @AfterAll
@@ -79,7 +85,20 @@ class ShortCampaignsTest {
     assertGood("io-error=4");
   }
 
+  @Test
+  @Tag("slow")
+  void killsAndDamageOnRocksDb(@TempDir Path work) throws IOException, InterruptedException {
+    try (Testbed rocksDb = testbed(work, Optional.of(IndexType.ROCKSDB))) {
+      assertGood(rocksDb, "kill=3");
+      assertGood(rocksDb, "damage=30");
+    }
+  }
+
   private static void assertGood(String selection) throws InterruptedException {
+    assertGood(testbed, selection);
+  }
+
+  private static void assertGood(Testbed testbed, String selection) throws InterruptedException {
     Arguments arguments =
         Arguments.parse(List.of("--seed", SEED, "--keep", "target/bad-rounds", selection));
     ByteArrayOutputStream output = new ByteArrayOutputStream();

@@ -56,6 +56,9 @@ public final class ForkedJvm implements AutoCloseable {
       command.add("-XX:+UseSerialGC");
     }
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    if (System.getProperty("levee.index") != null) { // a test run that chose an index keeps to it
+      command.add("-Dlevee.index=" + System.getProperty("levee.index"));
+    }
     command.addAll(jvmArgs);
     command.add(main.getName());
     command.addAll(List.of(args));
