@@ -12,14 +12,21 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Opens the store in a directory of its own, which it deletes in the end. */
 final class LevelDbStoreFixture implements StoreFixture {
 
   private final Path directory;
+  private final UnaryOperator<StoreOptions> adjustment;
 
   LevelDbStoreFixture() {
+    this(UnaryOperator.identity());
+  }
+
+  LevelDbStoreFixture(UnaryOperator<StoreOptions> adjustment) {
+    this.adjustment = adjustment;
     try {
       directory = Files.createTempDirectory("levee-store");
     } catch (IOException e) {
@@ -29,7 +36,7 @@ final class LevelDbStoreFixture implements StoreFixture {
 
   @Override
   public MessageStore open(InstantSource clock) {
-    return LevelDbMessageStore.open(directory, SmallStore.options(clock));
+    return LevelDbMessageStore.open(directory, adjustment.apply(SmallStore.options(clock)));
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.index.IndexLibraries;
 import io.levee.leveldb.engine.index.IndexReader;
 import io.levee.leveldb.engine.index.NativeIndex;
+import io.levee.leveldb.engine.index.StagedIndex;
 import io.levee.leveldb.engine.log.CommitLog;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -162,6 +163,7 @@ record Opening(
         check.accept(view);
       }
     }
+    StagedIndex.discard(epoch.door());
     held.space().requireToOpen(validation.files().openBytes() + OPEN_MARGIN_BYTES);
     DatabaseSettings settings = options.indexSettings(store.path());
     IndexType type = validation.files().type();

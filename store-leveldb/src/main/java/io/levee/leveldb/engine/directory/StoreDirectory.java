@@ -126,32 +126,27 @@ public final class StoreDirectory {
     return !Files.exists(path.resolve(FORMAT)) && names(NumberedFiles.SEGMENT).isEmpty();
   }
 
-  /** Durably marks the store behind {@code door} as format 2, unless it is marked. */
-  public static void markFormat(Path door) throws IOException {
-    Path marker = door.resolve(FORMAT);
-    if (!Files.exists(marker)) {
-      Files.writeString(marker, "Levee storage format 2. Older releases cannot open this store.\n");
-      DurableFiles.force(marker);
-      DurableFiles.force(door);
-    }
-  }
-
   /** Durably marks the store behind {@code door} as format 2 with an index of {@code type}. */
   public static void markFormat(Path door, IndexType type) throws IOException {
-    Path marker = door.resolve(ROCKSDB);
-    if (type == IndexType.ROCKSDB && !Files.exists(marker)) {
-      Files.writeString(marker, "This Levee store has a RocksDB index. Do not delete this file.\n");
-      DurableFiles.force(marker);
-      DurableFiles.force(door);
-    } else if (type == IndexType.LEVELDB) {
+    if (type == IndexType.ROCKSDB) {
+      mark(door.resolve(ROCKSDB), "This Levee store has a RocksDB index. Keep this file.\n");
+    } else {
       for (String name : new StoreDirectory(door).names(ROCKSDB_NOTES)) {
         Files.delete(door.resolve(name));
       }
-      if (Files.deleteIfExists(marker)) {
+      if (Files.deleteIfExists(door.resolve(ROCKSDB))) {
         DurableFiles.force(door);
       }
     }
-    markFormat(door);
+    mark(door.resolve(FORMAT), "Levee storage format 2. Older releases cannot open this store.\n");
+  }
+
+  private static void mark(Path marker, String text) throws IOException {
+    if (!Files.exists(marker)) {
+      Files.writeString(marker, text);
+      DurableFiles.force(marker);
+      DurableFiles.force(marker.getParent());
+    }
   }
 
   /**

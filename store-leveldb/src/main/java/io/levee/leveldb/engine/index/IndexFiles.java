@@ -169,8 +169,16 @@ public final class IndexFiles {
 
   /** The disk space that opening may need: the logs as tables, a manifest and a compaction. */
   public long openBytes() {
-    long logBytes = scan.logs().values().stream().mapToLong(LogPrefix::end).sum();
-    return manifest.bytes() + manifest.firstLevelsBytes() + logBytes;
+    return manifest.bytes() + manifest.firstLevelsBytes() + logBytes();
+  }
+
+  /** The size of the tables and logs. */
+  public long bytes() {
+    return tables.stream().mapToLong(ReadOnlyIndex.Table::bytes).sum() + logBytes();
+  }
+
+  private long logBytes() {
+    return scan.logs().values().stream().mapToLong(LogPrefix::end).sum();
   }
 
   /** Opens exactly what was validated, without the native library. Use before {@link #prepare}. */

@@ -74,7 +74,7 @@ public final class IndexLibraries {
   }
 
   /** The provider of {@code type} with its library loaded, which happens once in a process. */
-  static synchronized DatabaseProvider load(IndexType type, Path nativeDirectory)
+  public static synchronized DatabaseProvider load(IndexType type, Path nativeDirectory)
       throws IOException {
     DatabaseProvider provider = LOADED.get(type);
     if (provider == null) {

@@ -6,6 +6,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -91,6 +92,19 @@ public final class Manifest {
     repaired.end = end;
     kept.forEach(edit -> repaired.apply(0, edit)); // parsed before, so no offset is reported
     return repaired;
+  }
+
+  /** Rewrites the file so that the closed database numbers new files from {@code number} on. */
+  void raiseNextFile(long number) throws IOException {
+    ByteArrayOutputStream edit = new ByteArrayOutputStream();
+    edit.write(3);
+    long rest = Math.max(number, nextFile);
+    for (; rest > 0x7F; rest >>>= 7) {
+      edit.write((int) (rest & 0x7F) | 0x80);
+    }
+    edit.write((int) rest);
+    apply(0, edit.toByteArray());
+    LogRecords.write(file, edits);
   }
 
   /** Refuses a torn last edit, which a closed store cannot have. */

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.engine.Batch;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
-import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.Epoch;
@@ -52,7 +51,11 @@ public final class IndexFixture {
   public static Index create(Path directory) throws IOException {
     Files.createDirectories(directory);
     return NativeIndex.open(
-        IndexType.LEVELDB, directory, Epoch.raise(directory), settings(directory, 4 << 20), true);
+        IndexAssumptions.levelDb(),
+        directory,
+        Epoch.raise(directory),
+        settings(directory, 4 << 20),
+        true);
   }
 
   /** Validates, prepares and opens an index. */
@@ -65,13 +68,13 @@ public final class IndexFixture {
     Epoch epoch = Epoch.raise(directory);
     files.prepare(epoch);
     return NativeIndex.open(
-        IndexType.LEVELDB, directory, epoch, settings(directory, writeBufferBytes), false);
+        IndexAssumptions.levelDb(), directory, epoch, settings(directory, writeBufferBytes), false);
   }
 
   /** Opens an index that was prepared in {@code epoch}. */
   public static Index openPrepared(Path directory, Epoch epoch) throws IOException {
     return NativeIndex.open(
-        IndexType.LEVELDB, directory, epoch, settings(directory, 4 << 20), false);
+        IndexAssumptions.levelDb(), directory, epoch, settings(directory, 4 << 20), false);
   }
 
   private static DatabaseSettings settings(Path directory, long writeBufferBytes) {

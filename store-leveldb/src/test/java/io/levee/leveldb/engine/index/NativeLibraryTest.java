@@ -22,6 +22,7 @@ final class NativeLibraryTest {
 
   @BeforeEach
   void nameDirectories() {
+    IndexAssumptions.levelDb();
     unpacked = temporary.resolve("levee.native");
   }
 
@@ -75,7 +76,7 @@ final class NativeLibraryTest {
   }
 
   @Test
-  void aMachineThatTheLibraryDoesNotServeIsToldWhatDoes() throws IOException {
+  void aMachineThatTheLibraryDoesNotServeIsToldWhichBuildsExist() throws IOException {
     try (ForkedJvm jvm = start("-Dos.arch=aarch64")) {
       assertThat(jvm.awaitLine("refused "))
           .startsWith("NATIVE_LIBRARY: no native library for")

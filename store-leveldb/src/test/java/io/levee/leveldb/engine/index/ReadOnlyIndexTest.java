@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.engine.Batch;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.index.IndexReader.Cursor;
 import io.levee.leveldb.engine.index.ReadOnlyIndex.Log;
@@ -44,7 +45,14 @@ final class ReadOnlyIndexTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void agreesWithLevelDbAndASortedMap(boolean snappy) {
-    assertThatCode(() -> compareHistories(new TestDatabase(directory, snappy)))
+    TestDatabase database = new TestDatabase(directory, snappy);
+    assertThatCode(() -> compareHistories(database)).as("seed %d", seed).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void agreesWithRocksDbAndASortedMap(boolean snappy) {
+    assertThatCode(() -> compareHistories(new TestDatabase(directory, snappy, IndexType.ROCKSDB)))
         .as("seed %d", seed)
         .doesNotThrowAnyException();
   }

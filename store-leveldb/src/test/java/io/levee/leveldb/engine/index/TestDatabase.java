@@ -18,10 +18,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A LevelDB directory that tests write natively and read either way. */
-record TestDatabase(Path directory, boolean snappy) {
+/** An index directory that tests write natively and read either way. */
+record TestDatabase(Path directory, boolean snappy, IndexType type) {
 
   static final KeyRange ALL = KeyRange.closedOpen(new byte[0], new byte[] {-1, -1, -1});
+
+  TestDatabase(Path directory, boolean snappy) {
+    this(directory, snappy, IndexAssumptions.levelDb());
+  }
 
   static byte[] key(int number) {
     return String.format(Locale.ROOT, "key%06d", number).getBytes(US_ASCII);
@@ -47,12 +51,11 @@ record TestDatabase(Path directory, boolean snappy) {
   }
 
   NativeIndex open() throws IOException {
-    Path library = Path.of("target", "index-test-native").toAbsolutePath();
     return NativeIndex.open(
-        IndexType.LEVELDB,
+        type,
         directory,
         Epoch.raise(directory),
-        new DatabaseSettings(64 << 10, 1 << 20, 100, 1024, snappy, library),
+        new DatabaseSettings(64 << 10, 1 << 20, 100, 1024, snappy, IndexAssumptions.LIBRARIES),
         !Files.exists(directory.resolve("CURRENT")));
   }
 

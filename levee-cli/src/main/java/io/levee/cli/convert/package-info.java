@@ -1,0 +1,2 @@
+/** The command that changes a store's index. */
+package io.levee.cli.convert;

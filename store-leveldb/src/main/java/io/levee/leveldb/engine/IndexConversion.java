@@ -1,0 +1,150 @@
+package io.levee.leveldb.engine;
+
+import io.levee.engine.Batch;
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
+import io.levee.engine.spi.DatabaseSettings;
+import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.DiskSpace;
+import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.index.IndexLibraries;
+import io.levee.leveldb.engine.index.IndexReader;
+import io.levee.leveldb.engine.index.StagedIndex;
+import io.levee.store.Internal;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Replaces the index of a stopped store with one of the other type. The old index is read in Java,
+ * so only the new one's library is needed. The commit log is not touched.
+ *
+ * <p>No data file changes until the new index is complete and verified. After a crash at any point
+ * the store opens with one of the two indexes.
+ */
+@Internal
+public final class IndexConversion {
+
+  /**
+   * What a conversion did.
+   *
+   * @param from the index before; if it is the requested one, nothing was converted
+   * @param entries the number of index entries that were copied
+   * @param migrated whether the store had storage format 1 and now has format 2
+   * @param warnings what an opening would have reported
+   */
+  public record Result(IndexType from, long entries, boolean migrated, List<String> warnings) {}
+
+  private final StoreDirectory store;
+  private final Epoch epoch;
+  private final IndexType target;
+  private final DatabaseSettings settings;
+  private final ProgressListener progress;
+
+  private IndexConversion(
+      StoreDirectory store,
+      Epoch epoch,
+      IndexType target,
+      EngineOptions options,
+      ProgressListener progress) {
+    this.store = store;
+    this.epoch = epoch;
+    this.target = target;
+    this.settings = options.indexSettings(store.path());
+    this.progress = progress;
+  }
+
+  /**
+   * Gives the store in {@code directory} an index of type {@code target}.
+   *
+   * @throws EngineException as {@link LevelDbEngine#openExisting}
+   */
+  @SuppressWarnings("try") // the lock is only held
+  public static Result run(
+      Path directory, IndexType target, EngineOptions options, ProgressListener progress) {
+    try {
+      StoreDirectory store = StoreDirectory.existing(directory);
+      try (DirectoryLock lock = DirectoryLock.take(store.path())) {
+        store.requireCurrentFile();
+        Epoch epoch = Epoch.raise(store.path());
+        return new IndexConversion(store, epoch, target, options, progress).convert();
+      }
+    } catch (IOException e) {
+      throw new EngineException(
+          Code.DIRECTORY,
+          "the store in %s cannot be converted: %s. It is intact; fix the cause and convert it again"
+              .formatted(directory, e),
+          e);
+    }
+  }
+
+  private Result convert() throws IOException {
+    StoreValidation validation = StoreValidation.of(store);
+    IndexType from = validation.files().type();
+    boolean format1 = validation.format1().isPresent();
+    try (StagedIndex staged = new StagedIndex(epoch, target, settings)) {
+      List<String> warnings;
+      long entries = 0;
+      try (IndexReader source = validation.files().openReader()) {
+        warnings = checkLog(validation, source);
+        if (from != target) {
+          entries = stage(source, staged, validation.files());
+        }
+      }
+      if (from != target) {
+        install(validation, staged);
+      }
+      boolean migrated = format1 && from != target;
+      if (migrated || !format1) {
+        // Also completes a conversion that was interrupted after the switch.
+        StoreDirectory.markFormat(epoch.door(), target);
+      }
+      return new Result(from, entries, migrated, warnings);
+    }
+  }
+
+  /** Refuses a store that an opening would refuse, so that repair still finds the old index. */
+  private List<String> checkLog(StoreValidation validation, IndexReader source) throws IOException {
+    RecoveredState state = RecoveredState.read(store.path(), source, false);
+    return validation.report(state, false, false, List.of()).warnings(store.path());
+  }
+
+  private long stage(IndexReader source, StagedIndex staged, IndexFiles files) throws IOException {
+    IndexLibraries.load(target, settings.nativeDirectory());
+    StagedIndex.discard(epoch.door());
+    DiskSpace space = new DiskSpace(store.path(), 0);
+    // LevelDB writes through memory maps, so it must never run out of space.
+    long margin = 4 * settings.writeBufferBytes() + 4L * IndexCopy.BATCH_BYTES;
+    space.requireFree(files.bytes() + margin);
+    IndexCopy copied;
+    try (WatchedIndex index =
+        new WatchedIndex(staged.create(), store.path(), WatchedIndex.STALL_TIME)) {
+      Consumer<Batch> write =
+          batch -> {
+            space.requireFree(2L * batch.sizeBytes() + margin);
+            index.write(batch);
+          };
+      copied = IndexCopy.run(source, write, "Copying the index", progress);
+    }
+    try (IndexReader written = staged.seal()) {
+      IndexCopy found = IndexCopy.run(written, batch -> {}, "Verifying the copy", progress);
+      if (!found.equals(copied)) {
+        throw new IOException("the new index is " + found + " instead of " + copied);
+      }
+    }
+    return copied.entries();
+  }
+
+  /** Older releases are locked out before they could meet an index that they cannot read. */
+  private void install(StoreValidation validation, StagedIndex staged) throws IOException {
+    validation.prepare(epoch);
+    StoreDirectory.markFormat(epoch.door(), IndexType.ROCKSDB);
+    staged.install();
+    IndexFiles.markClosed(epoch.door());
+  }
+}
