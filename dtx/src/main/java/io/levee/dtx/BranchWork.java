@@ -6,6 +6,7 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
+import io.levee.store.QueueDelivery;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Appended;
@@ -39,6 +40,11 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
   @Override
   public synchronized void consume(Position position) {
     work.consume(position);
+  }
+
+  @Override
+  public synchronized void acknowledge(QueueDelivery delivery) {
+    work.acknowledge(delivery);
   }
 
   @Override

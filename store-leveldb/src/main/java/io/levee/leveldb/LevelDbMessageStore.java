@@ -29,6 +29,8 @@ import io.levee.store.StoreStatus;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.store.Subscriptions;
+import io.levee.store.WorkQueue;
+import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Topics;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -226,6 +228,11 @@ public final class LevelDbMessageStore implements MessageStore {
   @Override
   public List<Destination> retainedDestinations() {
     return parts.destinations.retainedDestinations();
+  }
+
+  @Override
+  public WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
+    return parts.workQueues.open(this, queue, options);
   }
 
   @Override

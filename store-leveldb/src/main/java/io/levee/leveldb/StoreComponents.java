@@ -20,6 +20,7 @@ import io.levee.leveldb.housekeeping.TopicChore;
 import io.levee.leveldb.housekeeping.TopicCompactionChore;
 import io.levee.leveldb.housekeeping.WatermarkChore;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.lease.WorkQueues;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.monitor.DiskUseReader;
@@ -70,6 +71,7 @@ final class StoreComponents {
   final Monitor monitor;
   final Collections collections;
   final StoredTopics topics;
+  final WorkQueues workQueues;
   private final Committer committer;
   private final boolean readOnly;
 
@@ -117,6 +119,7 @@ final class StoreComponents {
     collections = new CollectionReader(access, engine, visible.collections(), damaged);
     TopicPages pages = new TopicPages(engine, visible.topics(), options.clock());
     topics = new StoredTopics(access, visible.topics(), pages, image::takeContentId);
+    workQueues = new WorkQueues(access, visible, messages, options.clock(), readOnly);
     housekeeper =
         new Housekeeper(
             options.housekeepingIntervalMillis(),

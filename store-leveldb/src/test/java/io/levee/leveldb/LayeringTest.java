@@ -41,6 +41,7 @@ class LayeringTest {
               "damage",
               "expiry",
               "housekeeping",
+              "lease",
               "monitor",
               "read",
               "recovery",
