@@ -1,6 +1,7 @@
 package io.levee.leveldb.engine;
 
 import io.levee.leveldb.engine.log.ValuePointer;
+import io.levee.store.Internal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -14,7 +15,8 @@ import java.util.Arrays;
  *          | value                                         any other
  * </pre>
  */
-final class StoredValues {
+@Internal
+public final class StoredValues {
 
   private static final byte MARK = (byte) 0xF7;
   private static final byte ESCAPED = 0;
@@ -23,13 +25,13 @@ final class StoredValues {
 
   private StoredValues() {}
 
-  static byte[] inline(byte[] value) {
+  public static byte[] inline(byte[] value) {
     return value.length > 0 && value[0] == MARK
         ? ByteBuffer.allocate(2 + value.length).put(MARK).put(ESCAPED).put(value).array()
         : value;
   }
 
-  static byte[] of(ValuePointer pointer) {
+  public static byte[] of(ValuePointer pointer) {
     return ByteBuffer.allocate(POINTER_BYTES)
         .put(MARK)
         .put(POINTER)
@@ -40,20 +42,20 @@ final class StoredValues {
   }
 
   /** Whether {@code stored}, which may be null, is a pointer into the log. */
-  static boolean isPointer(byte[] stored) {
+  public static boolean isPointer(byte[] stored) {
     return stored != null
         && stored.length == POINTER_BYTES
         && stored[0] == MARK
         && stored[1] == POINTER;
   }
 
-  static ValuePointer pointer(byte[] stored) {
+  public static ValuePointer pointer(byte[] stored) {
     ByteBuffer in = ByteBuffer.wrap(stored, 2, POINTER_BYTES - 2);
     return new ValuePointer(in.getLong(), Integer.toUnsignedLong(in.getInt()), in.getInt());
   }
 
   /** The value of an inline {@code stored}; possibly the same array. */
-  static byte[] value(byte[] stored) {
+  public static byte[] value(byte[] stored) {
     return stored.length > 1 && stored[0] == MARK && stored[1] == ESCAPED
         ? Arrays.copyOfRange(stored, 2, stored.length)
         : stored;

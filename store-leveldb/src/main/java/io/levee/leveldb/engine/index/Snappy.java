@@ -21,7 +21,28 @@ final class Snappy {
     long size = header.varint();
     require(size >= 0 && size <= Math.min((long) length * MAX_EXPANSION, Block.MAX_BYTES));
     byte[] out = new byte[(int) size];
-    int read = header.position();
+    require(decode(in, header.position(), length, out) == out.length);
+    return out;
+  }
+
+  /**
+   * Decompresses damaged input up to the first malformed element, into at most {@code maxBytes}.
+   * The rest of the result is zeros.
+   */
+  static byte[] decompressPrefix(byte[] in, int maxBytes) {
+    ByteReader header = new ByteReader(in, 0, in.length);
+    byte[] out = new byte[(int) Math.max(0, Math.min(header.varint(), maxBytes))];
+    try {
+      decode(in, header.position(), in.length, out);
+      return out;
+    } catch (DataFormatException damage) {
+      return out;
+    }
+  }
+
+  private static int decode(byte[] in, int start, int length, byte[] out)
+      throws DataFormatException {
+    int read = start;
     int written = 0;
     while (read < length) {
       int tag = in[read++] & 0xFF;
@@ -41,8 +62,7 @@ final class Snappy {
         written = copy(out, written, operand, 1 + (tag >>> 2));
       }
     }
-    require(written == out.length);
-    return out;
+    return written;
   }
 
   private static int operandBytes(int tag) {

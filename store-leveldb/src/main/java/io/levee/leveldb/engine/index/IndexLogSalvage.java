@@ -1,0 +1,254 @@
+package io.levee.leveldb.engine.index;
+
+import static io.levee.leveldb.engine.index.LogRecords.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.LogRecords.FIRST;
+import static io.levee.leveldb.engine.index.LogRecords.FULL;
+import static io.levee.leveldb.engine.index.LogRecords.HEADER_BYTES;
+import static io.levee.leveldb.engine.index.LogRecords.LAST;
+
+import io.levee.leveldb.engine.resync.BatchScavenger;
+import io.levee.leveldb.engine.resync.BatchScavenger.Operation;
+import io.levee.leveldb.engine.resync.Bytes;
+import io.levee.leveldb.engine.resync.DamageNotes;
+import io.levee.leveldb.engine.resync.TolerantFile;
+import io.levee.leveldb.engine.resync.Verdict;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/**
+ * Reads every readable operation of one of LevelDB's logs. The payload from a damaged batch up to
+ * the next intact one is scavenged. {@link LogRecords} and {@link LogRun} describe the format.
+ */
+public final class IndexLogSalvage {
+
+  /** What an incomplete batch at the end of a log means. */
+  public enum Tail {
+    /** The store was closed, so it is damage. */
+    DAMAGE,
+    /** It may be a torn write, and it does no harm to apply a part of it. */
+    SCAVENGE,
+    /** It may be a torn write, and must then be left out. */
+    DROP
+  }
+
+  /**
+   * What a log holds.
+   *
+   * @param lastSequence the sequence number of its last operation
+   * @param firstLost no operation with a lower sequence number is missing; {@link #NO_LOSS} if none
+   */
+  public record Result(long lastSequence, long firstLost) {}
+
+  /** The {@link Result#firstLost} of an intact log. */
+  public static final long NO_LOSS = Long.MAX_VALUE;
+
+  private static final int DELETE = 0;
+  private static final int PUT = 1;
+
+  private final Path path;
+  private final Verdict.Judge judge;
+  private final DamageNotes notes;
+  private final Consumer<IndexEntry> sink;
+  private final ByteArrayOutputStream payload = new ByteArrayOutputStream();
+
+  private long lastSequence;
+  private long firstLost = NO_LOSS;
+  private boolean inRecord;
+  private long damagedAt = LogRecords.NONE;
+  private boolean intactAfterDamage;
+
+  /** A reader for one pass over {@code path}. */
+  public IndexLogSalvage(
+      Path path, Verdict.Judge judge, DamageNotes notes, Consumer<IndexEntry> sink) {
+    this.path = path;
+    this.judge = judge;
+    this.notes = notes;
+    this.sink = sink;
+  }
+
+  /** Reads the log, whose first operation should follow the sequence number {@code before}. */
+  public Result read(long before, Tail tail) throws IOException {
+    lastSequence = before;
+    try (TolerantFile file = new TolerantFile(path)) {
+      for (long offset = 0; offset < file.size(); offset += BLOCK_BYTES) {
+        readBlock(file.read(offset, (int) Math.min(BLOCK_BYTES, file.size() - offset)), offset);
+      }
+      if (inRecord) {
+        damage(file.size());
+      }
+    }
+    if (intactAfterDamage || (tail == Tail.DAMAGE && damagedAt != LogRecords.NONE)) {
+      endDamage();
+    } else if (tail == Tail.SCAVENGE && !isZeros(payload.toByteArray())) {
+      scavenge();
+    }
+    return new Result(lastSequence, firstLost);
+  }
+
+  private void readBlock(byte[] block, long blockOffset) {
+    int at = 0;
+    while (at < block.length && BLOCK_BYTES - at >= HEADER_BYTES) {
+      if (isIntact(block, at) || correct(block, at, blockOffset)) {
+        fragment(block, at, blockOffset);
+        at += HEADER_BYTES + length(block, at);
+      } else {
+        damage(blockOffset + at);
+        int start = Math.min(at + HEADER_BYTES, block.length);
+        do {
+          at++;
+        } while (at < block.length && !isIntact(block, at));
+        payload.write(block, start, Math.max(0, at - start));
+      }
+    }
+  }
+
+  private void fragment(byte[] block, int at, long blockOffset) {
+    int kind = block[at + 6];
+    boolean begins = kind == FULL || kind == FIRST;
+    if (begins == inRecord) {
+      damage(blockOffset + at); // a first part without its last, or the reverse
+    }
+    if (begins && damagedAt != LogRecords.NONE) {
+      endDamage();
+    }
+    intactAfterDamage = damagedAt != LogRecords.NONE;
+    payload.write(block, at + HEADER_BYTES, length(block, at));
+    inRecord = kind != FULL && kind != LAST;
+    if (!inRecord && damagedAt == LogRecords.NONE) {
+      if (readBatch(payload.toByteArray())) {
+        payload.reset();
+      } else {
+        damage(blockOffset + at);
+      }
+    }
+  }
+
+  private void damage(long offset) {
+    if (damagedAt == LogRecords.NONE) {
+      damagedAt = offset;
+    }
+  }
+
+  private void endDamage() {
+    notes.add(path, "is damaged at or after offset " + damagedAt);
+    scavenge();
+    payload.reset();
+    damagedAt = LogRecords.NONE;
+  }
+
+  /** Returns false if the batch is malformed. */
+  private boolean readBatch(byte[] batch) {
+    BatchHeader header = BatchHeader.parse(0, batch).orElse(null);
+    if (header == null) {
+      return false;
+    }
+    if (header.operations() > 0 && header.sequence() > lastSequence + 1) {
+      firstLost = Math.min(firstLost, lastSequence + 1);
+    }
+    ByteReader in = new ByteReader(batch, BatchHeader.OPERATIONS_OFFSET, batch.length);
+    for (long i = 0; i < header.operations(); i++) {
+      long tag = in.varint();
+      byte[] key = tag == PUT || tag == DELETE ? sized(batch, in) : null;
+      byte[] stored = tag == PUT && key != null ? sized(batch, in) : null;
+      if (key == null || (tag == PUT && stored == null)) {
+        return false;
+      }
+      lastSequence = header.sequence() + i;
+      sink.accept(new IndexEntry(key, lastSequence, stored));
+    }
+    return true;
+  }
+
+  private static byte[] sized(byte[] batch, ByteReader in) {
+    long length = in.varint();
+    if (length < 0 || length > in.remaining()) {
+      return null;
+    }
+    in.position(in.position() + (int) length);
+    return Arrays.copyOfRange(batch, in.position() - (int) length, in.position());
+  }
+
+  /**
+   * Numbers the operations consecutively, which keeps their order and stays below the next batch.
+   */
+  private void scavenge() {
+    firstLost = Math.min(firstLost, lastSequence + 1);
+    Bytes bytes = Bytes.of(payload.toByteArray());
+    new BatchScavenger(bytes, BatchHeader.OPERATIONS_OFFSET, payload.size(), new Format(bytes))
+        .scavenge(
+            Integer.MAX_VALUE,
+            found ->
+                sink.accept(
+                    new IndexEntry(
+                        key(bytes, found),
+                        ++lastSequence,
+                        found.isDelete() ? null : value(bytes, found))));
+  }
+
+  private final class Format implements BatchScavenger.Format {
+
+    private final Bytes bytes;
+
+    Format(Bytes bytes) {
+      this.bytes = bytes;
+    }
+
+    @Override
+    public boolean isDelete(byte tag) {
+      return tag == DELETE;
+    }
+
+    @Override
+    public int trailerBytes(byte tag) {
+      return tag == PUT ? 0 : -1;
+    }
+
+    @Override
+    public Verdict judge(Operation put) {
+      return judge.judge(key(bytes, put), value(bytes, put));
+    }
+  }
+
+  private static byte[] key(Bytes bytes, Operation operation) {
+    return bytes.read(operation.keyOffset(), operation.keyLength());
+  }
+
+  private static byte[] value(Bytes bytes, Operation put) {
+    return bytes.read(put.valueOffset(), put.valueLength());
+  }
+
+  private boolean correct(byte[] block, int at, long blockOffset) {
+    if (!fits(block, at) || length(block, at) == 0) {
+      return false;
+    }
+    int end = at + HEADER_BYTES + length(block, at);
+    OptionalInt wrong = MaskedChecksums.correct(block, at + 6, end, at);
+    wrong.ifPresent(index -> notes.corrected(path, blockOffset + index));
+    return wrong.isPresent();
+  }
+
+  private static boolean isIntact(byte[] block, int at) {
+    return fits(block, at)
+        && block[at + 6] >= FULL
+        && block[at + 6] <= LAST
+        && LogRecords.crc(block, at + 6, 1 + length(block, at))
+            == (int) ByteReader.littleEndian(block, at, Integer.BYTES);
+  }
+
+  private static boolean fits(byte[] block, int at) {
+    return block.length - at >= HEADER_BYTES
+        && length(block, at) <= block.length - at - HEADER_BYTES;
+  }
+
+  private static int length(byte[] block, int at) {
+    return (int) ByteReader.littleEndian(block, at + 4, 2);
+  }
+
+  private static boolean isZeros(byte[] bytes) {
+    return Arrays.equals(bytes, new byte[bytes.length]);
+  }
+}

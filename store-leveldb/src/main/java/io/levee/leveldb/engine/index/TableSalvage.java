@@ -1,0 +1,238 @@
+package io.levee.leveldb.engine.index;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.index.IndexInventory.Table;
+import io.levee.leveldb.engine.index.TableFile.Handle;
+import io.levee.leveldb.engine.resync.ByteCorrection;
+import io.levee.leveldb.engine.resync.DamageNotes;
+import io.levee.leveldb.engine.resync.TolerantFile;
+import io.levee.leveldb.engine.resync.Verdict;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.zip.DataFormatException;
+
+/** Reads every readable entry of a table in order, whatever is damaged. */
+public final class TableSalvage implements EntryCursor {
+
+  private static final int TRAILER_BYTES = 5;
+
+  /** How much of a damaged block is searched for intact entries. */
+  private static final int MAX_PREFIX_BYTES = 1 << 20;
+
+  private final Table table;
+  private final Verdict.Judge judge;
+  private final DamageNotes notes;
+  private final Deque<Handle> handles = new ArrayDeque<>();
+  private final boolean hasIndex;
+  private final TolerantFile file;
+  private final BlockFinder finder;
+  private final Deque<IndexEntry> ready = new ArrayDeque<>();
+  private final List<KeyRange> lostRanges = new ArrayList<>();
+
+  private long searchOffset;
+  private byte[] lastIntactKey;
+  private boolean inLoss;
+  private boolean ended;
+
+  /** Opens {@code table}. {@code judge} recognizes the keys and stored values of a store. */
+  public TableSalvage(Table table, Verdict.Judge judge, DamageNotes notes) throws IOException {
+    this.table = table;
+    this.judge = judge;
+    this.notes = notes;
+    this.hasIndex = readIndex();
+    this.file = new TolerantFile(table.path());
+    this.finder = new BlockFinder(file);
+  }
+
+  @Override
+  public IndexEntry next() {
+    while (ready.isEmpty() && !ended) {
+      ended = hasIndex ? !readListedBlock() : !searchBlock();
+      if (ended) {
+        endLoss(table.keys().end());
+      }
+    }
+    return ready.poll();
+  }
+
+  /** The ranges in which entries were lost. Complete once {@link #next} has returned null. */
+  public List<KeyRange> lostRanges() {
+    return lostRanges;
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+
+  private boolean readIndex() {
+    try (TableFile intact = new TableFile(table.path(), table.bytes())) {
+      TableFile.verify(table.path(), table.bytes());
+      for (Block.Entries index = intact.index().entries(); index.next(); ) {
+        handles.add(index.handle());
+      }
+      return true;
+    } catch (EngineException | IOException damage) {
+      notes.add(table.path(), "has a damaged or missing footer or index block");
+      return false;
+    }
+  }
+
+  private boolean readListedBlock() {
+    Handle handle = handles.poll();
+    if (handle == null) {
+      return false;
+    }
+    int length = (int) handle.length();
+    byte[] stored = file.read(handle.offset(), length + TRAILER_BYTES);
+    boolean intact =
+        LogRecords.crc(stored, 0, length + 1)
+            == (int) ByteReader.littleEndian(stored, length + 1, Integer.BYTES);
+    if (!intact || !accept(decode(stored))) {
+      salvage(handle.offset(), handle.end());
+    }
+    return true;
+  }
+
+  /** Data blocks come first in a table, so an intact block of another kind ends them. */
+  private boolean searchBlock() {
+    Optional<Handle> block = finder.at(searchOffset);
+    if (block.isEmpty()) {
+      long damaged = searchOffset;
+      do {
+        block = finder.after(block.map(Handle::offset).orElse(damaged));
+      } while (block.isPresent() && !continuesData(decode(block.get())));
+      searchOffset = block.map(Handle::offset).orElse(file.size());
+      if (block.isPresent() || !reachedLastKey()) {
+        salvage(damaged, searchOffset);
+      }
+      return block.isPresent();
+    }
+    searchOffset = block.get().end();
+    List<IndexEntry> entries = decode(block.get());
+    return continuesData(entries) && accept(entries);
+  }
+
+  private boolean reachedLastKey() {
+    return lastIntactKey != null && Arrays.equals(successor(lastIntactKey), table.keys().end());
+  }
+
+  private boolean continuesData(List<IndexEntry> entries) {
+    return entries.stream()
+            .anyMatch(e -> e.stored() == null || judge.judge(e.key(), e.stored()) != Verdict.BAD)
+        && isSortedAfterLastKey(entries);
+  }
+
+  private boolean isSortedAfterLastKey(List<IndexEntry> entries) {
+    byte[] previous = lastIntactKey;
+    for (IndexEntry entry : entries) {
+      if (previous != null && Arrays.compareUnsigned(previous, entry.key()) > 0) {
+        return false;
+      }
+      previous = entry.key();
+    }
+    return true;
+  }
+
+  private boolean accept(List<IndexEntry> entries) {
+    if (entries.isEmpty()) {
+      return false;
+    }
+    endLoss(successor(entries.get(0).key())); // a newer version of that key may be lost
+    lastIntactKey = entries.get(entries.size() - 1).key();
+    ready.addAll(entries);
+    return true;
+  }
+
+  /**
+   * Corrects the block that begins at {@code start}, or else saves the entries before the damage.
+   */
+  private void salvage(long start, long end) {
+    int length = (int) Math.min(end - start, MAX_PREFIX_BYTES);
+    if (length > TRAILER_BYTES && length <= ByteCorrection.MAX_BYTES) {
+      byte[] stored = file.read(start, length);
+      int checksum = length - Integer.BYTES;
+      OptionalInt wrong = MaskedChecksums.correct(stored, 0, checksum, checksum);
+      List<IndexEntry> entries = wrong.isPresent() ? decode(stored) : List.of();
+      if (continuesData(entries) && accept(entries)) {
+        notes.corrected(table.path(), start + wrong.getAsInt());
+        return;
+      }
+    }
+    notes.add(table.path(), "is damaged between offsets " + start + " and " + end);
+    inLoss = true;
+    byte[] stored = file.read(start, length);
+    boolean compressed = length > 0 && stored[0] != 0; // a first entry shares no prefix
+    addVerifiedPrefix(compressed ? Snappy.decompressPrefix(stored, MAX_PREFIX_BYTES) : stored);
+  }
+
+  /** No checksum covers the sequence numbers, so these entries count as the oldest. */
+  private void addVerifiedPrefix(byte[] contents) {
+    byte[] block = Arrays.copyOf(contents, contents.length + 2 * Integer.BYTES);
+    block[block.length - Integer.BYTES] = 1; // one restart, at offset 0
+    List<IndexEntry> entries = new ArrayList<>();
+    parse(block, block.length, entries);
+    byte[] previous = lastIntactKey;
+    for (IndexEntry entry : entries) {
+      if (previous == null || Arrays.compareUnsigned(previous, entry.key()) < 0) {
+        previous = entry.key();
+        if (entry.stored() != null && judge.judge(previous, entry.stored()) == Verdict.VERIFIED) {
+          ready.add(new IndexEntry(previous, 0, entry.stored()));
+        }
+      }
+    }
+  }
+
+  private void endLoss(byte[] end) {
+    byte[] first = lastIntactKey == null ? table.keys().first() : successor(lastIntactKey);
+    if (inLoss && Arrays.compareUnsigned(first, end) < 0) {
+      lostRanges.add(KeyRange.closedOpen(first, end));
+    }
+    inLoss = false;
+  }
+
+  private List<IndexEntry> decode(Handle handle) {
+    return decode(file.read(handle.offset(), (int) handle.length() + TRAILER_BYTES));
+  }
+
+  /** The entries of a block with its trailer; none if it is malformed. */
+  private List<IndexEntry> decode(byte[] stored) {
+    int length = stored.length - TRAILER_BYTES;
+    List<IndexEntry> entries = new ArrayList<>();
+    try {
+      byte[] contents = stored[length] == 0 ? stored : Snappy.decompress(stored, length);
+      return parse(contents, stored[length] == 0 ? length : contents.length, entries)
+          ? entries
+          : List.of();
+    } catch (DataFormatException malformed) {
+      return List.of();
+    }
+  }
+
+  /** Adds entries up to the first malformed one, and returns whether there was none. */
+  private boolean parse(byte[] contents, int length, List<IndexEntry> entries) {
+    try {
+      for (Block.Entries in = new Block(table.path(), 0, contents, length).entries(); in.next(); ) {
+        byte[] value = in.value();
+        if (in.isTombstone() && value.length > 0) {
+          return false; // an index block, with the key of a tombstone
+        }
+        entries.add(new IndexEntry(in.key(), in.sequence(), in.isTombstone() ? null : value));
+      }
+      return true;
+    } catch (EngineException malformed) {
+      return false;
+    }
+  }
+
+  private static byte[] successor(byte[] key) {
+    return Arrays.copyOf(key, key.length + 1);
+  }
+}

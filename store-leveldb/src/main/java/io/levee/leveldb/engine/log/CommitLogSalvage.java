@@ -1,0 +1,213 @@
+package io.levee.leveldb.engine.log;
+
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.leveldb.engine.resync.ByteCorrection;
+import io.levee.leveldb.engine.resync.DamageNotes;
+import io.levee.leveldb.engine.resync.TolerantFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+
+/** Reads whatever remains of a commit log, without changing a file. */
+public final class CommitLogSalvage {
+
+  /** Receives the operations in log order. Gaps show in the record numbers. */
+  public interface Visitor extends OperationVisitor {
+
+    /** The operations that follow, if any, are at or after this place. */
+    void beginOperations(long segment, long offset);
+
+    /** The record at {@code start} was reported whole. */
+    void intactRecord(LogPosition start);
+
+    /** A record was reported whole, but its number is unreadable. */
+    void intactRecordWithoutNumber();
+
+    /** The log is known to have reached {@code position}. */
+    void reached(LogPosition position);
+  }
+
+  private final Path directory;
+  private final BiPredicate<byte[], byte[]> isSealed;
+  private final DamageNotes notes;
+  private final NavigableMap<Long, Path> segments;
+  private final Map<Long, SegmentHeader> headers = new HashMap<>();
+  private final Optional<LogTail> tail;
+  private final long storeId;
+
+  /**
+   * Reads the segment headers and the tail.
+   *
+   * @param knownStoreId the id in the index's checkpoint, if one is readable
+   * @param isSealed verifies a value that has no checksum in the log
+   */
+  public CommitLogSalvage(
+      Path directory,
+      OptionalLong knownStoreId,
+      BiPredicate<byte[], byte[]> isSealed,
+      DamageNotes notes)
+      throws IOException {
+    this.directory = directory;
+    this.isSealed = isSealed;
+    this.notes = notes;
+    this.segments = new TreeMap<>(NumberedFiles.in(directory, NumberedFiles.SEGMENT));
+    for (Map.Entry<Long, Path> segment : segments.entrySet()) {
+      SegmentHeader.decode(readStart(segment.getValue(), SegmentHeader.BYTES))
+          .filter(header -> header.number() == segment.getKey())
+          .ifPresentOrElse(
+              header -> headers.put(header.number(), header),
+              () -> notes.add(segment.getValue(), "has a damaged header"));
+    }
+    Path tailFile = directory.resolve(StoreDirectory.TAIL);
+    Optional<LogTail> found = LogTail.decode(readStart(tailFile, LogTail.BYTES));
+    this.storeId = knownStoreId.orElseGet(() -> likeliestStoreId(found));
+    this.tail = found.filter(known -> known.storeId() == storeId);
+    headers.values().removeIf(this::isForeign);
+    if (tail.isEmpty() && !segments.isEmpty()) {
+      String state = Files.exists(tailFile) ? "is damaged" : "is missing";
+      notes.add(tailFile, state + ", so the end of the commit log was not checked");
+    }
+  }
+
+  public long storeId() {
+    return storeId;
+  }
+
+  /** The segment files that exist, by number. */
+  public NavigableMap<Long, Path> segments() {
+    return segments;
+  }
+
+  /** The number of the newest segment, which may be missing; 0 if there is no log. */
+  public long newestSegment() {
+    long last = segments.isEmpty() ? 0 : segments.lastKey();
+    return Math.max(last, tail.map(known -> known.written().segment()).orElse(0L));
+  }
+
+  /** The start of the newest segments that follow each other without a missing one. */
+  public Optional<LogPosition> startOfNewestRun() {
+    long first = segments.isEmpty() ? 0 : segments.lastKey();
+    while (segments.containsKey(first - 1)) {
+      first--;
+    }
+    return Optional.ofNullable(headers.get(first)).map(CommitLogSalvage::start);
+  }
+
+  /**
+   * Reports everything from {@code from} on.
+   *
+   * @param lengths the length of a segment according to the index
+   * @return false if the log ends in a damaged record that may have been confirmed
+   */
+  public boolean read(LogPosition from, LongFunction<OptionalLong> lengths, Visitor visitor)
+      throws IOException {
+    boolean whole = true;
+    for (long segment : segments.tailMap(from.segment(), true).keySet()) {
+      if (segment > from.segment() && headers.containsKey(segment)) {
+        visitor.reached(start(headers.get(segment)));
+      }
+      try (SegmentSalvage salvage =
+          new SegmentSalvage(this, segment, end(segment, lengths.apply(segment)), visitor)) {
+        whole = salvage.read(segment == from.segment() ? from.offset() : SegmentHeader.BYTES);
+      }
+    }
+    tail.ifPresent(known -> visitor.reached(known.written()));
+    return whole || tail.isPresent();
+  }
+
+  /**
+   * Reads a value that has failed its checksum. It is intact if the damage is in that checksum, or
+   * is a single byte.
+   */
+  public Optional<byte[]> readDamaged(byte[] key, ValuePointer pointer) throws IOException {
+    Path path = segments.get(pointer.segment());
+    byte[] value;
+    int stored;
+    try (TolerantFile file = new TolerantFile(path)) {
+      value = file.read(pointer.offset(), pointer.length());
+      stored = ByteBuffer.wrap(file.read(pointer.offset() + value.length, Integer.BYTES)).getInt();
+    }
+    if (isSealed.test(key, value)) {
+      notes.add(path, "has a damaged checksum at offset " + (pointer.offset() + value.length));
+      return Optional.of(value);
+    }
+    int computed =
+        new RecordFormat(storeId)
+            .valueChecksum(pointer.segment(), pointer.offset(), key, ByteBuffer.wrap(value));
+    OptionalInt wrong = ByteCorrection.apply(value, 0, value.length, computed ^ stored);
+    if (wrong.isPresent() && isSealed.test(key, value)) {
+      notes.corrected(path, pointer.offset() + wrong.getAsInt());
+      return Optional.of(value);
+    }
+    notes.add(path, "has a damaged value at offset " + pointer.offset());
+    return Optional.empty();
+  }
+
+  /** The file of a segment, which may be missing. */
+  public Path path(long segment) {
+    return SegmentFiles.path(directory, segment);
+  }
+
+  BiPredicate<byte[], byte[]> isSealed() {
+    return isSealed;
+  }
+
+  DamageNotes notes() {
+    return notes;
+  }
+
+  private SegmentSalvage.End end(long segment, OptionalLong indexed) {
+    SegmentHeader next = headers.get(segment + 1);
+    if (next != null) {
+      return new SegmentSalvage.End(OptionalLong.of(next.previousEnd()), true, Long.MAX_VALUE);
+    }
+    if (tail.isPresent() && tail.get().written().segment() == segment) {
+      return new SegmentSalvage.End(
+          OptionalLong.of(tail.get().written().offset()), false, tail.get().syncedOffset());
+    }
+    return new SegmentSalvage.End(indexed, false, indexed.orElse(0));
+  }
+
+  private boolean isForeign(SegmentHeader header) {
+    if (header.storeId() != storeId) {
+      notes.add(path(header.number()), "belongs to another store");
+    }
+    return header.storeId() != storeId;
+  }
+
+  private long likeliestStoreId(Optional<LogTail> found) {
+    return headers.values().stream()
+        .collect(Collectors.groupingBy(SegmentHeader::storeId, Collectors.counting()))
+        .entrySet()
+        .stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .or(() -> found.map(LogTail::storeId))
+        .orElse(0L);
+  }
+
+  private static LogPosition start(SegmentHeader header) {
+    return new LogPosition(header.number(), SegmentHeader.BYTES, header.firstRecord());
+  }
+
+  private static ByteBuffer readStart(Path path, int bytes) throws IOException {
+    if (!Files.exists(path)) {
+      return ByteBuffer.allocate(0);
+    }
+    try (TolerantFile file = new TolerantFile(path)) {
+      return ByteBuffer.wrap(file.read(0, bytes));
+    }
+  }
+}

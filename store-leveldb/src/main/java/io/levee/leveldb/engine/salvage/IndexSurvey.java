@@ -1,0 +1,191 @@
+package io.levee.leveldb.engine.salvage;
+
+import static io.levee.leveldb.engine.index.IndexLogSalvage.NO_LOSS;
+
+import io.levee.leveldb.engine.CheckpointHistory;
+import io.levee.leveldb.engine.StoredValues;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.IndexEntry;
+import io.levee.leveldb.engine.index.IndexInventory;
+import io.levee.leveldb.engine.index.IndexInventory.Table;
+import io.levee.leveldb.engine.index.IndexLogSalvage;
+import io.levee.leveldb.engine.index.IndexLogSalvage.Result;
+import io.levee.leveldb.engine.index.IndexLogSalvage.Tail;
+import io.levee.leveldb.engine.index.TableSalvage;
+import io.levee.leveldb.engine.migration.Format1Values;
+import io.levee.leveldb.engine.resync.DamageNotes;
+import io.levee.leveldb.engine.resync.Verdict;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The first pass over an index: what is left of it, what is lost, and how far it had come. */
+final class IndexSurvey {
+
+  private final Path directory;
+  private final boolean format1;
+  private final BiPredicate<byte[], byte[]> isSealed;
+  private final DamageNotes notes;
+  private final IndexInventory inventory;
+
+  private final List<SortedRun> tables = new ArrayList<>();
+  private final KeyRanges lostRanges = new KeyRanges();
+  private final CheckpointHistory checkpoints = new CheckpointHistory();
+  private final Map<Long, Long> newestPointers = new HashMap<>();
+  private long newestSequence = -1;
+  private long firstLostSequence = NO_LOSS;
+  private long entries;
+  private boolean anySealed;
+
+  IndexSurvey(
+      Path directory, boolean format1, BiPredicate<byte[], byte[]> isSealed, DamageNotes notes)
+      throws IOException {
+    this.directory = directory;
+    this.format1 = format1;
+    this.isSealed = isSealed;
+    this.notes = notes;
+    this.inventory = IndexInventory.of(directory, KeyRanges.ALL, notes);
+  }
+
+  /** Reads all tables and logs. The entries of the logs, which are not sorted, go to the sink. */
+  void run(Consumer<IndexEntry> logSink, ProgressListener listener) throws IOException {
+    inventory.lostRanges().forEach(lostRanges::add);
+    Progress progress = new Progress(listener, "Reading the index", inventory.tables().size());
+    int done = 0;
+    for (Table table : inventory.tables()) {
+      survey(table);
+      progress.report(++done);
+    }
+    long sequence = Math.max(newestSequence, inventory.lastSequenceBeforeLogs());
+    if (inventory.isLogMissing() && format1) {
+      firstLostSequence = sequence + 1;
+    }
+    Consumer<IndexEntry> sink = logSink.andThen(this::count);
+    for (long number : inventory.logs()) {
+      Result result = readLog(number, sequence, sink);
+      sequence = Math.max(sequence, result.lastSequence());
+      firstLostSequence = Math.min(firstLostSequence, result.firstLost());
+    }
+  }
+
+  private void survey(Table table) throws IOException {
+    try (TableSalvage salvage = new TableSalvage(table, this::judge, notes)) {
+      IndexEntry entry = salvage.next();
+      if (entry != null) {
+        IndexEntry bound = new IndexEntry(entry.key(), Long.MAX_VALUE, null);
+        tables.add(new SortedRun(bound, () -> new TableSalvage(table, this::judge, notes)));
+      }
+      for (; entry != null; entry = salvage.next()) {
+        count(entry);
+      }
+      salvage.lostRanges().forEach(lostRanges::add);
+    }
+  }
+
+  /** A format 1 log has a mirror. If either is intact and reaches as far, it alone is read. */
+  private Result readLog(long number, long before, Consumer<IndexEntry> sink) throws IOException {
+    Tail tail = inventory.wasClosed() ? Tail.DAMAGE : format1 ? Tail.DROP : Tail.SCAVENGE;
+    List<Path> copies =
+        Stream.of(
+                NumberedFiles.in(directory, NumberedFiles.LOG).get(number),
+                NumberedFiles.in(directory, NumberedFiles.MIRROR).get(number))
+            .filter(Objects::nonNull)
+            .toList();
+    if (copies.size() > 1) {
+      Result log = read(copies.get(0), before, tail, entry -> {});
+      Result mirror = read(copies.get(1), before, tail, entry -> {});
+      if (log.firstLost() == NO_LOSS && log.lastSequence() >= mirror.lastSequence()) {
+        copies = copies.subList(0, 1);
+      } else if (mirror.firstLost() == NO_LOSS && mirror.lastSequence() >= log.lastSequence()) {
+        copies = copies.subList(1, 2);
+      }
+    }
+    Result all = new Result(before, NO_LOSS);
+    for (Path copy : copies) {
+      Result one = read(copy, before, tail, sink);
+      all =
+          new Result(
+              Math.max(all.lastSequence(), one.lastSequence()),
+              Math.min(all.firstLost(), one.firstLost()));
+    }
+    return all;
+  }
+
+  private Result read(Path log, long before, Tail tail, Consumer<IndexEntry> sink)
+      throws IOException {
+    return new IndexLogSalvage(log, this::judge, notes, sink).read(Math.max(0, before), tail);
+  }
+
+  private void count(IndexEntry entry) {
+    entries++;
+    newestSequence = Math.max(newestSequence, entry.sequence());
+    if (CheckpointHistory.isReserved(entry.key())) {
+      checkpoints.add(entry);
+    } else if (StoredValues.isPointer(entry.stored())) {
+      long segment = StoredValues.pointer(entry.stored()).segment();
+      newestPointers.merge(segment, entry.sequence(), Math::max);
+    } else if (!anySealed && entry.stored() != null) {
+      anySealed = judge(entry.key(), entry.stored()) == Verdict.VERIFIED;
+    }
+  }
+
+  private Verdict judge(byte[] key, byte[] stored) {
+    if (CheckpointHistory.isReserved(key)) {
+      return stored.length >= Long.BYTES ? Verdict.PLAUSIBLE : Verdict.BAD;
+    }
+    if (StoredValues.isPointer(stored) || Format1Values.isPlace(stored)) {
+      return Verdict.PLAUSIBLE;
+    }
+    return isSealed.test(key, StoredValues.value(stored)) ? Verdict.VERIFIED : Verdict.BAD;
+  }
+
+  List<SortedRun> tables() {
+    return tables;
+  }
+
+  /** Where entries of any age may be lost. */
+  KeyRanges lostRanges() {
+    return lostRanges;
+  }
+
+  /** From this sequence number on, entries with any key may be lost; {@code NO_LOSS} if none. */
+  long firstLostSequence() {
+    return firstLostSequence;
+  }
+
+  CheckpointHistory checkpoints() {
+    return checkpoints;
+  }
+
+  /** Whether the index has entries that are newer than every checkpoint that is left. */
+  boolean isAheadOfCheckpoint() {
+    return newestSequence > checkpoints.newestSequence();
+  }
+
+  /** The highest sequence number of a pointer into {@code segment}, or {@code Long.MAX_VALUE}. */
+  long newestPointerInto(long segment) {
+    return newestPointers.getOrDefault(segment, Long.MAX_VALUE);
+  }
+
+  /** See {@link IndexInventory#isListed}. */
+  boolean isListed() {
+    return inventory.isListed();
+  }
+
+  long entries() {
+    return entries;
+  }
+
+  /** Whether some value has a valid seal, which no other program's database has. */
+  boolean hasSealedValue() {
+    return anySealed;
+  }
+}

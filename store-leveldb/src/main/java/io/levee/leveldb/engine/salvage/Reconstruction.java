@@ -1,0 +1,183 @@
+package io.levee.leveldb.engine.salvage;
+
+import static io.levee.leveldb.engine.index.IndexLogSalvage.NO_LOSS;
+
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.CheckpointHistory;
+import io.levee.leveldb.engine.StoredValues;
+import io.levee.leveldb.engine.index.IndexEntry;
+import io.levee.leveldb.engine.log.CommitLogSalvage;
+import io.levee.leveldb.engine.log.LogPosition;
+import io.levee.leveldb.engine.migration.ValueSalvage;
+import io.levee.leveldb.engine.resync.DamageNotes;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongPredicate;
+
+/** Joins what is left of the index with what is left of the commit log. Used once. */
+final class Reconstruction {
+
+  private static final String MERGING = "Merging index and log";
+  private static final String COMPARING = "Comparing index and log";
+
+  private final IndexSurvey survey;
+  private final CheckpointHistory checkpoints;
+  private final KeyRanges lostRanges;
+  private final CommitLogSalvage log;
+  private final ExternalSorter sorter;
+  private final DamageNotes notes;
+  private final ProgressListener listener;
+
+  /** Whether the segment table describes the index as it was last written. */
+  private final boolean knowsSegments;
+
+  private List<KeyRange> uncertainRanges = List.of();
+  private boolean commitsLost;
+
+  /** {@code sorter} has the entries of LevelDB's logs. */
+  Reconstruction(
+      IndexSurvey survey,
+      CommitLogSalvage log,
+      ExternalSorter sorter,
+      DamageNotes notes,
+      ProgressListener listener) {
+    this.survey = survey;
+    this.checkpoints = survey.checkpoints();
+    this.lostRanges = survey.lostRanges();
+    this.log = log;
+    this.sorter = sorter;
+    this.notes = notes;
+    this.listener = listener;
+    this.knowsSegments = !survey.isAheadOfCheckpoint() && checkpoints.isSegmentTableComplete();
+  }
+
+  /** Writes every live key with its stored value to {@code table}. */
+  void run(Path directory, byte[] firstKey, ScratchTable table) throws IOException {
+    if (!survey.isListed() && knowsSegments && !pointersAddUp()) {
+      lostRanges.add(KeyRanges.ALL); // a table is missing or obsolete
+    }
+    if (!lostRanges.isEmpty()) {
+      ValueSalvage.read(
+          directory,
+          lostRanges::contains,
+          (key, value) -> sorter.add(new IndexEntry(key, 0, StoredValues.inline(value))));
+    }
+    LogPosition checkpoint = checkpoint();
+    LogPosition allKeysFrom = checkpoints.positionBefore(survey.firstLostSequence());
+    if (survey.firstLostSequence() == NO_LOSS) {
+      allKeysFrom = checkpoint;
+    }
+    LogExtractor extracted = extract(allKeysFrom, checkpoint, firstKey);
+
+    boolean logHasGaps = extracted.completeFrom() > LogExtractor.order(allKeysFrom);
+    if (logHasGaps && survey.firstLostSequence() != NO_LOSS) {
+      uncertainRanges = List.of(KeyRanges.ALL);
+    } else if (!extracted.isWholeHistory()) {
+      uncertainRanges = lostRanges.toList();
+    }
+    // Format 1 has no commit log, so LevelDB's log held the only copy.
+    commitsLost |= survey.firstLostSequence() != NO_LOSS && log.newestSegment() == 0;
+    merge(extracted, checkpoint, table);
+  }
+
+  List<KeyRange> uncertainRanges() {
+    return uncertainRanges;
+  }
+
+  boolean commitsLost() {
+    return commitsLost;
+  }
+
+  /**
+   * Up to where the index had the log. If its last checkpoint is lost, it had at least the segments
+   * that were freed, and replaying the later ones again does no harm.
+   */
+  private LogPosition checkpoint() {
+    LogPosition recorded = checkpoints.positionBefore(Long.MAX_VALUE);
+    boolean damaged = !lostRanges.isEmpty() || survey.firstLostSequence() != NO_LOSS;
+    if (!damaged || !survey.isAheadOfCheckpoint()) {
+      return recorded;
+    }
+    return log.startOfNewestRun()
+        .filter(start -> start.segment() > recorded.segment())
+        .orElse(recorded);
+  }
+
+  private LogExtractor extract(LogPosition allKeysFrom, LogPosition checkpoint, byte[] firstKey)
+      throws IOException {
+    LogPosition start = lostRanges.isEmpty() ? allKeysFrom : LogPosition.START;
+    Progress progress = new Progress(listener, "Reading the commit log", log.newestSegment());
+    LogExtractor extractor =
+        new LogExtractor(
+            start, allKeysFrom, checkpoint, lostRanges, firstKey, sorter::add, progress);
+    boolean endsWhole = log.read(start, checkpoints::length, extractor);
+    extractor.reached(checkpoint);
+    commitsLost = !endsWhole || extractor.hasGapAfterCheckpoint();
+
+    Set<Long> needed = new HashSet<>(knowsSegments ? checkpoints.listedSegments() : Set.of());
+    for (long segment = checkpoint.segment(); segment <= log.newestSegment(); segment++) {
+      needed.add(segment);
+    }
+    needed.removeAll(log.segments().keySet());
+    needed.forEach(segment -> notes.add(log.path(segment), "is missing"));
+    return extractor;
+  }
+
+  private void merge(LogExtractor extracted, LogPosition checkpoint, ScratchTable table)
+      throws IOException {
+    VersionResolver resolver =
+        new VersionResolver(survey, LogExtractor.order(checkpoint), extracted.completeFrom());
+    long entries = survey.entries() + extracted.operations();
+    LongPredicate hasLostPointers = segment -> true;
+    if (knowsSegments && !uncertainRanges.isEmpty()) {
+      Map<Long, Long> found =
+          resolver.certainLiveBytes(runs(), new Progress(listener, COMPARING, entries));
+      hasLostPointers = segment -> !addsUp(found, segment);
+    }
+    resolver.resolve(
+        runs(),
+        hasLostPointers,
+        new Progress(listener, MERGING, entries),
+        (key, stored) -> {
+          if (!pointsIntoFreedSegment(stored)) {
+            table.append(key, stored);
+          }
+        });
+    table.flush();
+  }
+
+  /**
+   * A segment is freed only after its last pointer was deleted, so that delete is what was lost.
+   */
+  private boolean pointsIntoFreedSegment(byte[] stored) {
+    if (!knowsSegments || !StoredValues.isPointer(stored)) {
+      return false;
+    }
+    long segment = StoredValues.pointer(stored).segment();
+    return !log.segments().containsKey(segment) && checkpoints.liveBytes(segment).isEmpty();
+  }
+
+  private boolean pointersAddUp() throws IOException {
+    Map<Long, Long> found =
+        new VersionResolver(survey, 0, 0)
+            .certainLiveBytes(runs(), new Progress(listener, COMPARING, survey.entries()));
+    return found.keySet().stream().allMatch(segment -> addsUp(found, segment))
+        && checkpoints.listedSegments().stream().allMatch(segment -> addsUp(found, segment));
+  }
+
+  private boolean addsUp(Map<Long, Long> found, long segment) {
+    return found.getOrDefault(segment, 0L) == checkpoints.liveBytes(segment).orElse(0);
+  }
+
+  private List<SortedRun> runs() throws IOException {
+    List<SortedRun> runs = new ArrayList<>(survey.tables());
+    runs.addAll(sorter.runs());
+    return runs;
+  }
+}

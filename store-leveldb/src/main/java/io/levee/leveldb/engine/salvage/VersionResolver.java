@@ -1,0 +1,163 @@
+package io.levee.leveldb.engine.salvage;
+
+import io.levee.leveldb.engine.CheckpointHistory;
+import io.levee.leveldb.engine.StoredValues;
+import io.levee.leveldb.engine.index.EntryCursor;
+import io.levee.leveldb.engine.index.IndexEntry;
+import io.levee.leveldb.engine.log.ValuePointer;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+
+/**
+ * Decides the value of each key from its versions in the index and in the commit log.
+ *
+ * <p>The last operation in the log is right if no gap follows it. Otherwise it may have been undone
+ * in a segment that was freed, so it wins only if the index has nothing that looks newer.
+ */
+final class VersionResolver {
+
+  /** Receives the live keys in order. */
+  interface Sink {
+    void accept(byte[] key, byte[] stored) throws IOException;
+  }
+
+  private static final int PROGRESS_ENTRIES = 1 << 14;
+
+  private final IndexSurvey survey;
+  private final long checkpoint;
+  private final long completeFrom;
+
+  /** The versions of one key that matter. Each is null if there is none. */
+  private static final class Versions {
+    IndexEntry indexed;
+    IndexEntry beforeCheckpoint;
+    IndexEntry afterCheckpoint;
+
+    /** Whether the log also has the operation that {@link #indexed} came from. */
+    boolean indexedIsInLog;
+  }
+
+  /** Both positions are {@link LogExtractor#order}s. */
+  VersionResolver(IndexSurvey survey, long checkpoint, long completeFrom) {
+    this.survey = survey;
+    this.checkpoint = checkpoint;
+    this.completeFrom = completeFrom;
+  }
+
+  /** By segment, the bytes that were live at the checkpoint, without any that may be dead. */
+  Map<Long, Long> certainLiveBytes(List<SortedRun> runs, Progress progress) throws IOException {
+    Map<Long, Long> bytes = new HashMap<>();
+    forEachKey(
+        runs,
+        progress,
+        (key, versions) -> {
+          byte[] stored = atCheckpoint(versions, segment -> false);
+          if (StoredValues.isPointer(stored)) {
+            ValuePointer pointer = StoredValues.pointer(stored);
+            bytes.merge(pointer.segment(), CheckpointHistory.liveBytes(key, pointer), Long::sum);
+          }
+        });
+    return bytes;
+  }
+
+  /**
+   * Reports the final value of every key.
+   *
+   * @param hasLostPointers whether a segment may have live values that the index no longer knows
+   */
+  void resolve(List<SortedRun> runs, LongPredicate hasLostPointers, Progress progress, Sink sink)
+      throws IOException {
+    forEachKey(
+        runs,
+        progress,
+        (key, versions) -> {
+          byte[] stored =
+              versions.afterCheckpoint != null
+                  ? versions.afterCheckpoint.stored()
+                  : atCheckpoint(versions, hasLostPointers);
+          if (stored != null) {
+            sink.accept(key, stored);
+          }
+        });
+  }
+
+  private byte[] atCheckpoint(Versions versions, LongPredicate hasLostPointers) {
+    byte[] indexed = versions.indexed == null ? null : versions.indexed.stored();
+    IndexEntry logged = versions.beforeCheckpoint;
+    if (logged == null || Arrays.equals(indexed, logged.stored())) {
+      return indexed;
+    }
+    if (logged.sequence() >= completeFrom) {
+      return logged.stored();
+    }
+    if (versions.indexed != null && indexLooksNewer(versions)) {
+      return indexed;
+    }
+    boolean dead =
+        StoredValues.isPointer(logged.stored())
+            && !hasLostPointers.test(LogExtractor.segmentOf(logged.sequence()));
+    if (dead) {
+      // A value in the index may be this one, moved by the collector; a pointer is older.
+      return StoredValues.isPointer(indexed) ? null : indexed;
+    }
+    return logged.stored();
+  }
+
+  private boolean indexLooksNewer(Versions versions) {
+    long logged = versions.beforeCheckpoint.sequence();
+    if (StoredValues.isPointer(versions.indexed.stored())) {
+      ValuePointer pointer = StoredValues.pointer(versions.indexed.stored());
+      return LogExtractor.order(pointer.segment(), pointer.offset()) > logged;
+    }
+    // The pointers into a segment tell when the index took over that segment's operations.
+    return !versions.indexedIsInLog
+        && versions.indexed.sequence() > survey.newestPointerInto(LogExtractor.segmentOf(logged));
+  }
+
+  private interface KeyVisitor {
+    void visit(byte[] key, Versions versions) throws IOException;
+  }
+
+  private void forEachKey(List<SortedRun> runs, Progress progress, KeyVisitor visitor)
+      throws IOException {
+    try (EntryCursor merged = new RunMerger(runs)) {
+      long done = 0;
+      for (IndexEntry entry = merged.next(); entry != null; ) {
+        byte[] key = entry.key();
+        Versions versions = new Versions();
+        for (; entry != null && Arrays.equals(entry.key(), key); entry = merged.next()) {
+          add(entry, versions);
+          if (++done % PROGRESS_ENTRIES == 0) {
+            progress.report(done);
+          }
+        }
+        if (!CheckpointHistory.isReserved(key)) {
+          visitor.visit(key, versions);
+        }
+      }
+    }
+  }
+
+  /** The index entries arrive first, and of each kind the newest. */
+  private void add(IndexEntry entry, Versions versions) {
+    if (!LogExtractor.isFromLog(entry)) {
+      if (versions.indexed == null) {
+        versions.indexed = entry;
+      }
+    } else if (entry.sequence() >= checkpoint) {
+      if (versions.afterCheckpoint == null) {
+        versions.afterCheckpoint = entry;
+      }
+    } else {
+      if (versions.beforeCheckpoint == null) {
+        versions.beforeCheckpoint = entry;
+      }
+      versions.indexedIsInLog |=
+          versions.indexed != null && Arrays.equals(versions.indexed.stored(), entry.stored());
+    }
+  }
+}
