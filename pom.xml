@@ -20,14 +20,17 @@
   </licenses>
 
   <modules>
+    <module>bom</module>
     <module>store-api</module>
     <module>store-engine</module>
     <module>store-rocksdb</module>
     <module>store-testkit</module>
     <module>store-leveldb</module>
     <module>dtx</module>
+    <module>narayana</module>
     <module>micrometer</module>
     <module>jms-adapter</module>
+    <module>spring-boot-starter</module>
     <module>levee-activemq</module>
     <module>conformance</module>
     <module>levee-shell</module>
@@ -130,6 +133,11 @@
       <dependency>
         <groupId>io.levee</groupId>
         <artifactId>levee-dtx</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.levee</groupId>
+        <artifactId>levee-narayana</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -646,7 +654,9 @@
               <include>io/levee/leveldb/engine/*.java</include>
               <include>io/levee/dtx/*.java</include>
               <include>io/levee/dtx/narayana/*.java</include>
+              <include>io/levee/narayana/*.java</include>
               <include>io/levee/activemq/*.java</include>
+              <include>io/levee/spring/*.java</include>
               <include>io/levee/micrometer/*.java</include>
               <include>io/levee/shell/*.java</include>
               <include>io/levee/testkit/*.java</include>
@@ -781,6 +791,39 @@
   </build>
 
   <profiles>
+    <!-- The descriptor goes into the jar only, so that the build and the tests stay on the class path. -->
+    <profile>
+      <id>module-descriptor</id>
+      <activation>
+        <file>
+          <exists>src/main/module/module-info.java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.moditect</groupId>
+            <artifactId>moditect-maven-plugin</artifactId>
+            <version>1.2.2.Final</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>add-module-info</goal>
+                </goals>
+                <configuration>
+                  <module>
+                    <moduleInfoFile>src/main/module/module-info.java</moduleInfoFile>
+                  </module>
+                  <overwriteExistingFiles>true</overwriteExistingFiles>
+                  <failOnWarning>false</failOnWarning>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Adds the tests tagged "slow". jms-adapter also adds some of ActiveMQ's classes by name. -->
     <profile>
       <id>ci</id>

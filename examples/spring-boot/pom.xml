@@ -25,7 +25,7 @@
   <dependencies>
     <dependency>
       <groupId>io.levee</groupId>
-      <artifactId>levee-jms-adapter</artifactId>
+      <artifactId>levee-spring-boot-starter</artifactId>
       <version>0.1.0-SNAPSHOT</version>
     </dependency>
     <dependency>
@@ -33,21 +33,6 @@
       <artifactId>levee-store-rocksdb</artifactId>
       <version>0.1.0-SNAPSHOT</version>
       <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-activemq</artifactId>
-    </dependency>
-    <!-- The starter includes only the client. -->
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-broker</artifactId>
-    </dependency>
-    <!-- ActiveMQ uses this for non-persistent messages that overflow memory. -->
-    <dependency>
-      <groupId>org.apache.activemq</groupId>
-      <artifactId>activemq-kahadb-store</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -1,10 +1,8 @@
 package io.levee.examples;
 
-import io.levee.dtx.XaResourceManager;
-import io.levee.dtx.XaSession;
-import io.levee.dtx.narayana.NarayanaRecovery;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.narayana.Narayana;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -14,9 +12,6 @@ import io.levee.store.PageRequest;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import jakarta.transaction.RollbackException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -28,8 +23,8 @@ import org.h2.jdbcx.JdbcDataSource;
  * Consumes each order from the queue {@code orders}, inserts a row into the table {@code bookings}
  * and enqueues a message on {@code invoices}, in one XA transaction.
  *
- * <p>{@link #book} is the transaction. {@link #run} opens both resources, registers them with
- * {@link Narayana} and recovers in-doubt branches before it starts any new work.
+ * <p>{@link #book} is the transaction. {@link #run} registers both resources with {@link Narayana},
+ * which recovers in-doubt branches before any new work starts.
  */
 public final class BookOrders {
 
@@ -39,19 +34,14 @@ public final class BookOrders {
   /** Narayana's node identifier for this process. */
   static final String NODE = "book-orders";
 
-  /** The names of the resources in Narayana's log. */
-  private static final String QUEUES_NAME = "queues";
-
-  private static final String BOOKINGS_NAME = "bookings";
-
   private final Narayana narayana;
-  private final XaSession queues;
-  private final Bookings bookings;
+  private final MessageStore store;
+  private final XADataSource database;
 
-  private BookOrders(Narayana narayana, XaSession queues, Bookings bookings) {
+  private BookOrders(Narayana narayana, MessageStore store, XADataSource database) {
     this.narayana = narayana;
-    this.queues = queues;
-    this.bookings = bookings;
+    this.store = store;
+    this.database = database;
   }
 
   /** Arguments: the data directory, then any new orders to enqueue. */
@@ -85,20 +75,17 @@ public final class BookOrders {
   static void run(Path directory, XADataSource database, List<String> newOrders) throws Exception {
     try (MessageStore store =
             LevelDbMessageStore.open(directory.resolve("queues"), StoreOptions.DEFAULT);
-        Bookings bookings = new Bookings(database);
-        DatabaseRecovery databaseRecovery = new DatabaseRecovery(BOOKINGS_NAME, database);
-        Narayana narayana = new Narayana(directory.resolve("transactions"), NODE)) {
+        Narayana narayana =
+            Narayana.builder(directory.resolve("transactions"), NODE)
+                .store("queues", store)
+                .database("bookings", database)
+                .start()) {
       store.declare(ORDERS);
       store.declare(INVOICES);
-      XaResourceManager manager = new XaResourceManager(store);
-      narayana.recoverWith(new NarayanaRecovery(QUEUES_NAME, manager));
-      narayana.recoverWith(databaseRecovery);
-      narayana.startRecovery();
+      Bookings.createTable(database);
 
       newOrders.forEach(order -> send(store, order));
-      try (XaSession queues = manager.openSession()) {
-        new BookOrders(narayana, queues, bookings).bookAll(store);
-      }
+      new BookOrders(narayana, store, database).bookAll();
     }
   }
 
@@ -109,22 +96,15 @@ public final class BookOrders {
   }
 
   /** An order that cannot be booked stays in the queue for the next run. */
-  private void bookAll(MessageStore store) throws Exception {
+  private void bookAll() throws Exception {
     long after = 0;
     Page<StoredMessage> page = new Page<>(List.of(), true);
     while (page.more()) {
       page = store.browse(ORDERS, PageRequest.after(after, 100));
       for (StoredMessage order : page.items()) {
         after = order.position().sequence();
-        bookIfPossible(order, text(store, order));
+        bookIfPossible(order, store.readBody(order).toUtf8());
       }
-    }
-  }
-
-  /** Uses {@code openBody} because {@code order.body()} is empty for a body above 4 KiB. */
-  private static String text(MessageStore store, StoredMessage order) throws IOException {
-    try (InputStream body = store.openBody(order.position()).orElseThrow()) {
-      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
@@ -143,18 +123,12 @@ public final class BookOrders {
    * an operator) resolve it.
    */
   private void book(StoredMessage order, String text) throws Exception {
-    narayana.transactions().begin();
-    try {
-      narayana.enlist(QUEUES_NAME, queues.resource());
-      narayana.enlist(BOOKINGS_NAME, bookings.resource());
-      bookings.add(order.position().sequence(), text);
-      StoreTransaction work = queues.transaction();
-      work.consume(order.position());
-      work.enqueue(INVOICES, Message.of(Bytes.EMPTY, Bytes.utf8("invoice for " + text)));
-    } catch (Exception | Error e) {
-      narayana.rollback(e);
-      throw e;
-    }
-    narayana.transactions().commit();
+    narayana.transact(
+        () -> {
+          StoreTransaction work = narayana.transaction(store);
+          work.consume(order.position());
+          work.enqueue(INVOICES, Message.of(Bytes.EMPTY, Bytes.utf8("invoice for " + text)));
+          Bookings.add(narayana.connection(database), order.position().sequence(), text);
+        });
   }
 }

@@ -1,8 +1,12 @@
 package io.levee.examples;
 
 import io.levee.dtx.narayana.NamedResource;
+import io.levee.narayana.Narayana;
 import jakarta.transaction.Transaction;
+import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
+import java.sql.Connection;
+import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -17,22 +21,28 @@ final class UndecidedBookings {
   public static void main(String[] args) throws Exception {
     Path directory = Path.of(args[0]);
     XADataSource database = BookOrders.database(directory);
-    Narayana narayana = new Narayana(directory.resolve("transactions"), BookOrders.NODE);
-    Bookings first = new Bookings(database);
-    Bookings second = new Bookings(database);
-    prepare(narayana, first, 1);
-    prepare(narayana, second, 2);
+    Bookings.createTable(database);
+    TransactionManager manager =
+        Narayana.builder(directory.resolve("transactions"), BookOrders.NODE)
+            .start()
+            .transactionManager();
+    XAConnection first = database.getXAConnection();
+    XAConnection second = database.getXAConnection();
+    prepare(manager, first, 1);
+    prepare(manager, second, 2);
     Runtime.getRuntime().halt(HaltedBookOrders.HALTED);
   }
 
-  private static void prepare(Narayana narayana, Bookings bookings, long order) throws Exception {
-    narayana.transactions().begin();
-    Transaction transaction = narayana.transactions().getTransaction();
-    XAResource resource = new PreparedAtItsEnd(bookings.resource());
+  private static void prepare(TransactionManager manager, XAConnection bookings, long order)
+      throws Exception {
+    Connection sql = bookings.getConnection();
+    manager.begin();
+    Transaction transaction = manager.getTransaction();
+    XAResource resource = new PreparedAtItsEnd(bookings.getXAResource());
     transaction.enlistResource(resource);
-    bookings.add(order, "never decided");
+    Bookings.add(sql, order, "never decided");
     transaction.delistResource(resource, XAResource.TMSUCCESS);
-    narayana.transactions().suspend();
+    manager.suspend();
   }
 
   private static final class PreparedAtItsEnd extends NamedResource {

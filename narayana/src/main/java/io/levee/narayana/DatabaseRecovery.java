@@ -1,4 +1,4 @@
-package io.levee.examples;
+package io.levee.narayana;
 
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import io.levee.dtx.narayana.NamedResource;
@@ -37,17 +37,17 @@ final class DatabaseRecovery implements XAResourceRecoveryHelper, AutoCloseable 
       close();
       connection = database.getXAConnection();
     }
-    return new XAResource[] {new H2Resource(name, connection.getXAResource())};
+    return new XAResource[] {new RescanningResource(name, connection.getXAResource())};
   }
 
   /**
    * Works around H2 2.4.240, which rolls back only the first branch after a recovery scan. For
    * later ones it silently rolls back its own connection instead, so this class scans before every
-   * rollback. For other databases, use a plain {@link NamedResource}.
+   * rollback. Other databases only answer one more query.
    */
-  private static final class H2Resource extends NamedResource {
+  private static final class RescanningResource extends NamedResource {
 
-    H2Resource(String name, XAResource resource) {
+    RescanningResource(String name, XAResource resource) {
       super(name, resource);
     }
 

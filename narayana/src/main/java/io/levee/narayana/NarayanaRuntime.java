@@ -1,4 +1,4 @@
-package io.levee.examples;
+package io.levee.narayana;
 
 import com.arjuna.ats.arjuna.common.CoordinatorEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBean;
@@ -19,46 +19,38 @@ import com.arjuna.ats.jta.common.JTAEnvironmentBean;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
-import io.levee.dtx.narayana.NamedResource;
 import io.levee.dtx.narayana.ResourceNames;
-import jakarta.transaction.RollbackException;
-import jakarta.transaction.SystemException;
-import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import javax.transaction.xa.XAResource;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Sets up Narayana with a file-based transaction log, background recovery and no sockets.
- *
- * <p>Narayana keeps its state in static fields. Create one instance per process, before any other
- * use of Narayana. It cannot be restarted after {@link #close}.
- */
-final class Narayana implements AutoCloseable {
+/** Configures Narayana's static state: a file-based log, background recovery and no sockets. */
+final class NarayanaRuntime {
 
-  private final TransactionManager transactions;
+  private static final AtomicBoolean STARTED = new AtomicBoolean();
+
   private final RecoveryManager recovery;
   private final XARecoveryModule resources;
   private final List<XAResourceRecoveryHelper> helpers = new ArrayList<>();
 
-  /**
-   * Configures and starts Narayana.
-   *
-   * @param log the directory of the transaction log. Protect it like the data, and use it from one
-   *     process at a time
-   * @param node the node identifier, at most 28 bytes, which becomes part of each XID. Processes
-   *     that share a resource need different identifiers, or they roll back each other's branches.
-   *     Do not change it while a branch is in doubt.
-   */
-  Narayana(Path log, String node) throws CoreEnvironmentBeanException {
+  NarayanaRuntime(Path log, String node) {
+    if (STARTED.getAndSet(true)) {
+      throw new IllegalStateException(
+          "Narayana was already started in this process, and cannot be started twice."
+              + " Register every store and database with one instance, and keep it open.");
+    }
     // Set all three object stores, or Narayana writes some files to the working directory.
     for (String store : new String[] {null, "communicationStore", "stateStore"}) {
       BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
           .setObjectStoreDir(log.toString());
     }
     CoreEnvironmentBean core = BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class);
-    core.setNodeIdentifier(node);
+    try {
+      core.setNodeIdentifier(node);
+    } catch (CoreEnvironmentBeanException e) {
+      throw new IllegalArgumentException("Narayana refuses the node identifier " + node, e);
+    }
     core.setProcessImplementationClassName(UuidProcessId.class.getName()); // needs no port
     BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class)
         .setTransactionStatusManagerEnable(false);
@@ -68,7 +60,6 @@ final class Narayana implements AutoCloseable {
     RecoveryManager.delayRecoveryManagerThread();
     recovery = RecoveryManager.manager(RecoveryManager.INDIRECT_MANAGEMENT);
     resources = XARecoveryModule.getRegisteredXARecoveryModule();
-    transactions = com.arjuna.ats.jta.TransactionManager.transactionManager();
   }
 
   private static void configureRecovery(RecoveryEnvironmentBean recovery) {
@@ -111,33 +102,8 @@ final class Narayana implements AutoCloseable {
     recovery.startRecoveryManagerThread();
   }
 
-  TransactionManager transactions() {
-    return transactions;
-  }
-
-  /**
-   * Enlists a resource in this thread's transaction.
-   *
-   * @param name the name under which the resource is registered for recovery
-   */
-  void enlist(String name, XAResource resource) throws RollbackException, SystemException {
-    if (!transactions.getTransaction().enlistResource(new NamedResource(name, resource))) {
-      throw new RollbackException("Cannot enlist " + name + ". See Narayana's log for the cause.");
-    }
-  }
-
-  /** Rolls back. A failure to do so is added to {@code reason} as a suppressed exception. */
-  void rollback(Throwable reason) {
-    try {
-      transactions.rollback();
-    } catch (SystemException | RuntimeException e) {
-      reason.addSuppressed(e);
-    }
-  }
-
-  /** Waits for a running recovery scan. The resources must still be open. */
-  @Override
-  public void close() {
+  /** Waits for a running recovery scan. */
+  void stop() {
     helpers.forEach(resources::removeXAResourceRecoveryHelper);
     recovery.terminate();
     TransactionReaper.terminate(true);

@@ -1,0 +1,202 @@
+package io.levee.narayana;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageStore;
+import jakarta.transaction.RollbackException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One class, because a process starts Narayana once. BookOrdersTest covers crash recovery. */
+final class NarayanaTest {
+
+  private static final Destination QUEUE = Destination.queue("q");
+  private static final JdbcDataSource DATABASE = new JdbcDataSource();
+
+  @TempDir static Path directory;
+  private static MessageStore store;
+  private static Narayana narayana;
+
+  @BeforeAll
+  static void start() throws IOException, SQLException {
+    DATABASE.setURL("jdbc:h2:mem:rows;DB_CLOSE_DELAY=-1");
+    execute("create table rows_ (n int)");
+    store = LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT);
+    narayana =
+        Narayana.builder(directory.resolve("log"), "test")
+            .store("queues", store)
+            .database("rows", DATABASE)
+            .start();
+  }
+
+  @AfterAll
+  static void stop() throws SQLException {
+    narayana.close();
+    store.close();
+    assertThat(number("select count(*) from information_schema.sessions")).isEqualTo(1);
+    assertThatIllegalStateException().isThrownBy(() -> narayana.transact(() -> {}));
+  }
+
+  @BeforeEach
+  void empty() throws SQLException {
+    store.remove(QUEUE);
+    store.declare(QUEUE);
+    execute("delete from rows_");
+  }
+
+  @AfterEach
+  void nothingIsInDoubt() {
+    assertThat(store.dtx().list(0, 10).items()).isEmpty();
+  }
+
+  @Test
+  void commitsBothResourcesAlthoughTheWorkClosesItsConnection() throws Exception {
+    narayana.transact(
+        () -> {
+          writeBoth();
+          writeBoth();
+        });
+    assertBothHold(2);
+  }
+
+  @Test
+  void anExceptionRollsBackBothAndReachesTheCaller() throws Exception {
+    IOException failure = new IOException("out of apples");
+    assertThatThrownBy(
+            () ->
+                narayana.transact(
+                    () -> {
+                      writeBoth();
+                      throw failure;
+                    }))
+        .isSameAs(failure);
+    assertBothHold(0);
+  }
+
+  @Test
+  void aRefusalOfTheStoreRollsBackTheDatabase() throws Exception {
+    assertThatThrownBy(
+            () ->
+                narayana.transact(
+                    () -> {
+                      writeBoth();
+                      store.remove(QUEUE);
+                    }))
+        .isInstanceOf(RollbackException.class);
+    assertThat(number("select count(*) from rows_")).isZero();
+  }
+
+  @Test
+  void threadsRunTransactionsOfTheirOwn() throws Exception {
+    Callable<Void> one =
+        () -> {
+          narayana.transact(NarayanaTest::writeBoth);
+          return null;
+        };
+    ExecutorService threads = Executors.newFixedThreadPool(4);
+    try {
+      for (Future<Void> done : threads.invokeAll(Collections.nCopies(40, one))) {
+        done.get();
+      }
+    } finally {
+      threads.shutdown();
+    }
+    assertBothHold(40);
+    assertThat(number("select count(*) from information_schema.sessions"))
+        .as("four pooled, one for recovery, and this one")
+        .isLessThanOrEqualTo(6);
+  }
+
+  @Test
+  void aBrokenIdleConnectionIsReplaced() throws Exception {
+    List<Connection> used = new ArrayList<>();
+    narayana.transact(() -> used.add(narayana.connection(DATABASE).unwrap(Connection.class)));
+    used.get(0).close();
+
+    narayana.transact(NarayanaTest::writeBoth);
+    assertBothHold(1);
+  }
+
+  @Test
+  void worksWithTheTransactionManagerToo() throws Exception {
+    narayana.transactionManager().begin();
+    writeBoth();
+    narayana.transactionManager().commit();
+    assertBothHold(1);
+  }
+
+  @Test
+  void misuseIsExplained() {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> narayana.transaction(store))
+        .withMessageContaining("this thread has no XA transaction");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> narayana.connection(new JdbcDataSource()))
+        .withMessageContaining("Builder.database");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Narayana.builder(directory, "n".repeat(29)))
+        .withMessageContaining("28 bytes");
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> Narayana.builder(directory, "n").store("a", store).database("a", DATABASE))
+        .withMessageContaining("a name of its own");
+    assertThatIllegalStateException()
+        .isThrownBy(() -> Narayana.builder(directory, "n").start())
+        .withMessageContaining("already started");
+  }
+
+  private static void writeBoth() throws SQLException {
+    narayana.transaction(store).enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8("m")));
+    try (Connection sql = narayana.connection(DATABASE);
+        Statement insert = sql.createStatement()) {
+      insert.execute("insert into rows_ values (1)");
+    }
+  }
+
+  private static void assertBothHold(long count) throws SQLException {
+    assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(count);
+    assertThat(number("select count(*) from rows_")).isEqualTo(count);
+  }
+
+  private static void execute(String command) throws SQLException {
+    try (Connection sql = DATABASE.getConnection();
+        Statement statement = sql.createStatement()) {
+      statement.execute(command);
+    }
+  }
+
+  private static long number(String query) throws SQLException {
+    try (Connection sql = DATABASE.getConnection();
+        Statement statement = sql.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      rows.next();
+      return rows.getLong(1);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Spring Boot auto-configuration of an embedded ActiveMQ broker on Levee. */
+package io.levee.spring;
