@@ -1,0 +1,91 @@
+package io.levee.examples.packaging;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A named module runs on the packaged jars without {@code --add-modules}. */
+@Tag("slow")
+final class ModulePathTest {
+
+  private static final String LIBRARIES =
+      "(levee-store-(?!testkit)|leveldbjni|rocksdbjni|slf4j-api).*[.]jar";
+
+  private static final String PROGRAM =
+      """
+      package app;
+      import io.levee.engine.IndexType;
+      import io.levee.leveldb.*;
+      import io.levee.store.*;
+      import java.nio.file.Path;
+
+      public class Main {
+        public static void main(String[] args) {
+          run(Path.of(args[0], "default"), StoreOptions.DEFAULT);
+          run(Path.of(args[0], "rocksdb"), StoreOptions.DEFAULT.withIndex(IndexType.ROCKSDB));
+        }
+
+        static void run(Path directory, StoreOptions options) {
+          try (MessageStore store = LevelDbMessageStore.open(directory, options)) {
+            store.declare(Destination.queue("q"));
+            System.out.println("opened in " + store.getClass().getModule());
+          }
+        }
+      }
+      """;
+
+  @TempDir Path directory;
+
+  @Test
+  void requiringTheStoreIsEnoughForBothIndexes() throws IOException, InterruptedException {
+    String jars =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> Path.of(entry).getFileName().toString().matches(LIBRARIES))
+            .collect(joining(File.pathSeparator));
+    assertThat(jars).as("the jars, which mvn verify builds").contains("levee-store-leveldb");
+    Path descriptor =
+        Files.writeString(
+            directory.resolve("module-info.java"), "module app { requires io.levee.leveldb; }");
+    Path source = Files.writeString(directory.resolve("Main.java"), PROGRAM);
+    String classes = directory.resolve("classes").toString();
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(
+                    null,
+                    null,
+                    null,
+                    "-p",
+                    jars,
+                    "-d",
+                    classes,
+                    descriptor.toString(),
+                    source.toString()))
+        .isZero();
+
+    Process program =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-p",
+                jars + File.pathSeparator + classes,
+                "-m",
+                "app/app.Main",
+                directory.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(program.getInputStream().readAllBytes(), UTF_8);
+
+    assertThat(program.waitFor()).as(output).isZero();
+    assertThat(output.lines()).filteredOn("opened in module io.levee.leveldb"::equals).hasSize(2);
+  }
+}

@@ -1,0 +1,4 @@
+module io.levee.engine {
+  exports io.levee.engine;
+  exports io.levee.engine.spi;
+}

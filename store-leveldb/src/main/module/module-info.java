@@ -1,0 +1,11 @@
+module io.levee.leveldb {
+  requires transitive io.levee.engine;
+  requires transitive io.levee.store;
+  requires leveldbjni.all;
+  requires org.slf4j;
+
+  exports io.levee.leveldb;
+  exports io.levee.leveldb.engine;
+
+  uses io.levee.engine.spi.DatabaseProvider;
+}
