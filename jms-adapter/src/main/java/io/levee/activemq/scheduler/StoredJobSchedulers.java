@@ -19,7 +19,7 @@ import org.apache.activemq.util.ByteSequence;
  */
 public final class StoredJobSchedulers implements JobSchedulerStore {
 
-  private static final String COLLECTION_PREFIX = "activemq.scheduler.";
+  static final String COLLECTION_PREFIX = "activemq.scheduler.";
   private static final long UNIT_BYTES = 64 << 10;
 
   private final StoreAccess store;

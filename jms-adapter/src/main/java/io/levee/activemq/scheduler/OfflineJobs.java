@@ -1,0 +1,144 @@
+package io.levee.activemq.scheduler;
+
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.ItemRequest;
+import io.levee.store.Page;
+import io.levee.store.StoreTransaction;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Lists and adds the jobs of one scheduler while no broker runs, for export and import. */
+public final class OfflineJobs {
+
+  /**
+   * A job with its next due time. The other fields are those of {@link StoredJob}.
+   *
+   * @param dueAtMillis when adding a job, negative to derive it as for a new job
+   */
+  public record Job(
+      String id,
+      long dueAtMillis,
+      String cron,
+      long startMillis,
+      long delayMillis,
+      long periodMillis,
+      int repeat,
+      int fired,
+      Bytes payload) {}
+
+  /** Receives the jobs in the order in which they fire. */
+  public interface Visitor {
+    /** {@code sent} is true if the broker stopped after it had stored the job's message. */
+    void visit(Job job, boolean sent) throws IOException;
+  }
+
+  private interface PageVisitor {
+    void visit(List<DueJob> page) throws IOException;
+  }
+
+  private static final int PAGE = 500;
+
+  private final StoreAccess store;
+  private final JobTable table;
+
+  public OfflineJobs(StoreAccess store, String scheduler) {
+    this.store = store;
+    this.table = new JobTable(store, StoredJobSchedulers.COLLECTION_PREFIX + scheduler);
+  }
+
+  /** The scheduler whose jobs {@code collection} holds, or empty for any other collection. */
+  public static Optional<String> schedulerOf(String collection) {
+    return collection.startsWith(StoredJobSchedulers.COLLECTION_PREFIX)
+        ? Optional.of(collection.substring(StoredJobSchedulers.COLLECTION_PREFIX.length()))
+        : Optional.empty();
+  }
+
+  public void forEach(Visitor visitor) throws IOException {
+    forEachPage(
+        page -> {
+          for (DueJob due : page) {
+            StoredJob job = due.job();
+            visitor.visit(
+                new Job(
+                    job.id(),
+                    due.key().dueAtMillis(),
+                    job.cron(),
+                    job.startMillis(),
+                    job.delayMillis(),
+                    job.periodMillis(),
+                    job.repeat(),
+                    job.fired(),
+                    job.payload()),
+                !table.storedIn(due.key()).isEmpty());
+          }
+        });
+  }
+
+  private void forEachPage(PageVisitor visitor) throws IOException {
+    ItemRequest request = JobKey.dueBetween(0, Long.MAX_VALUE, PAGE);
+    while (true) {
+      Page<DueJob> page = table.due(request);
+      visitor.visit(page.items());
+      if (!page.more() || page.items().isEmpty()) {
+        return;
+      }
+      request = request.after(page.items().get(page.items().size() - 1).key().job());
+    }
+  }
+
+  /**
+   * Adds a job without syncing.
+   *
+   * @return false if a job has that id already
+   * @throws IllegalArgumentException if the cron expression is invalid
+   */
+  public boolean add(Job job) throws IOException {
+    StoredJob stored =
+        new StoredJob(
+            job.id(),
+            job.cron(),
+            job.startMillis(),
+            job.delayMillis(),
+            job.periodMillis(),
+            job.repeat(),
+            job.fired(),
+            job.payload());
+    long first;
+    try {
+      first = JobTimes.first(stored);
+    } catch (Exception e) {
+      throw new IllegalArgumentException(
+          "Invalid cron expression '" + job.cron() + "': " + e.getMessage(), e);
+    }
+    if (table.find(job.id()).isPresent()) {
+      return false;
+    }
+    long due = job.dueAtMillis() < 0 ? first : job.dueAtMillis();
+    table.add(stored, due, Optional.empty(), CommitDurability.BUFFERED);
+    return true;
+  }
+
+  /** Returns a number above that of every job so far, and below that of every later one. */
+  public long mark() throws IOException {
+    return table.newKey(0).number();
+  }
+
+  /** Removes the jobs that were added after {@link #mark}, without syncing. */
+  public void removeAfter(long mark) throws IOException {
+    forEachPage(
+        page ->
+            store.ask(
+                open -> {
+                  StoreTransaction removal = open.begin();
+                  for (DueJob due : page) {
+                    if (due.key().number() > mark) {
+                      removal.delete(table.collection(), due.key().job());
+                      removal.delete(table.collection(), due.key().byId(due.job().id()));
+                    }
+                  }
+                  return removal.commit(CommitDurability.BUFFERED);
+                }));
+  }
+}
