@@ -7,11 +7,14 @@ import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Printable;
+import io.levee.cli.option.IndexConverter;
 import io.levee.cli.option.SizeConverter;
+import io.levee.engine.IndexType;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -88,6 +91,14 @@ public final class BrokerCommand implements Callable<Integer> {
           "Disk space to keep free. Below it, sends fail but acknowledgements succeed"
               + " (default: ${DEFAULT-VALUE}).")
   private long diskReserveBytes;
+
+  @Option(
+      names = "--index",
+      paramLabel = "INDEX",
+      converter = IndexConverter.class,
+      description =
+          "Index of a new store: leveldb or rocksdb (default: leveldb where its library loads).")
+  private IndexType index;
 
   @Option(names = "--jmx", description = "Register the broker's JMX MBeans.")
   private boolean jmx;
@@ -173,6 +184,7 @@ public final class BrokerCommand implements Callable<Integer> {
         memoryLimitBytes == null ? 0 : memoryLimitBytes,
         storeLimitBytes == null ? 0 : storeLimitBytes,
         diskReserveBytes,
+        Optional.ofNullable(index),
         jmx);
   }
 

@@ -1,10 +1,12 @@
 package io.levee.cli.broker;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.engine.IndexType;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
@@ -23,6 +25,7 @@ final class StoreBroker {
    * @param memoryLimitBytes memory for messages; 0 for a part of the heap
    * @param storeLimitBytes disk for the store; 0 for what is free
    * @param diskReserveBytes disk that the store leaves free
+   * @param index of a new store; empty for the platform's default
    * @param jmx whether it registers management beans
    */
   record Settings(
@@ -32,6 +35,7 @@ final class StoreBroker {
       long memoryLimitBytes,
       long storeLimitBytes,
       long diskReserveBytes,
+      Optional<IndexType> index,
       boolean jmx) {}
 
   private static final int HEAP_PERCENT = 60;
@@ -63,6 +67,7 @@ final class StoreBroker {
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
     adapter.setDirectory(settings.directory().toFile());
     adapter.setDiskReserve(String.valueOf(settings.diskReserveBytes()));
+    settings.index().map(IndexType::id).ifPresent(adapter::setIndex);
     adapter.setLocker(new AnnouncingLocker(settings.directory(), whenLocked));
     return adapter;
   }

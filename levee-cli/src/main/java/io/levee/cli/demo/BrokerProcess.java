@@ -36,10 +36,10 @@ final class BrokerProcess implements AutoCloseable {
   }
 
   /** Starts a broker and returns when it takes connections; port 0 for a free one. */
-  static BrokerProcess start(Path directory, int port) throws IOException {
+  static BrokerProcess start(Path directory, int port, List<String> options) throws IOException {
     Path log = directory.resolve("broker.log");
     Process process =
-        new ProcessBuilder(command(directory, port))
+        new ProcessBuilder(command(directory, port, options))
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
     BufferedReader output = process.inputReader(UTF_8);
@@ -52,7 +52,7 @@ final class BrokerProcess implements AutoCloseable {
     throw new IOException("The broker failed to start: " + lastLine(log));
   }
 
-  private static List<String> command(Path directory, int port) {
+  private static List<String> command(Path directory, int port, List<String> options) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // It lives for seconds: compiling its code twice would cost more than it gains.
@@ -60,9 +60,14 @@ final class BrokerProcess implements AutoCloseable {
     if (Runtime.version().feature() >= FIRST_JAVA_THAT_ASKS_FOR_NATIVE_ACCESS) {
       command.add("--enable-native-access=ALL-UNNAMED");
     }
+    // They say which native library to load, and from where.
+    System.getProperties().stringPropertyNames().stream()
+        .filter(name -> name.matches("levee\\.(index|native\\..*)|library\\.leveldbjni\\..*"))
+        .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN_CLASS));
     command.addAll(List.of("broker", "--directory", directory.toString()));
     command.addAll(List.of("--port", String.valueOf(port), "--stop-with-stdin"));
+    command.addAll(options);
     return command;
   }
 

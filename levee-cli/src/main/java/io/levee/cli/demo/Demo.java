@@ -11,6 +11,7 @@ import io.levee.cli.console.Stopwatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -39,6 +40,7 @@ final class Demo {
 
   private final DemoPlan plan;
   private final Path directory;
+  private final List<String> brokerOptions;
   private final Ledger ledger;
   private final Output output;
   private final Progress progress;
@@ -47,9 +49,10 @@ final class Demo {
   private volatile boolean drained;
   private BrokerProcess broker;
 
-  Demo(DemoPlan plan, Path directory, Output output) {
+  Demo(DemoPlan plan, Path directory, List<String> brokerOptions, Output output) {
     this.plan = plan;
     this.directory = directory;
+    this.brokerOptions = brokerOptions;
     this.ledger = new Ledger(plan.messages());
     this.output = output;
     this.progress = output.narration(this::progressText);
@@ -91,7 +94,7 @@ final class Demo {
 
   private void startBroker(int port) throws IOException {
     Stopwatch watch = new Stopwatch();
-    broker = BrokerProcess.start(directory, port);
+    broker = BrokerProcess.start(directory, port, brokerOptions);
     progress.println(
         String.format(
             Locale.ROOT,

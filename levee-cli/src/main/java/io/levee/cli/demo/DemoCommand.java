@@ -4,6 +4,8 @@ import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.option.BodySizes;
 import io.levee.cli.option.Counts;
+import io.levee.cli.option.IndexConverter;
+import io.levee.engine.IndexType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,13 +79,22 @@ public final class DemoCommand implements Callable<Integer> {
           "New or empty data directory, kept after the run (default: a temporary directory).")
   private Path directory;
 
+  @Option(
+      names = "--index",
+      paramLabel = "INDEX",
+      converter = IndexConverter.class,
+      description =
+          "Index of a new store: leveldb or rocksdb (default: leveldb where its library loads).")
+  private IndexType index;
+
   @Mixin private Output output;
 
   @Override
   public Integer call() throws Exception {
     DemoPlan plan = new DemoPlan(messages, size, producers, consumers, kills);
     Path place = directory == null ? Files.createTempDirectory("levee-demo-") : prepare(directory);
-    DemoReport report = new Demo(plan, place, output).run();
+    List<String> brokerOptions = index == null ? List.of() : List.of("--index", index.id());
+    DemoReport report = new Demo(plan, place, brokerOptions, output).run();
     output.print(report, report::print);
     boolean good = report.passed();
     if (good && directory == null) {

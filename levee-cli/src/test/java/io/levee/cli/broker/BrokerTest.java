@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,8 @@ final class BrokerTest {
   /** A broker in this JVM, for tests that neither signal it nor need its process id. */
   private StoreBroker startInProcess() throws Exception {
     StoreBroker broker =
-        new StoreBroker(new Settings(directory, "127.0.0.1", 0, 0, 0, 0, false), null);
+        new StoreBroker(
+            new Settings(directory, "127.0.0.1", 0, 0, 0, 0, Optional.empty(), false), null);
     inProcess = broker;
     broker.start();
     return broker;
@@ -171,6 +173,21 @@ final class BrokerTest {
       slave.awaitLine(reason);
       terminate(slave);
       assertThat(slave.readAll()).containsExactly(reason);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void withJsonEachEventIsOneLine() throws Exception {
+    startInProcess();
+    try (ForkedJvm standby = start("--json")) {
+      JsonNode waiting = new ObjectMapper().readTree("{" + standby.awaitLine("{"));
+      assertThat(waiting.get("event").asText()).isEqualTo("standby");
+      stopInProcess();
+      JsonNode ready = new ObjectMapper().readTree("{" + standby.awaitLine("{"));
+      assertThat(ready.get("event").asText()).isEqualTo("ready");
+      assertThat(ready.get("address").asText()).startsWith("tcp://");
+      assertThat(ready.get("directory").asText()).isEqualTo(directory.toString());
     }
   }
 

@@ -6,6 +6,7 @@ import io.levee.cli.broker.StoreBroker.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +16,7 @@ final class StoreLimitTest {
   @TempDir private Path directory;
 
   private Settings settings(long storeLimitBytes) {
-    return new Settings(directory, "127.0.0.1", 0, 0, storeLimitBytes, 0, false);
+    return new Settings(directory, "127.0.0.1", 0, 0, storeLimitBytes, 0, Optional.empty(), false);
   }
 
   /** Otherwise a broker that starts on a disk that is half full lets nobody send for ever. */
