@@ -33,6 +33,10 @@
           <kahaDB xmlns="http://activemq.apache.org/schema/core" directory="${activemq.data}/kahadb"/>
         </property>
 
+        <!-- The index of a new store. Unless you set it, it is leveldb where that library loads and rocksdb
+             elsewhere. RocksDB needs the zip whose name ends in -rocksdb: see levee/docs/platforms.md. -->
+        <!-- <property name="index" value="leveldb"/> -->
+
         <!-- Free disk space below which sends are refused; consuming continues. Below half of it, all writes
              are refused. Compaction needs this room too, so do not make it small. -->
         <property name="diskReserve" value="1gb"/>
@@ -55,7 +59,8 @@
         <!-- The largest commit batch, from 8mb to 512mb. Only the last 2 MiB of a transaction's bodies count. -->
         <!-- <property name="maxTransactionSize" value="512mb"/> -->
 
-        <!-- Skip and log unreadable messages instead of stopping the broker. They stay in the store. -->
+        <!-- Skip and log unreadable messages instead of stopping the broker. They stay in the store.
+             Also repair a damaged manifest or table footer at startup: see levee/docs/repair.md. -->
         <!-- <property name="skipDamagedMessages" value="false"/> -->
 
         <!-- If a broker with another name wrote the store: adopt it with a warning, or refuse to start. -->
