@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,7 +17,7 @@ record Archive(Map<String, byte[]> files) {
 
   /** The archive that this module has built. */
   static Archive released() throws IOException {
-    return read(Files.newInputStream(Path.of(System.getProperty("levee.zip"))));
+    return Zip.BROKER.read();
   }
 
   static Archive read(InputStream source) throws IOException {
@@ -38,11 +36,11 @@ record Archive(Map<String, byte[]> files) {
     return new String(files.get(name), UTF_8);
   }
 
-  /** The packages of the classes in the jars in this archive. */
+  /** The packages of the classes in the jars that a broker loads from this archive. */
   Set<String> packagesOfJars() throws IOException {
     Set<String> packages = new TreeSet<>();
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
-      if (file.getKey().endsWith(".jar")) {
+      if (file.getKey().startsWith("lib/")) {
         packages.addAll(read(new ByteArrayInputStream(file.getValue())).packages());
       }
     }
@@ -58,14 +56,5 @@ record Archive(Map<String, byte[]> files) {
       }
     }
     return packages;
-  }
-
-  /** Writes all files below {@code directory}; none that is there is replaced. */
-  void unpackInto(Path directory) throws IOException {
-    for (Map.Entry<String, byte[]> file : files.entrySet()) {
-      Path target = directory.resolve(file.getKey());
-      Files.createDirectories(target.getParent());
-      Files.copy(new ByteArrayInputStream(file.getValue()), target);
-    }
   }
 }

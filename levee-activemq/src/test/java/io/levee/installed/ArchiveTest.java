@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What an operator gets, and that it is no more than ActiveMQ lacks. */
 final class ArchiveTest {
@@ -25,28 +27,29 @@ final class ArchiveTest {
     return packages;
   }
 
+  private static List<String> names(Zip zip) throws IOException {
+    try (ZipFile file = new ZipFile(zip.file().toFile())) {
+      return file.stream()
+          .filter(entry -> !entry.isDirectory())
+          .map(entry -> entry.getName().replaceFirst("-[0-9][^/]*\\.jar", ".jar"))
+          .sorted()
+          .toList();
+    }
+  }
+
   @Test
-  void itHoldsOurJarsAndTheEngineAndWhatIsToBeRead() throws IOException {
-    Stream<String> names = Archive.released().files().keySet().stream();
-    assertThat(names.map(name -> name.replaceFirst("-[0-9].*\\.jar", ".jar")))
+  void theBrokerGetsOurJarsAndTheEngineAndNothingOfTheCommand() throws IOException {
+    assertThat(names(Zip.BROKER))
+        .filteredOn(name -> !name.matches("levee/(docs|lib|licences)/[^/]+"))
         .containsExactly(
+            "bin/levee",
+            "bin/levee.bat",
             "conf/activemq-from-kahadb.xml",
             "conf/activemq-levee.xml",
             "levee/INSTALL.md",
             "levee/LICENSE",
             "levee/NOTICE",
             "levee/OPERATIONS.md",
-            "levee/docs/broker-log-topics.md",
-            "levee/docs/commands.md",
-            "levee/docs/configure.md",
-            "levee/docs/install.md",
-            "levee/docs/monitor.md",
-            "levee/docs/operate.md",
-            "levee/docs/troubleshoot.md",
-            "levee/licences/hawtjni-runtime.txt",
-            "levee/licences/leveldb.txt",
-            "levee/licences/leveldbjni.txt",
-            "levee/licences/snappy.txt",
             "lib/extra/levee-dtx.jar",
             "lib/extra/levee-jms-adapter.jar",
             "lib/extra/levee-store-api.jar",
@@ -55,24 +58,65 @@ final class ArchiveTest {
             "lib/extra/leveldbjni-all.jar");
   }
 
+  @Test
+  void bothZipsHoldTheSameJarsOnce() throws IOException {
+    assertThat(jars(Zip.BROKER)).containsExactlyInAnyOrderElementsOf(jars(Zip.CLI));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BROKER", "CLI"})
+  void onlyTheVariantHoldsRocksDb(Zip plain) throws IOException {
+    String lib = plain == Zip.BROKER ? "lib/extra/" : plain.notices() + "lib/";
+    List<String> without = names(plain);
+
+    assertThat(without).noneMatch(name -> name.contains("rocksdb"));
+    assertThat(names(plain.withRocksDb()))
+        .containsAll(without)
+        .filteredOn(name -> name.endsWith(".jar") && !without.contains(name))
+        .containsExactly(lib + "levee-store-rocksdb.jar", lib + "rocksdbjni.jar");
+  }
+
+  private static List<String> jars(Zip zip) throws IOException {
+    return names(zip).stream()
+        .filter(name -> name.endsWith(".jar"))
+        .map(name -> name.substring(name.lastIndexOf('/') + 1))
+        .toList();
+  }
+
   /** Two versions of one class in one class loader: which of them runs would be chance. */
   @Test
   void noPackageOfItIsInAnInstallationAlready() throws IOException {
-    assertThat(Archive.released().packagesOfJars())
-        .contains("io.levee.activemq", "org.fusesource.leveldbjni")
+    assertThat(Zip.BROKER_ROCKSDB.read().packagesOfJars())
+        .contains("io.levee.activemq", "org.fusesource.leveldbjni", "org.rocksdb")
         .doesNotContainAnyElementsOf(packagesOfTheInstallation());
   }
 
-  @Test
-  void theNoticeNamesEveryLicence() throws IOException {
-    Archive archive = Archive.released();
-    List<String> named = new ArrayList<>();
-    Pattern.compile("licences/\\S+\\.txt")
-        .matcher(archive.text("levee/NOTICE"))
+  @ParameterizedTest
+  @EnumSource
+  void theNoticesNameEveryLicenceAndEveryLibrary(Zip zip) throws IOException {
+    Archive archive = zip.read();
+    Set<String> files = archive.files().keySet();
+    String notices =
+        files.stream()
+            .filter(name -> name.startsWith(zip.notices() + "NOTICE"))
+            .map(archive::text)
+            .collect(Collectors.joining());
+    Set<String> licences = matches("licences/\\S+\\.txt", notices);
+    Set<String> libraries = matches("(?m)(?<=^  )[a-z][\\w.-]+", notices);
+
+    assertThat(files.stream().filter(name -> name.contains("licences/")))
+        .map(name -> name.substring(zip.notices().length()))
+        .containsExactlyInAnyOrderElementsOf(licences);
+    assertThat(jars(zip))
+        .filteredOn(jar -> !jar.startsWith("levee-"))
+        .allMatch(jar -> libraries.stream().anyMatch(jar::startsWith));
+  }
+
+  private static Set<String> matches(String pattern, String text) {
+    return Pattern.compile(pattern)
+        .matcher(text)
         .results()
         .map(MatchResult::group)
-        .forEach(name -> named.add("levee/" + name));
-    assertThat(archive.files().keySet().stream().filter(name -> name.contains("licences/")))
-        .containsExactlyInAnyOrderElementsOf(named);
+        .collect(Collectors.toSet());
   }
 }

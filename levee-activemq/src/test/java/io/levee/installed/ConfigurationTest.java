@@ -7,6 +7,7 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import java.beans.Introspector;
 import java.beans.PropertyDescriptor;
 import java.io.StringReader;
+import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +57,29 @@ final class ConfigurationTest {
                 Introspector.getBeanInfo(LeveePersistenceAdapter.class).getPropertyDescriptors())
             .filter(property -> property.getWriteMethod() != null)
             .map(PropertyDescriptor::getName)
-            .filter(name -> !SET_BY_THE_BROKER.contains(name))
+            .filter(name -> !SET_BY_THE_BROKER.contains(name) && !kahaDbAttributes().contains(name))
             .toList();
     assertThat(settings(Configuration.released().withEverythingOn()).keySet())
         .containsExactlyInAnyOrderElementsOf(setters);
+  }
+
+  @Test
+  void theManualListsEveryKahaDbAttribute() throws Exception {
+    assertThat(Archive.released().text("levee/docs/configure.md"))
+        .contains(kahaDbAttributes().stream().map(name -> "`" + name + "`").toList());
+  }
+
+  /** What the adapter accepts only because KahaDB has it. */
+  private static List<String> kahaDbAttributes() {
+    Class<?> declaring = LeveePersistenceAdapter.class;
+    while (!declaring.getSimpleName().equals("KahaDbAttributes")) {
+      declaring = declaring.getSuperclass();
+    }
+    return Arrays.stream(declaring.getDeclaredMethods())
+        .filter(method -> method.getName().startsWith("set"))
+        .filter(method -> !Modifier.isAbstract(method.getModifiers()))
+        .map(method -> Introspector.decapitalize(method.getName().substring(3)))
+        .toList();
   }
 
   /** What is commented out shows the default, and so does the table in configure.md. */
@@ -75,6 +95,7 @@ final class ConfigurationTest {
     Map<String, String> defaults = settings(Configuration.released().withEverythingOn());
     assertThat(listed.keySet()).containsExactlyInAnyOrderElementsOf(defaults.keySet());
     defaults.keySet().removeAll(settings(Configuration.released()).keySet());
+    defaults.remove("index"); // depends on the platform
     defaults.remove("locker"); // a bean, which has no value to compare
     assertThat(listed).containsAllEntriesOf(defaults);
   }

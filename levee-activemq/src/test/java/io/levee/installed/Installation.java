@@ -89,7 +89,7 @@ record Installation(Path home, Path data) {
 
   /** Unpacks the released archive over it, and lets nobody write its libraries from then on. */
   void addLevee() throws IOException {
-    Archive.released().unpackInto(home);
+    Zip.BROKER.forThisPlatform().unpackInto(home);
     try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
       for (Path file : files.toList()) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r-xr-xr-x"));

@@ -1,0 +1,77 @@
+package io.levee.installed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How {@code bin/levee} finds its jars and Java. The Java here only prints how it was called. */
+final class LauncherTest {
+
+  @TempDir private Path directory;
+  private Path home;
+  private Terminal terminal;
+
+  @BeforeEach
+  void unpack() throws IOException {
+    home = directory.toRealPath().resolve("the broker");
+    Zip.BROKER.unpackInto(home);
+    terminal = new Terminal(directory, home.resolve("bin/levee"));
+  }
+
+  @Test
+  void javaComesFromSetenvThenJavacmdThenJavaHomeThenThePath() throws Exception {
+    for (String name : new String[] {"path", "home", "cmd", "set env"}) {
+      java(name, "21.0.1");
+    }
+    String path = "export PATH=\"$PWD/path/bin:$PATH\"; ";
+    String all = path + "export JAVA_HOME=home JAVACMD=cmd/bin/java; levee";
+
+    assertThat(terminal.output(path + "unset JAVA_HOME; levee")).startsWith("path\n");
+    assertThat(terminal.output(path + "export JAVA_HOME=home; levee")).startsWith("home\n");
+    assertThat(terminal.output(all)).startsWith("cmd\n");
+    Files.writeString(
+        home.resolve("bin/setenv"), "echo noise\nJAVACMD=auto\nJAVA_HOME='set env'\n");
+    assertThat(terminal.output(all)).startsWith("set env\n");
+  }
+
+  @Test
+  void argumentsPassUnchangedThroughAChainOfLinks() throws Exception {
+    java("jdk", "17");
+    String links =
+        "mkdir 'a b'; ln -s 'the broker/bin' bin; ln -s ../bin/levee 'a b/l'; ln -s 'a b/l' l; ";
+
+    assertThat(terminal.output(links + "JAVA_HOME=jdk ./l 'x  y' '' '*'"))
+        .contains("\n" + home + "/levee/lib/*:" + home + "/lib/extra/levee-")
+        .contains("\n--enable-native-access=ALL-UNNAMED\n-Xmx256m\n")
+        .endsWith("\nio.levee.cli.Main\nx  y\n\n*\n");
+  }
+
+  @Test
+  void whatCannotRunIsExplainedInOneLine() throws Exception {
+    java("old", "1.8.0_402");
+
+    assertFails("export JAVA_HOME=none; levee stats", "none/bin/java was not found");
+    assertFails("export JAVA_HOME=old; levee stats", "is older than Java 17");
+    assertFails("levee perf list", "source tree");
+    assertFails("cp \"$LEVEE\" copy; ./copy stats", "link to bin/levee instead of copying it");
+  }
+
+  private void assertFails(String line, String message) throws Exception {
+    Terminal.Result result = terminal.run(line);
+    assertThat(result.status()).isEqualTo(3);
+    assertThat(result.err()).hasLineCount(1).startsWith("levee: ").contains(message);
+  }
+
+  private void java(String name, String version) throws IOException {
+    Path java = Files.createDirectories(directory.resolve(name).resolve("bin")).resolve("java");
+    Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' '" + name + "' \"$@\"\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.writeString(directory.resolve(name + "/release"), "JAVA_VERSION=\"" + version + "\"\n");
+  }
+}
