@@ -11,6 +11,7 @@ import java.util.List;
 import org.rocksdb.Cache;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.Range;
@@ -86,10 +87,15 @@ final class RocksDbDatabase implements Database {
     }
   }
 
-  /** Includes the last level, because RocksDB moves tables there with their tombstones. */
+  /**
+   * Flushes the write buffer whatever the range, as LevelDB does, which releases the log. Includes
+   * the last level, because RocksDB moves tables there with their tombstones.
+   */
   @Override
   public void compact(KeyRange range) throws IOException {
-    try (CompactRangeOptions how = new CompactRangeOptions()) {
+    try (FlushOptions flush = new FlushOptions();
+        CompactRangeOptions how = new CompactRangeOptions()) {
+      db.flush(flush.setWaitForFlush(true).setAllowWriteStall(true));
       how.setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
           .setExclusiveManualCompaction(false)
           .setAllowWriteStall(true);

@@ -39,7 +39,7 @@ final class DiskUsage {
               Pattern.quote(Ballast.FILE),
               NumberedFiles.SPARE.pattern(),
               NumberedFiles.MANIFEST.pattern(),
-              "LOG(\\.old)?"));
+              "LOG(\\.old.*)?|OPTIONS-.*"));
 
   private final Path directory;
   private final LongSupplier aheadOfLog;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.engine.Batch;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.Epoch;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -49,13 +51,18 @@ public final class IndexFixture {
 
   /** Creates an empty index. Closing it leaves no marker, as a kill does. */
   public static Index create(Path directory) throws IOException {
+    return create(directory, IndexAssumptions.levelDb());
+  }
+
+  /** Creates an empty index of the type that a new store would get. */
+  public static Index createDefault(Path directory) throws IOException {
+    return create(directory, IndexLibraries.choose(Optional.empty(), IndexAssumptions.LIBRARIES));
+  }
+
+  private static Index create(Path directory, IndexType type) throws IOException {
     Files.createDirectories(directory);
     return NativeIndex.open(
-        IndexAssumptions.levelDb(),
-        directory,
-        Epoch.raise(directory),
-        settings(directory, 4 << 20),
-        true);
+        type, directory, Epoch.raise(directory), settings(directory, 4 << 20), true);
   }
 
   /** Validates, prepares and opens an index. */

@@ -77,7 +77,7 @@ final class Format1ValuesTest {
 
   @BeforeEach
   void createAnIndex() throws IOException {
-    index = IndexFixture.create(store);
+    index = IndexFixture.createDefault(store);
   }
 
   @AfterEach

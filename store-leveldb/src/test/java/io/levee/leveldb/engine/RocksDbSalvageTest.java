@@ -1,0 +1,116 @@
+package io.levee.leveldb.engine;
+
+import static io.levee.leveldb.engine.TestStore.range;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.engine.Engine;
+import io.levee.engine.IndexType;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.IndexAssumptions;
+import io.levee.leveldb.engine.salvage.Salvage;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Salvage reads RocksDB's files although their footers and manifests differ from LevelDB's. */
+final class RocksDbSalvageTest {
+
+  private static Map<String, ByteBuffer> intact;
+
+  @TempDir private Path temporary;
+  private Path store;
+
+  /** Leaves values without sequence numbers in the last level, and their tombstones above them. */
+  @BeforeAll
+  static void createStore(@TempDir Path original) throws IOException {
+    EngineOptions options =
+        TestStore.options()
+            .withIndex(IndexType.ROCKSDB)
+            .withNativeDirectory(IndexAssumptions.LIBRARIES)
+            .withFiledValues(TestStore.ALL, EngineOptions.MAX_FILED_BYTES);
+    try (Engine engine = LevelDbEngine.open(original, options).engine()) {
+      TestStore.fill(engine, 1, 400);
+      engine.compact(TestStore.ALL);
+      TestStore.delete(engine, 100, number -> true);
+      TestStore.checkpoint(engine);
+      TestStore.fill(engine, 401, 420);
+    }
+    intact = StoreFiles.read(original);
+  }
+
+  @BeforeEach
+  void copyStore() throws IOException {
+    store = StoreFiles.write(intact, temporary.resolve("store"));
+  }
+
+  @Test
+  void anIntactIndexIsNotReportedAsDamaged() throws IOException {
+    assertThat(Salvage.isIndexDamaged(store, RocksDbSalvageTest::isSealed)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CURRENT", "MANIFEST-", "FORMAT-2-ROCKSDB"})
+  void nothingIsLostWithoutAFile(String prefix) throws IOException {
+    for (String name : intact.keySet()) {
+      if (name.startsWith(prefix)) {
+        Files.delete(store.resolve(name));
+      }
+    }
+    assertEverythingIsSalvaged();
+  }
+
+  @Test
+  void nothingIsLostWithADamagedManifest() throws IOException {
+    Path manifest = oldest(NumberedFiles.MANIFEST);
+    StoreFiles.zero(manifest, (int) Files.size(manifest) / 2, (int) Files.size(manifest) / 2 + 8);
+    assertEverythingIsSalvaged();
+  }
+
+  /** The magic number, the handles, the metaindex block, the properties and the index block. */
+  @ParameterizedTest
+  @ValueSource(ints = {8, 53, 70, 400, 1200})
+  void nothingIsLostWithDamageAfterATablesData(int fromEnd) throws IOException {
+    Path table = oldest(NumberedFiles.TABLE);
+    int start = (int) Files.size(table) - fromEnd;
+    for (int at = start; at < start + 8; at++) {
+      StoreFiles.flip(table, at);
+    }
+    assertThat(Salvage.isIndexDamaged(store, RocksDbSalvageTest::isSealed)).isTrue();
+    assertEverythingIsSalvaged();
+  }
+
+  private Path oldest(Pattern kind) throws IOException {
+    SortedMap<Long, Path> files = NumberedFiles.in(store, kind);
+    return files.get(files.firstKey());
+  }
+
+  private void assertEverythingIsSalvaged() throws IOException {
+    Map<String, ByteBuffer> before = StoreFiles.read(store);
+    try (Salvage salvage =
+        Salvage.open(
+            store,
+            Files.createDirectory(temporary.resolve("scratch")),
+            RocksDbSalvageTest::isSealed,
+            EngineProcess.key(1),
+            ProgressListener.NONE)) {
+      assertThat(TestStore.numbers(salvage.engine())).isEqualTo(range(101, 420));
+    }
+    assertThat(StoreFiles.read(store)).isEqualTo(before);
+  }
+
+  private static boolean isSealed(byte[] key, byte[] value) {
+    return key.length == 8 && Arrays.equals(value, TestStore.value(EngineProcess.number(key)));
+  }
+}
