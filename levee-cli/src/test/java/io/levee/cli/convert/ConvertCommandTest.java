@@ -1,0 +1,79 @@
+package io.levee.cli.convert;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.cli.Levee;
+import io.levee.cli.console.Exit;
+import io.levee.engine.IndexType;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ConvertCommandTest {
+
+  private static final StoreOptions OPTIONS =
+      StoreOptions.DEFAULT.withDiskReserveBytes(0).withIndex(IndexType.ROCKSDB);
+
+  @TempDir private Path directory;
+
+  @Test
+  void aBrokersStoreIsConvertedAsThePlatformsPageShows() throws IOException {
+    Path store = directory.resolve("store");
+    LevelDbMessageStore.open(store, OPTIONS).close();
+
+    Levee.Result away = Levee.run("convert", directory, "--to", "LevelDB");
+    assumeFalse(away.err().toString().contains("native library"), "LevelDB does not load here");
+    assertThat(away.status()).isEqualTo(Exit.DONE);
+    assertThat(away.text())
+        .startsWith("Converted the index of " + store + " from RocksDB to Level");
+
+    JsonNode back = json(Levee.run("convert", directory, "--to", "rocksdb", "--json").text());
+    String page = Files.readString(Path.of("../docs/platforms.md"));
+    JsonNode documented = json(page.split("```json", -1)[1].split("```", -1)[0]);
+    assertThat(back.fieldNames()).toIterable().containsExactlyElementsOf(documented::fieldNames);
+    for (String field : new String[] {"from", "to", "converted"}) {
+      assertThat(back.get(field)).isEqualTo(documented.get(field));
+    }
+    assertThat(Levee.run("check", directory).status()).isEqualTo(Exit.DONE);
+  }
+
+  private static JsonNode json(String text) throws IOException {
+    return new ObjectMapper().readTree(text);
+  }
+
+  @Test
+  void theSameIndexIsNoError() {
+    LevelDbMessageStore.open(directory, OPTIONS).close();
+
+    Levee.Result result = Levee.run("convert", directory, "--to", "rocksdb");
+
+    assertThat(result.status()).isEqualTo(Exit.DONE);
+    assertThat(result.text()).endsWith("already has a RocksDB index.");
+  }
+
+  @Test
+  @SuppressWarnings("try") // the store is only held open
+  void badInputGetsOneLine() {
+    assertRefused(Exit.USAGE, "Use leveldb or rocksdb", "kahadb");
+    assertRefused(Exit.FAILED, "no Levee store", "rocksdb");
+    assertThat(directory).isEmptyDirectory();
+    try (MessageStore open = LevelDbMessageStore.open(directory, OPTIONS)) {
+      assertRefused(Exit.FAILED, "already open", "leveldb");
+    }
+  }
+
+  private void assertRefused(int status, String reason, String index) {
+    Levee.Result result = Levee.run("convert", directory, "--to", index);
+    assertThat(result.status()).isEqualTo(status);
+    assertThat(result.out()).isEmpty();
+    assertThat(result.err()).singleElement().asString().contains(reason);
+  }
+}
