@@ -1,24 +1,30 @@
 package io.levee.cli.admin;
 
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
+import io.levee.cli.console.ProgressBar;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.StoreCheck;
+import io.levee.store.ProgressListener;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "check",
     description = "Verifies every record of a store that is not in use. Changes nothing.",
     mixinStandardHelpOptions = true,
     footer = {
+      "",
+      "Example:",
+      "  levee check data/levee",
       "",
       "Exit status:",
       "  0  no faults found",
@@ -35,25 +41,37 @@ public final class CheckCommand implements Callable<Integer> {
       description = "Broker data directory or store directory (default: ${DEFAULT-VALUE}).")
   private Path directory;
 
-  @Spec private CommandSpec spec;
+  @Mixin private Output output;
+
+  /** The result. A check stops after 100 faults. */
+  record Report(String directory, boolean ok, List<String> faults) {
+    void print(PrintWriter out) {
+      faults.forEach(fault -> out.println(Printable.of(fault)));
+      String count = ok ? "no faults" : Plural.of(faults.size(), "fault");
+      out.println(count + " in " + Printable.of(directory));
+    }
+  }
 
   @Override
   public Integer call() throws Exception {
-    StorePlace place = StorePlace.in(directory, spec.commandLine().getErr()::println);
-    List<String> faults = faults(place);
-    PrintWriter out = spec.commandLine().getOut();
-    faults.forEach(out::println);
-    out.println(
-        (faults.isEmpty() ? "no faults" : Plural.of(faults.size(), "fault"))
-            + " in "
-            + place.path());
-    return faults.isEmpty() ? Exit.DONE : Exit.BAD;
+    StorePlace place = StorePlace.in(directory, output::warn);
+    List<String> faults;
+    try (ProgressBar bar = output.progressBar()) {
+      faults = faults(place, bar);
+    }
+    Report report = new Report(place.path().toString(), faults.isEmpty(), faults);
+    output.print(report, report::print);
+    return report.ok() ? Exit.DONE : Exit.BAD;
   }
 
   /** The faults of a store. One that is too damaged to be opened has at least that fault. */
   public static List<String> faults(StorePlace place) throws Exception {
+    return faults(place, ProgressListener.NONE);
+  }
+
+  private static List<String> faults(StorePlace place, ProgressListener progress) {
     try (Engine engine = place.openEngineReadOnly()) {
-      return StoreCheck.faults(engine);
+      return StoreCheck.faults(engine, progress);
     } catch (EngineException e) {
       if (e.code() != EngineException.Code.CORRUPT) {
         throw e;

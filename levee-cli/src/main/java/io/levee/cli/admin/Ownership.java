@@ -149,6 +149,7 @@ public final class Ownership implements Closeable {
     }
   }
 
+  @SuppressWarnings("try") // the files change owner even if the writer fails to close
   private void terminate() {
     try (Closeable last = this::handOver) {
       writer.close();

@@ -1,16 +1,13 @@
 package io.levee.cli.admin;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import io.levee.cli.console.Exit;
-import java.io.PrintWriter;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.ProgressBar;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "stats",
@@ -18,7 +15,16 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Messages and Bytes are what is stored now. Enqueued counts every message ever added."
+      "Messages and Bytes are what is stored now. Enqueued counts every message ever added.",
+      "Lag counts the messages that a reader or consumer group has yet to process.",
+      "",
+      "Example:",
+      "  levee stats data/levee --json",
+      "",
+      "Exit status:",
+      "  0  success",
+      "  2  invalid command line",
+      "  3  the store could not be read"
     })
 public final class StatsCommand implements Callable<Integer> {
 
@@ -29,24 +35,15 @@ public final class StatsCommand implements Callable<Integer> {
       description = "Broker data directory or store directory (default: ${DEFAULT-VALUE}).")
   private Path directory;
 
-  @Option(names = "--json", description = "Print JSON instead of tables.")
-  private boolean json;
-
-  @Spec private CommandSpec spec;
+  @Mixin private Output output;
 
   @Override
   public Integer call() throws Exception {
-    StoreFigures figures =
-        StoreFigures.of(StorePlace.in(directory, spec.commandLine().getErr()::println));
-    PrintWriter out = spec.commandLine().getOut();
-    if (json) {
-      out.println(
-          new ObjectMapper()
-              .enable(SerializationFeature.INDENT_OUTPUT)
-              .writeValueAsString(figures));
-    } else {
-      new StatsReport(figures).print(out);
+    StoreFigures figures;
+    try (ProgressBar bar = output.progressBar()) {
+      figures = StoreFigures.of(StorePlace.in(directory, output::warn), bar);
     }
+    output.print(figures, new StatsReport(figures)::print);
     return Exit.DONE;
   }
 }

@@ -3,6 +3,7 @@ package io.levee.cli.admin;
 import io.levee.cli.admin.StoreFigures.Place;
 import io.levee.cli.admin.StoreFigures.Subscription;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
 import io.levee.cli.console.TextTable;
 import io.levee.store.Destination.Kind;
 import java.io.PrintWriter;
@@ -18,12 +19,14 @@ final class StatsReport {
   }
 
   void print(PrintWriter out) {
-    out.println("Store     " + figures.directory());
+    out.println("Store     " + Printable.of(figures.directory()));
+    long logged = figures.logTopics().stream().mapToLong(LogTopicFigures::messageCount).sum();
+    long loggedBytes = figures.logTopics().stream().mapToLong(LogTopicFigures::messageBytes).sum();
     out.printf(
         Locale.ROOT,
         "Messages  %,d (%s)%n",
-        figures.messageCount(),
-        Plural.of(figures.messageBytes(), "byte"));
+        figures.messageCount() + logged,
+        Plural.of(figures.messageBytes() + loggedBytes, "byte"));
     out.println("Disk      " + Plural.of(figures.diskBytes(), "byte"));
     List.of(
             destinations("Queue", Kind.QUEUE),
@@ -31,6 +34,11 @@ final class StatsReport {
             subscriptions(),
             destinations("Dead-letter channel", Kind.DEAD_LETTER_CHANNEL),
             deadLetterOrigins(),
+            held(),
+            logTopics(),
+            readers(),
+            groups(),
+            schedulers(),
             collections(),
             diskUsers(),
             files())
@@ -65,6 +73,56 @@ final class StatsReport {
           .deadLettersByOrigin()
           .forEach((origin, count) -> table.add(origin, channel.name(), count));
     }
+    return table;
+  }
+
+  private TextTable held() {
+    TextTable table = new TextTable("Held by in-doubt branches", "Type", "Messages");
+    for (Place place : figures.destinations()) {
+      if (place.heldCount() > 0) {
+        table.add(place.name(), place.kind(), place.heldCount());
+      }
+    }
+    return table;
+  }
+
+  private TextTable logTopics() {
+    TextTable table = new TextTable("Log topic", "Messages", "Bytes", "First", "Last", "Delayed");
+    for (LogTopicFigures topic : figures.logTopics()) {
+      table.add(
+          topic.name(),
+          topic.messageCount(),
+          topic.messageBytes(),
+          topic.first(),
+          topic.last(),
+          topic.delayedCount());
+    }
+    return table;
+  }
+
+  private TextTable readers() {
+    TextTable table = new TextTable("Reader", "Log topic", "Position", "Lag");
+    for (LogTopicFigures topic : figures.logTopics()) {
+      topic
+          .readers()
+          .forEach(each -> table.add(each.name(), topic.name(), each.position(), each.lag()));
+    }
+    return table;
+  }
+
+  private TextTable groups() {
+    TextTable table = new TextTable("Consumer group", "Log topic", "Committed", "Lag", "In flight");
+    for (LogTopicFigures topic : figures.logTopics()) {
+      for (LogTopicFigures.Group each : topic.groups()) {
+        table.add(each.name(), topic.name(), each.committed(), each.lag(), each.inFlight());
+      }
+    }
+    return table;
+  }
+
+  private TextTable schedulers() {
+    TextTable table = new TextTable("Scheduler", "Jobs");
+    figures.schedulers().forEach((name, jobs) -> table.add(name, jobs));
     return table;
   }
 

@@ -1,15 +1,19 @@
 package io.levee.cli.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.levee.activemq.scheduler.JobEntry;
+import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.engine.Engine;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
-import io.levee.store.DeadLetter;
 import io.levee.store.Destination;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DiskUse;
 import io.levee.store.MessageStore;
-import io.levee.store.Page;
+import io.levee.store.ProgressListener;
 import io.levee.store.SubscriptionInfo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +27,7 @@ import java.util.TreeMap;
  * What is in a store, in the form that {@code levee stats} prints.
  *
  * @param directory the store's directory
- * @param messageCount the messages of all destinations
+ * @param messageCount the messages of all destinations, without log topics
  * @param messageBytes their bytes
  * @param diskBytes what its files take
  * @param disk the same by what takes it
@@ -32,6 +36,8 @@ import java.util.TreeMap;
  * @param keyBytes what each kind of keys takes in tables
  * @param destinations its destinations, in their order
  * @param collections its collections, in the order of their names
+ * @param logTopics its log topics, in the order of their names
+ * @param schedulers the number of jobs in each scheduler of the broker
  */
 public record StoreFigures(
     String directory,
@@ -42,9 +48,10 @@ public record StoreFigures(
     List<HolderFigures> holders,
     Map<String, Long> keyBytes,
     List<Place> destinations,
-    List<CollectionInfo> collections) {
+    List<CollectionInfo> collections,
+    List<LogTopicFigures> logTopics,
+    Map<String, Long> schedulers) {
 
-  private static final int PAGE = 10_000;
   private static final int HOLDERS = 20;
 
   /** A queue, a topic or a dead-letter channel. */
@@ -55,6 +62,7 @@ public record StoreFigures(
       long messageCount,
       long messageBytes,
       long lastSequence,
+      long heldCount,
       List<Subscription> subscriptions,
       Map<String, Long> deadLettersByOrigin) {}
 
@@ -63,10 +71,17 @@ public record StoreFigures(
 
   /** The figures of the store in {@code place}, as they are before it is opened for it. */
   public static StoreFigures of(StorePlace place) throws IOException {
-    try (MessageStore store = place.openReadOnly()) {
+    return of(place, ProgressListener.NONE);
+  }
+
+  static StoreFigures of(StorePlace place, ProgressListener progress) throws IOException {
+    Engine engine = place.openEngineReadOnly();
+    try (MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT)) {
       List<Place> places = new ArrayList<>();
       for (DestinationInfo info : store.destinations()) {
-        places.add(place(store, info));
+        boolean channel = info.destination().kind() == Kind.DEAD_LETTER_CHANNEL;
+        places.add(
+            place(store, info, channel ? DeadLetterCounts.of(engine, info, progress) : Map.of()));
       }
       DiskUse use = store.diskUse(HOLDERS);
       Map<String, Long> disk = disk(place.files());
@@ -79,11 +94,13 @@ public record StoreFigures(
           use.holders().stream().map(HolderFigures::of).toList(),
           use.keyBytes(),
           places,
-          store.collections().list());
+          store.collections().list(),
+          store.topics().list().stream().map(LogTopicFigures::of).toList(),
+          schedulers(store));
     }
   }
 
-  private static Place place(MessageStore store, DestinationInfo info) {
+  private static Place place(MessageStore store, DestinationInfo info, Map<String, Long> origins) {
     Destination destination = info.destination();
     return new Place(
         kind(destination.kind()),
@@ -91,8 +108,9 @@ public record StoreFigures(
         info.messageCount(),
         info.messageBytes(),
         info.lastSequence(),
+        info.heldCount(),
         subscriptions(store, destination),
-        deadLetters(store, destination));
+        origins);
   }
 
   static String kind(Kind kind) {
@@ -117,28 +135,13 @@ public record StoreFigures(
     return name.toUtf8().replaceFirst("^\\d+:", "");
   }
 
-  private static Map<String, Long> deadLetters(MessageStore store, Destination channel) {
-    Map<String, Long> counts = new TreeMap<>();
-    if (channel.kind() == Kind.DEAD_LETTER_CHANNEL) {
-      for (Destination origin : store.deadLetters().origins(channel.name())) {
-        counts.put(origin.toString(), deadLetters(store, channel, origin));
-      }
+  private static Map<String, Long> schedulers(MessageStore store) {
+    Map<String, Long> jobs = new TreeMap<>();
+    for (CollectionInfo collection : store.collections().list()) {
+      OfflineJobs.schedulerOf(collection.name())
+          .ifPresent(name -> jobs.put(name, JobEntry.count(collection)));
     }
-    return counts;
-  }
-
-  private static long deadLetters(MessageStore store, Destination channel, Destination origin) {
-    long count = 0;
-    long after = 0;
-    Page<DeadLetter> page;
-    do {
-      page = store.deadLetters().listFrom(channel.name(), origin, after, PAGE);
-      count += page.items().size();
-      if (!page.items().isEmpty()) {
-        after = page.items().get(page.items().size() - 1).message().position().sequence();
-      }
-    } while (page.more());
-    return count;
+    return jobs;
   }
 
   private static Map<String, Long> disk(List<Path> files) throws IOException {

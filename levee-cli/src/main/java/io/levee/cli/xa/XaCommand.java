@@ -17,7 +17,13 @@ import picocli.CommandLine.Spec;
       XaRollbackCommand.class,
       XaForgetCommand.class
     },
-    footer = {"", "Stop the broker first: these commands open the store directly."})
+    footer = {
+      "",
+      "Stop the broker first: these commands open the store directly.",
+      "",
+      "Example:",
+      "  levee xa list data/levee"
+    })
 public final class XaCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;

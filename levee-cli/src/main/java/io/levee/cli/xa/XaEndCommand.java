@@ -2,12 +2,14 @@ package io.levee.cli.xa;
 
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.store.DtxStore;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,21 +17,24 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** What the commands share that do something to branches. */
-@Command(
-    mixinStandardHelpOptions = true,
-    footer = {
-      "",
-      "Exit status:",
-      "  0  success",
-      "  1  failed after processing some of the branches",
-      "  2  invalid command line",
-      "  3  failed or cancelled; no branch was changed"
-    })
+@Command(mixinStandardHelpOptions = true)
 abstract class XaEndCommand implements Callable<Integer> {
+
+  static final String EXIT_STATUS =
+      "Exit status:%n"
+          + "  0  success%n"
+          + "  1  failed after processing some of the branches%n"
+          + "  2  invalid command line%n"
+          + "  3  failed or cancelled; no branch was changed";
+
+  /** The result: what was done, and to which branches. */
+  record Report(String directory, String outcome, List<String> branches) {}
 
   private final BranchAction action;
 
   @Mixin private ChosenBranches chosen;
+
+  @Mixin private Output output;
 
   @Spec private CommandSpec spec;
 
@@ -48,10 +53,11 @@ abstract class XaEndCommand implements Callable<Integer> {
   }
 
   private int end(DtxStore branches, Path path) throws Exception {
-    PrintWriter out = spec.commandLine().getOut();
     long count = chosen.count(branches, action, path);
     if (count == 0) {
-      out.println("no " + action.subject() + " branches in " + path);
+      output.print(
+          new Report(path.toString(), action.done(), List.of()),
+          out -> out.println("no " + action.subject() + " branches in " + path));
       return Exit.DONE;
     }
     String branchCount =
@@ -61,9 +67,11 @@ abstract class XaEndCommand implements Callable<Integer> {
       spec.commandLine().getErr().println("Cancelled. No branch was changed.");
       return Exit.FAILED;
     }
-    XaEnding ending = new XaEnding(action, branches, path, out);
-    ending.run(chosen);
-    out.println(ending.done() + " in " + path);
+    XaEnding ending = new XaEnding(action, branches, path, output);
+    ending.run(chosen, count);
+    output.print(
+        new Report(path.toString(), action.done(), ending.ids()),
+        out -> out.println(ending.done() + " in " + path));
     return Exit.DONE;
   }
 

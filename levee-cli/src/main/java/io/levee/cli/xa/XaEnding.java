@@ -1,12 +1,15 @@
 package io.levee.cli.xa;
 
 import io.levee.cli.console.BrokenOff;
+import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
+import io.levee.cli.console.ProgressBar;
 import io.levee.store.BranchInfo;
 import io.levee.store.DtxStore;
 import io.levee.store.StoreException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -19,22 +22,31 @@ final class XaEnding {
   private final BranchAction action;
   private final DtxStore branches;
   private final Path path;
-  private final PrintWriter out;
-  private long doneCount;
+  private final Output output;
+  private final List<String> ids = new ArrayList<>();
 
-  XaEnding(BranchAction action, DtxStore branches, Path path, PrintWriter out) {
+  XaEnding(BranchAction action, DtxStore branches, Path path, Output output) {
     this.action = action;
     this.branches = branches;
     this.path = path;
-    this.out = out;
+    this.output = output;
   }
 
   /** Does it to all {@code chosen}, up to the first that is refused. */
-  void run(ChosenBranches chosen) throws BrokenOff {
-    try {
-      chosen.forEach(branches, action, this::run);
+  void run(ChosenBranches chosen, long count) throws BrokenOff {
+    // The text form shows its progress with a line for each branch.
+    try (ProgressBar bar = output.isJson() ? output.progressBar() : null) {
+      chosen.forEach(
+          branches,
+          action,
+          branch -> {
+            run(branch);
+            if (bar != null) {
+              bar.progress("Branches " + action.done(), ids.size(), count);
+            }
+          });
     } catch (StoreException e) {
-      if (doneCount == 0) {
+      if (ids.isEmpty()) {
         throw e;
       }
       throw BrokenOff.of(e, done());
@@ -43,16 +55,22 @@ final class XaEnding {
 
   private void run(BranchInfo branch) {
     action.apply(branches, branch.id());
-    doneCount++;
+    ids.add(branch.id().toString());
     String size =
         Plural.of(branch.operations(), "operation") + ", " + Plural.of(branch.bytes(), "byte");
-    out.println(action.done() + "  " + branch.id() + "  " + size);
+    if (!output.isJson()) {
+      output.out().println(action.done() + "  " + branch.id() + "  " + size);
+    }
     log.atLevel(action == BranchAction.FORGET ? Level.INFO : Level.WARN)
         .log("Branch {} {} by an operator: {}, in {}", branch.id(), action.done(), size, path);
   }
 
+  List<String> ids() {
+    return ids;
+  }
+
   /** How many it was done to, in words. */
   String done() {
-    return Plural.ofBranches(doneCount) + " " + action.done();
+    return Plural.ofBranches(ids.size()) + " " + action.done();
   }
 }

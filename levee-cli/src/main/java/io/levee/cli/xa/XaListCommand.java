@@ -23,7 +23,17 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "list",
     description = "Lists in-doubt and heuristically completed branches.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Example:",
+      "  levee xa list data/levee",
+      "",
+      "Exit status:",
+      "  0  success",
+      "  2  invalid command line",
+      "  3  the store could not be read"
+    })
 final class XaListCommand implements Callable<Integer> {
 
   @Parameters(

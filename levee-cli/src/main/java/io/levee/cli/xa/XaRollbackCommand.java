@@ -4,7 +4,14 @@ import picocli.CommandLine.Command;
 
 @Command(
     name = "rollback",
-    description = "Rolls back in-doubt branches heuristically, without the transaction manager.")
+    description = "Rolls back in-doubt branches heuristically, without the transaction manager.",
+    footer = {
+      "",
+      "Example:",
+      "  levee xa rollback data/levee --all --yes",
+      "",
+      XaEndCommand.EXIT_STATUS
+    })
 final class XaRollbackCommand extends XaForceCommand {
   XaRollbackCommand() {
     super(BranchAction.ROLLBACK);

@@ -1,7 +1,10 @@
 package io.levee.cli.xa;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Printable;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
@@ -14,15 +17,25 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
     name = "show",
     description = "Shows a branch and its operations.",
-    mixinStandardHelpOptions = true)
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Example:",
+      "  levee xa show data/levee 7:747831:62",
+      "",
+      "Exit status:",
+      "  0  success",
+      "  2  invalid command line",
+      "  3  there is no such branch, or the store could not be read"
+    })
 final class XaShowCommand implements Callable<Integer> {
 
   private static final int PAGE = 1_000;
@@ -40,17 +53,22 @@ final class XaShowCommand implements Callable<Integer> {
       description = "Branch ID, as printed by 'levee xa list'.")
   private BranchId id;
 
-  @Spec private CommandSpec spec;
+  @Mixin private Output output;
 
   @Override
   public Integer call() throws IOException {
-    StorePlace place = StorePlace.in(directory, spec.commandLine().getErr()::println);
-    PrintWriter out = spec.commandLine().getOut();
+    StorePlace place = StorePlace.in(directory, output::warn);
+    PrintWriter out = output.out();
     try (MessageStore store = place.openReadOnly()) {
       BranchInfo branch = ChosenBranches.require(store.dtx(), id, place.path());
+      if (output.isJson()) {
+        printJson(branch, store.dtx(), out);
+        return Exit.DONE;
+      }
       print(branch, out);
       if (branch.state() == State.PREPARED) {
-        printOperations(store.dtx(), out);
+        forEachOperation(
+            store.dtx(), each -> out.println("  " + Printable.of(OperationLine.of(each))));
       } else {
         out.println("The branch is complete; its operations are no longer stored.");
       }
@@ -70,13 +88,29 @@ final class XaShowCommand implements Callable<Integer> {
     out.printf(Locale.ROOT, "bytes       %,d%n", branch.bytes());
   }
 
-  private void printOperations(DtxStore branches, PrintWriter out) {
+  /** Streams the operations, because a branch may have millions. */
+  private void printJson(BranchInfo branch, DtxStore branches, PrintWriter out) {
+    ObjectMapper json = new ObjectMapper();
+    out.print("{\"branch\": " + json.valueToTree(BranchFigures.of(branch)) + ", \"operations\": [");
+    String[] separator = {""};
+    forEachOperation(
+        branches,
+        each -> {
+          out.println(separator[0]);
+          out.print("  " + Printable.of(json.valueToTree(OperationFigures.of(each)).toString()));
+          separator[0] = ",";
+        });
+    out.println();
+    out.println("]}");
+  }
+
+  private void forEachOperation(DtxStore branches, Consumer<BranchOperation> visitor) {
     int passed = -1;
     Page<BranchOperation> page;
     do {
       page = branches.operations(id, passed, PAGE);
       for (BranchOperation operation : page.items()) {
-        out.println("  " + OperationLine.of(operation));
+        visitor.accept(operation);
         passed = operation.ordinal();
       }
     } while (page.more());

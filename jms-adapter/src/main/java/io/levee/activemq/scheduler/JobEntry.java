@@ -1,0 +1,64 @@
+package io.levee.activemq.scheduler;
+
+import static io.levee.activemq.scheduler.StoredJobSchedulers.COLLECTION_PREFIX;
+
+import io.levee.store.Bytes;
+import io.levee.store.CollectionInfo;
+import io.levee.store.ItemRequest;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
+import java.util.List;
+
+/**
+ * A scheduled job, with its key, for tools that page through jobs or delete them.
+ *
+ * @param number tells jobs with the same due time apart
+ * @param cron its cron entry, or empty
+ * @param repeat how often it will be due again; negative for ever
+ * @param payload usually a marshalled message
+ */
+public record JobEntry(
+    String scheduler,
+    long dueAtMillis,
+    long number,
+    String id,
+    String cron,
+    long periodMillis,
+    int repeat,
+    Bytes payload) {
+
+  /** The number of jobs in a scheduler's collection. Jobs that were being fired may count extra. */
+  public static long count(CollectionInfo collection) {
+    return Math.max(0, collection.count() - 1) / 2;
+  }
+
+  /** Up to {@code limit} jobs after the given one, in the order in which they are due. */
+  public static List<JobEntry> after(
+      MessageStore store, String scheduler, long dueAtMillis, long number, int limit) {
+    ItemRequest request =
+        JobKey.dueBetween(0, Long.MAX_VALUE, limit).after(new JobKey(dueAtMillis, number).job());
+    return store.collections().browse(COLLECTION_PREFIX + scheduler, request).items().stream()
+        .map(item -> of(scheduler, JobKey.ofJob(item.key()), StoredJob.fromBytes(item.value())))
+        .toList();
+  }
+
+  private static JobEntry of(String scheduler, JobKey key, StoredJob job) {
+    return new JobEntry(
+        scheduler,
+        key.dueAtMillis(),
+        key.number(),
+        job.id(),
+        job.cron(),
+        job.periodMillis(),
+        job.repeat(),
+        job.payload());
+  }
+
+  /** Deletes the job with all its keys. */
+  public void delete(StoreTransaction transaction) {
+    JobKey key = new JobKey(dueAtMillis, number);
+    for (Bytes each : List.of(key.job(), key.byId(id), key.stored())) {
+      transaction.delete(COLLECTION_PREFIX + scheduler, each);
+    }
+  }
+}

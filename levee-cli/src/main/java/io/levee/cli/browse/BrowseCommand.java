@@ -1,0 +1,181 @@
+package io.levee.cli.browse;
+
+import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.StorePlace;
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.ProgressBar;
+import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.FoundMessage;
+import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Selection;
+import io.levee.cli.message.Sources;
+import io.levee.cli.option.Counts;
+import io.levee.cli.option.SizeConverter;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(
+    name = "browse",
+    description = "Prints messages of a store that is not in use. Changes nothing.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee browse data/levee orders",
+      "  levee browse data/levee ActiveMQ.DLQ --selector \"region = 'eu'\" --json",
+      "  levee browse data/levee topic://events --subscription app:audit --after 20",
+      "  levee browse data/levee orders --id 1/42 --save-body order.bin",
+      "",
+      "Exit status:",
+      "  0  success, even if no message matches the selector",
+      "  1  no message has one of the IDs",
+      "  2  invalid command line or selector",
+      "  3  the store or the source could not be read"
+    })
+public final class BrowseCommand implements Callable<Integer> {
+
+  private static final long MAX_SHOWN_BYTES = 1L << 30;
+
+  @Parameters(
+      paramLabel = "DIR",
+      index = "0",
+      description = "Broker data directory or store directory.")
+  private Path directory;
+
+  @Parameters(paramLabel = "SOURCE", index = "1", description = Sources.HELP)
+  private String sourceName;
+
+  @Option(
+      names = "--subscription",
+      paramLabel = "NAME",
+      description = "Only the messages pending for this durable subscription (CLIENT_ID:NAME).")
+  private Optional<String> subscription = Optional.empty();
+
+  @Mixin private Selection selection;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "20",
+      converter = Counts.class,
+      description = "Messages per page (default: ${DEFAULT-VALUE}).")
+  private int limit;
+
+  @Option(
+      names = "--after",
+      paramLabel = "POSITION",
+      description = "Continue after this position, from the end of the previous page.")
+  private String after;
+
+  @Option(
+      names = "--max-body",
+      paramLabel = "SIZE",
+      defaultValue = "2kb",
+      converter = SizeConverter.class,
+      description = "Truncate each body to this size (default: ${DEFAULT-VALUE}).")
+  private long maxBodyBytes;
+
+  @Option(names = "--hex", description = "Print bodies in hex, even if they are text.")
+  private boolean hex;
+
+  @Option(
+      names = "--save-body",
+      paramLabel = "FILE",
+      description = "Write the whole body of the one selected message to a new file.")
+  private Path bodyFile;
+
+  @Mixin private Output output;
+
+  @Spec private CommandSpec spec;
+
+  private Optional<Bookmark> next = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException {
+    selection.validate(spec);
+    try (MessageStore store = StorePlace.in(directory, output::warn).openReadOnly()) {
+      MessageSource source = Sources.resolve(store, sourceName, subscription);
+      Bookmark start = start(source);
+      if (bodyFile != null) {
+        saveBody(source, start);
+      }
+      Set<String> missing = list(source, start);
+      missing.forEach(id -> output.warn("No message " + id + " in " + source.name() + "."));
+      return missing.isEmpty() ? Exit.DONE : Exit.BAD;
+    }
+  }
+
+  private Bookmark start(MessageSource source) {
+    if (after == null) {
+      return Bookmark.START;
+    }
+    String example = source.hasGroups() ? "1/42" : "42";
+    return Bookmark.parse(after)
+        .filter(position -> position.isGrouped() == source.hasGroups())
+        .orElseThrow(
+            () ->
+                new ParameterException(
+                    spec.commandLine(), "--after needs a position such as " + example));
+  }
+
+  private Set<String> list(MessageSource source, Bookmark start) throws IOException {
+    try (Listing listing = new Listing(output, source)) {
+      Set<String> missing =
+          selection.forEach(source, start, listing, message -> show(message, source, listing));
+      listing.finish(next);
+      return missing;
+    }
+  }
+
+  private boolean show(FoundMessage message, MessageSource source, Listing listing)
+      throws IOException {
+    listing.add(MessageView.of(message, (int) Math.min(maxBodyBytes, MAX_SHOWN_BYTES), hex));
+    if (output.out().checkError()) {
+      return false; // the reader of a pipe has gone
+    }
+    if (listing.count() < limit) {
+      return true;
+    }
+    next = Optional.of(message.position()).filter(last -> !source.after(last).isEmpty());
+    return false;
+  }
+
+  @SuppressWarnings("try") // the ownership acts when it is closed
+  private void saveBody(MessageSource source, Bookmark start) throws IOException {
+    if (Files.exists(bodyFile, LinkOption.NOFOLLOW_LINKS)) {
+      throw new IOException(bodyFile + " already exists. Name a new file for --save-body.");
+    }
+    if (!Files.isDirectory(bodyFile.toAbsolutePath().getParent())) {
+      throw new IOException("The directory of " + bodyFile + " does not exist. Create it first.");
+    }
+    List<FoundMessage> found = new ArrayList<>();
+    try (ProgressBar bar = output.progressBar()) {
+      selection.forEach(
+          source, start, bar, message -> found.add(message) && found.size() < Math.min(limit, 2));
+    }
+    if (found.size() != 1) {
+      throw new IOException(
+          "--save-body needs one message, but %s selected. Choose one with --id."
+              .formatted(found.isEmpty() ? "none is" : "several are"));
+    }
+    try (Ownership owner = Ownership.of(bodyFile)) {
+      BodyFile.write(found.get(0), bodyFile);
+    }
+  }
+}

@@ -1,0 +1,102 @@
+package io.levee.cli.browse;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
+import io.levee.cli.console.ProgressBar;
+import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.MessageSource;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Optional;
+
+/** Prints messages as they are found, as text or as one JSON object, with progress in between. */
+final class Listing implements ProgressListener, AutoCloseable {
+
+  /** A bar between every two pages would only flicker. */
+  private static final int QUIET_REPORTS = 10;
+
+  private final ObjectMapper json = new ObjectMapper();
+  private final Output output;
+  private final PrintWriter out;
+  private final MessageSource source;
+  private ProgressBar bar;
+  private int reportsSinceMessage;
+  private long count;
+  private boolean truncated;
+
+  Listing(Output output, MessageSource source) {
+    this.output = output;
+    this.out = output.out();
+    this.source = source;
+  }
+
+  long count() {
+    return count;
+  }
+
+  @Override
+  public void progress(String phase, long done, long total) {
+    if (++reportsSinceMessage >= QUIET_REPORTS) {
+      bar = bar == null ? output.progressBar() : bar;
+      bar.progress(phase, done, total);
+    }
+  }
+
+  void add(MessageView message) throws IOException {
+    close();
+    if (output.isJson()) {
+      out.println(count == 0 ? opening() : ",");
+      out.print("  " + toJson(message));
+    } else {
+      message.print(out);
+    }
+    count++;
+    truncated |= message.hasTruncatedBody();
+  }
+
+  /** Ends the output. {@code next} is the position to continue after, if there may be more. */
+  void finish(Optional<Bookmark> next) throws IOException {
+    close();
+    if (output.isJson()) {
+      out.println(count == 0 ? opening() : "");
+      out.println("], \"next\": " + toJson(next.map(Bookmark::toString).orElse(null)) + "}");
+      return;
+    }
+    out.println(
+        Printable.of(
+            "%s shown; %s has %s."
+                .formatted(
+                    Plural.of(count, "message"),
+                    source.name(),
+                    Plural.of(source.count(), "message"))));
+    if (truncated) {
+      out.println("For whole bodies, raise --max-body or use --save-body.");
+    }
+    next.ifPresent(position -> out.println("For the next page, add: --after " + position));
+  }
+
+  private String opening() throws IOException {
+    return "{\"source\": "
+        + toJson(source.name())
+        + ", \"messageCount\": "
+        + source.count()
+        + ", \"messages\": [";
+  }
+
+  private String toJson(Object value) throws IOException {
+    return Printable.of(json.writeValueAsString(value));
+  }
+
+  /** Removes the progress bar, if there is one. */
+  @Override
+  public void close() {
+    reportsSinceMessage = 0;
+    if (bar != null) {
+      bar.close();
+      bar = null;
+    }
+  }
+}

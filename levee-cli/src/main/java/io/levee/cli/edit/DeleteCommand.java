@@ -1,0 +1,74 @@
+package io.levee.cli.edit;
+
+import io.levee.cli.console.Printable;
+import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Selection;
+import io.levee.cli.message.Sources;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "delete",
+    description = "Deletes selected messages or scheduled jobs from a store that is not in use.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee delete data/levee orders --selector \"region = 'eu'\" --dry-run",
+      "  levee delete data/levee orders --id ID:shop-4021-1764567890-1:1:1:1:7 --yes",
+      "",
+      EditCommand.EXIT_STATUS
+    })
+public final class DeleteCommand extends EditCommand {
+
+  @Parameters(
+      paramLabel = "SOURCE",
+      index = "1",
+      description =
+          "queue://NAME, topic://NAME, dlc://NAME (dead-letter channel) or scheduler://JMS. The"
+              + " name alone is enough if it is unique.")
+  private String sourceName;
+
+  @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION_HELP)
+  private Optional<String> subscription = Optional.empty();
+
+  @Mixin private Selection selection;
+
+  DeleteCommand() {
+    super(new Verb("delete", "Deleted"));
+  }
+
+  @Override
+  Selection selection(CommandSpec command) {
+    selection.validate(command);
+    if (!selection.isRestricted()) {
+      throw new ParameterException(
+          command.commandLine(), "Specify --id or --selector, or use 'levee purge' to delete all");
+    }
+    return selection;
+  }
+
+  @Override
+  MessageSource source(MessageStore store) throws IOException {
+    return Sources.resolve(store, sourceName, subscription);
+  }
+
+  @Override
+  Action action(MessageStore store, MessageSource source) {
+    return message -> {
+      if (message.removal().isEmpty()) {
+        throw new IOException(
+            Printable.of(source.name())
+                + " is append-only, so single messages cannot be deleted. Use 'levee purge'.");
+      }
+      return Action.DELETE.plan(message);
+    };
+  }
+}

@@ -1,0 +1,180 @@
+package io.levee.cli.edit;
+
+import io.levee.cli.admin.StorePlace;
+import io.levee.cli.console.Confirmation;
+import io.levee.cli.console.ErrorLine;
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
+import io.levee.cli.console.ProgressBar;
+import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Selection;
+import io.levee.engine.Engine;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
+import io.levee.store.ProgressListener;
+import io.levee.store.StoreException;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * What all edits share. Each is first planned on the store opened read-only, so a dry run, a
+ * mistake or a cancelled edit changes no file.
+ */
+abstract class EditCommand implements Callable<Integer> {
+
+  static final String EXIT_STATUS =
+      "Exit status:%n"
+          + "  0  success, even if no message matches%n"
+          + "  1  some messages were left, or it failed after changing some%n"
+          + "  2  invalid command line or selector%n"
+          + "  3  failed or cancelled; no message was changed";
+
+  static final String SUBSCRIPTION_HELP =
+      "Remove messages only for this durable subscription (CLIENT_ID:NAME).";
+
+  @Parameters(
+      paramLabel = "DIR",
+      index = "0",
+      description = "Broker data directory or store directory.")
+  private Path directory;
+
+  @Option(names = "--dry-run", description = "Report what would change, and write nothing.")
+  private boolean dryRun;
+
+  @Option(names = "--yes", description = "Skip the confirmation. Required without a terminal.")
+  private boolean yes;
+
+  @Mixin private Output output;
+
+  @Spec private CommandSpec spec;
+
+  private final Verb verb;
+  private EditRun writing;
+
+  EditCommand(Verb verb) {
+    this.verb = verb;
+  }
+
+  /** The chosen messages. Throws {@link ParameterException} if the options contradict. */
+  abstract Selection selection(CommandSpec command);
+
+  abstract MessageSource source(MessageStore store) throws IOException;
+
+  abstract Action action(MessageStore store, MessageSource source) throws IOException;
+
+  /** Reads what the action needs from below the store's API, before the edit is planned. */
+  void inspect(Engine engine) {}
+
+  /** The most messages to change. */
+  long limit() {
+    return Long.MAX_VALUE;
+  }
+
+  /** Does the whole edit in one step, if that is possible. */
+  Optional<LongSupplier> shortcut(MessageSource source) {
+    return Optional.empty();
+  }
+
+  @Override
+  public final Integer call() throws IOException {
+    Selection selection = selection(spec);
+    if (!dryRun && !yes && !Confirmation.isPossible()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "Cannot ask for confirmation without a terminal. Pass --yes, or --dry-run");
+    }
+    StorePlace place = StorePlace.in(directory, output::warn);
+    Engine engine = place.openEngineReadOnly();
+    try (MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT)) {
+      inspect(engine);
+      EditReport plan = run(store, selection, true);
+      if (dryRun || plan.changed() == 0) {
+        return print(dryRun ? plan : plan.asDone());
+      }
+      if (!yes && !confirm(plan)) {
+        output.warn("Cancelled. No message was changed.");
+        return Exit.FAILED;
+      }
+    }
+    return write(place, selection);
+  }
+
+  private boolean confirm(EditReport plan) throws IOException {
+    PrintWriter err = spec.commandLine().getErr();
+    plan.print(verb, err);
+    return Confirmation.given("This cannot be undone.", System.in, err);
+  }
+
+  private int write(StorePlace place, Selection selection) throws IOException {
+    EditReport report;
+    try (MessageStore store = place.open()) {
+      report = run(store, selection, false);
+    } catch (IOException | UncheckedIOException | StoreException e) {
+      if (writing == null || writing.committed() == 0) {
+        throw e;
+      }
+      output.warn(
+          "%s: %s %s before this error: %s"
+              .formatted(
+                  spec.qualifiedName(),
+                  verb.past(),
+                  Plural.of(writing.committed(), "message"),
+                  ErrorLine.of(e)));
+      return Exit.BAD;
+    }
+    return print(report);
+  }
+
+  private EditReport run(MessageStore store, Selection selection, boolean planning)
+      throws IOException {
+    MessageSource source = source(store);
+    Optional<LongSupplier> shortcut = shortcut(source);
+    if (shortcut.isPresent()) {
+      long count = planning ? source.count() : shortcut.get().getAsLong();
+      return EditReport.ofPurge(source.name(), planning, count);
+    }
+    EditRun run = new EditRun(store, action(store, source), planning);
+    writing = planning ? null : run;
+    try (ProgressBar bar = output.progressBar()) {
+      String phase = (planning ? "Reading " : "Editing ") + source.name();
+      ProgressListener progress = (scan, done, total) -> bar.progress(phase, done, total);
+      Set<String> missing =
+          selection.forEach(
+              source,
+              Bookmark.START,
+              progress,
+              message -> {
+                run.add(message);
+                return run.changed() < limit();
+              });
+      if (!missing.isEmpty()) {
+        throw new IOException(
+            Printable.of(
+                "No message %s in %s. Run 'levee browse' to list its messages."
+                    .formatted(String.join(", ", missing), source.name())));
+      }
+      return run.finish(source.name());
+    }
+  }
+
+  private int print(EditReport report) {
+    output.print(report, out -> report.print(verb, out));
+    return report.left().isEmpty() ? Exit.DONE : Exit.BAD;
+  }
+}

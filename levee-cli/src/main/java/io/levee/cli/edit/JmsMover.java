@@ -1,0 +1,202 @@
+package io.levee.cli.edit;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.codec.DetachedContent;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.cli.edit.Action.Change;
+import io.levee.cli.edit.Action.Leave;
+import io.levee.cli.edit.Action.Step;
+import io.levee.cli.message.FoundMessage;
+import io.levee.cli.message.JmsEnvelope;
+import io.levee.cli.message.Payload;
+import io.levee.store.Bytes;
+import io.levee.store.ContentWriter;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.Message.Body;
+import io.levee.store.Message.Inline;
+import io.levee.store.MessageStore;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.command.Message;
+
+/**
+ * Moves a JMS message as the broker's JMX operations do: a copy with new routing headers is stored
+ * in the target, and the original is consumed.
+ */
+final class JmsMover {
+
+  /** A larger body is copied in pieces of this size, ahead of its transaction. */
+  private static final int COPY_BYTES = 256 << 10;
+
+  /** A target as it was before the edit. */
+  private record Target(
+      ActiveMQDestination name, Optional<DestinationInfo> info, TopicSubscribers subscribers) {}
+
+  private final MessageStore store;
+  private final LanePolicy lanes;
+  private final JmsMessages codec;
+  private final Map<Destination, Target> targets = new HashMap<>();
+
+  JmsMover(MessageStore store, LanePolicy lanes) {
+    this.store = store;
+    this.lanes = lanes;
+    this.codec = new JmsMessages(new StoreGate(store, failure -> {}));
+  }
+
+  Step plan(FoundMessage found, Destination destination) throws IOException {
+    Target target = target(destination);
+    Optional<String> obstacle = obstacle(destination, target);
+    if (obstacle.isPresent()) {
+      return new Leave(obstacle.get());
+    }
+    JmsEnvelope jms = found.jms().orElseThrow();
+    reroute(jms.message(), target.name());
+    return target.name().isTopic()
+        ? toTopic(found, destination, target)
+        : toQueue(found, destination, target);
+  }
+
+  private Target target(Destination destination) throws IOException {
+    Target target = targets.get(destination);
+    if (target == null) {
+      Optional<DestinationInfo> info = store.find(destination);
+      target =
+          new Target(
+              destination.kind() == Destination.Kind.TOPIC
+                  ? new ActiveMQTopic(destination.name())
+                  : new ActiveMQQueue(destination.name()),
+              info,
+              TopicSubscribers.of(store, destination));
+      targets.put(destination, target);
+    }
+    return target;
+  }
+
+  private Optional<String> obstacle(Destination destination, Target target) {
+    ActiveMQDestination name = target.name();
+    String problem = null;
+    if (destination.kind() == Destination.Kind.DEAD_LETTER_CHANNEL) {
+      problem = "is a dead-letter channel, which the broker does not read; use a queue";
+    } else if (name.isComposite()
+        || name.isPattern()
+        || !name.getPhysicalName().equals(destination.name())) {
+      problem = "is not the name of a single destination";
+    } else if (name.isTopic() && store.topics().find(name.getQualifiedName()).isPresent()) {
+      problem = "is a log topic; use the running broker's JMX operations";
+    } else if (name.isQueue()
+        && target
+            .info()
+            .filter(it -> !it.options().equals(QueueStoreAdapter.OPTIONS))
+            .isPresent()) {
+      problem = "was not created by the broker";
+    }
+    return Optional.ofNullable(problem).map(text -> destination + " " + text);
+  }
+
+  private static void reroute(Message message, ActiveMQDestination target) {
+    message.setOriginalDestination(message.getDestination());
+    message.setDestination(target);
+    message.setOriginalTransactionId(message.getTransactionId());
+    message.setTransactionId(null);
+    message.setRedeliveryCounter(0);
+    message.setBrokerInTime(System.currentTimeMillis());
+  }
+
+  /** A queue stores a message ID once, so the broker drops the second copy too. */
+  private Step toQueue(FoundMessage found, Destination queue, Target target) {
+    StoredMessage stored = found.stored().orElseThrow();
+    boolean duplicate = isIn(target, stored);
+    int priority = found.jms().orElseThrow().message().getPriority();
+    int lane = lanes.lane(target.info(), priority, stored.position().lane());
+    return new Change(
+        Optional.of(queue),
+        duplicate,
+        bytes(stored),
+        tx -> {
+          if (store.find(queue).isEmpty()) {
+            store.declare(queue, QueueStoreAdapter.OPTIONS);
+          }
+          tx.consume(stored.position());
+          if (!duplicate) {
+            tx.enqueue(queue, copy(found, lane));
+          }
+        });
+  }
+
+  /** The broker would drop a message that it cannot store here. That loses it, so it is left. */
+  private Step toTopic(FoundMessage found, Destination topic, Target target) throws IOException {
+    StoredMessage stored = found.stored().orElseThrow();
+    TopicSubscribers subscribers = target.subscribers();
+    List<Bytes> unmatched = subscribers.rejecting(found.jms().orElseThrow().message());
+    if (unmatched.size() == subscribers.count()) {
+      return new Leave(topic + " has no matching durable subscription");
+    }
+    if (isIn(target, stored)) {
+      return new Leave(topic + " still holds the original for a subscription");
+    }
+    return new Change(
+        Optional.of(topic),
+        false,
+        bytes(stored),
+        tx -> {
+          tx.consume(stored.position());
+          subscribers.publish(copy(found, 0), unmatched, tx);
+        });
+  }
+
+  private boolean isIn(Target target, StoredMessage message) {
+    return target
+        .info()
+        .filter(info -> info.messageCount() > 0)
+        .flatMap(info -> message.identity().flatMap(id -> store.locate(info.destination(), id)))
+        .isPresent();
+  }
+
+  private static long bytes(StoredMessage message) {
+    return message.header().size() + Math.min(message.bodySize(), COPY_BYTES);
+  }
+
+  private io.levee.store.Message copy(FoundMessage found, int lane) throws IOException {
+    JmsEnvelope jms = found.jms().orElseThrow();
+    Optional<Payload> content = jms.content();
+    return new io.levee.store.Message(
+        header(jms),
+        content.isPresent() ? body(content.get()) : new Inline(Bytes.EMPTY),
+        found.stored().orElseThrow().identity(),
+        Math.max(0, jms.message().getExpiration()),
+        lane);
+  }
+
+  private Bytes header(JmsEnvelope jms) throws IOException {
+    return jms.content().isEmpty()
+        ? codec.header(jms.message())
+        : new DetachedContent(codec)
+            .header(jms.message(), Math.toIntExact(jms.content().get().size()));
+  }
+
+  private Body body(Payload content) throws IOException {
+    try (InputStream in = content.open()) {
+      if (content.size() <= COPY_BYTES) {
+        return new Inline(Bytes.wrap(in.readAllBytes()));
+      }
+      try (ContentWriter writer = store.newContent()) {
+        byte[] piece = in.readNBytes(COPY_BYTES);
+        while (piece.length > 0) {
+          writer.write(piece, 0, piece.length);
+          piece = in.readNBytes(COPY_BYTES);
+        }
+        return writer.finish();
+      }
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package io.levee.cli.edit;
+
+import io.levee.cli.console.Printable;
+import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Sources;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+@Command(
+    name = "move",
+    description = "Moves messages to another destination in a store that is not in use.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee move data/levee orders --to orders.parked --id 1/42 --yes",
+      "  levee move data/levee orders.parked --to orders --all --dry-run",
+      "",
+      EditCommand.EXIT_STATUS
+    })
+public final class MoveCommand extends TransferCommand {
+
+  @Parameters(
+      paramLabel = "SOURCE",
+      index = "1",
+      description = "A queue or dead-letter channel: NAME, queue://NAME or dlc://NAME.")
+  private String sourceName;
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "TARGET",
+      converter = TargetConverter.class,
+      description = "A queue's NAME, topic://NAME or dlc://NAME. A missing queue is created.")
+  private Destination target;
+
+  MoveCommand() {
+    super(new Verb("move", "Moved"));
+  }
+
+  static final class TargetConverter implements ITypeConverter<Destination> {
+    @Override
+    public Destination convert(String text) {
+      String[] parts = text.contains("://") ? text.split("://", 2) : new String[] {"queue", text};
+      if (parts[1].isBlank()) {
+        throw new TypeConversionException("the name is empty");
+      }
+      return switch (parts[0]) {
+        case "queue" -> Destination.queue(parts[1]);
+        case "topic" -> Destination.topic(parts[1]);
+        case "dlc" -> Destination.deadLetterChannel(parts[1]);
+        default ->
+            throw new TypeConversionException(
+                Printable.of(text) + " is not a queue, JMS topic or dead-letter channel");
+      };
+    }
+  }
+
+  @Override
+  MessageSource source(MessageStore store) throws IOException {
+    return Sources.resolve(store, sourceName, Optional.empty());
+  }
+
+  @Override
+  Action action(MessageStore store, MessageSource source) throws IOException {
+    if (source.name().equals(target.toString())) {
+      throw new IOException(
+          Printable.of(source.name()) + " is both source and target. Name another target.");
+    }
+    Mover mover = mover(store, source);
+    return message -> mover.plan(message, target);
+  }
+}

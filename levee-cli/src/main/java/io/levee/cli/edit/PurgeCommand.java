@@ -1,0 +1,58 @@
+package io.levee.cli.edit;
+
+import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Selection;
+import io.levee.cli.message.Sources;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "purge",
+    description = "Deletes all messages of one source in a store that is not in use.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee purge data/levee orders --dry-run",
+      "  levee purge data/levee topic://events --subscription app:audit --yes",
+      "",
+      EditCommand.EXIT_STATUS
+    })
+public final class PurgeCommand extends EditCommand {
+
+  @Parameters(paramLabel = "SOURCE", index = "1", description = Sources.HELP)
+  private String sourceName;
+
+  @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION_HELP)
+  private Optional<String> subscription = Optional.empty();
+
+  PurgeCommand() {
+    super(new Verb("delete", "Deleted"));
+  }
+
+  @Override
+  Selection selection(CommandSpec command) {
+    return new Selection();
+  }
+
+  @Override
+  MessageSource source(MessageStore store) throws IOException {
+    return Sources.resolve(store, sourceName, subscription);
+  }
+
+  @Override
+  Optional<LongSupplier> shortcut(MessageSource source) {
+    return source.purge();
+  }
+
+  @Override
+  Action action(MessageStore store, MessageSource source) {
+    return Action.DELETE;
+  }
+}

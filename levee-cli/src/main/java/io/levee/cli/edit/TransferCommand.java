@@ -1,0 +1,76 @@
+package io.levee.cli.edit;
+
+import io.levee.cli.console.Printable;
+import io.levee.cli.message.DestinationSource;
+import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Selection;
+import io.levee.cli.option.Counts;
+import io.levee.engine.Engine;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** What {@code move} and {@code dlq retry} share. */
+abstract class TransferCommand extends EditCommand {
+
+  @Mixin private Selection selection;
+
+  @Option(names = "--all", description = "Select every message.")
+  private boolean all;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      converter = Counts.class,
+      description = "Stop after this many messages.")
+  private Integer limit;
+
+  @Option(
+      names = "--prioritized",
+      arity = "1",
+      paramLabel = "true|false",
+      description =
+          "Whether the target queue has prioritizedMessages (default: as its messages so far).")
+  private Boolean prioritized;
+
+  private LanePolicy lanes;
+
+  TransferCommand(Verb verb) {
+    super(verb);
+  }
+
+  @Override
+  final Selection selection(CommandSpec command) {
+    selection.validate(command);
+    if (all == selection.isRestricted()) {
+      throw new ParameterException(
+          command.commandLine(), "Specify one of --id, --selector and --all");
+    }
+    return selection;
+  }
+
+  @Override
+  final void inspect(Engine engine) {
+    lanes = LanePolicy.read(engine, Optional.ofNullable(prioritized));
+  }
+
+  @Override
+  final long limit() {
+    return limit == null ? Long.MAX_VALUE : limit;
+  }
+
+  final Mover mover(MessageStore store, MessageSource source) throws IOException {
+    if (source instanceof DestinationSource destination
+        && destination.info().destination().kind() != Destination.Kind.TOPIC) {
+      return new Mover(store, destination.info(), lanes);
+    }
+    throw new IOException(
+        "Cannot take messages from %s. The source must be a queue or a dead-letter channel."
+            .formatted(Printable.of(source.name())));
+  }
+}

@@ -1,0 +1,5 @@
+/** {@code levee delete}, {@code move}, {@code purge} and {@code dlq retry}: offline edits. */
+@Internal
+package io.levee.cli.edit;
+
+import io.levee.store.Internal;

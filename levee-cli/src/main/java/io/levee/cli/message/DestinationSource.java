@@ -1,0 +1,194 @@
+package io.levee.cli.message;
+
+import io.levee.store.BranchId;
+import io.levee.store.Bytes;
+import io.levee.store.DeadLetter;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageIdentity;
+import io.levee.store.MessageStore;
+import io.levee.store.Page;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
+import io.levee.store.StoreTransaction;
+import io.levee.store.StoredMessage;
+import io.levee.store.SubscriptionInfo;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A queue, JMS topic, durable subscription or dead-letter channel, in dispatch order. It includes
+ * the messages that in-doubt branches hold, which the store's own pages skip.
+ */
+public final class DestinationSource implements MessageSource {
+
+  private static final int PAGE = 500;
+  private static final Pattern IDENTITY = Pattern.compile("(?s)(.+):(\\d{1,18})");
+
+  private final MessageStore store;
+  private final DestinationInfo info;
+  private final Optional<SubscriptionInfo> subscription;
+  private final NavigableMap<Position, BranchId> held;
+  private final JmsDecoder decoder = new JmsDecoder();
+
+  DestinationSource(
+      MessageStore store, DestinationInfo info, Optional<SubscriptionInfo> subscription) {
+    this.store = store;
+    this.info = info;
+    this.subscription = subscription;
+    this.held = HeldMessages.in(store.dtx(), info, subscription.map(SubscriptionInfo::name));
+  }
+
+  public DestinationInfo info() {
+    return info;
+  }
+
+  @Override
+  public String name() {
+    return subscription
+            .map(each -> "subscription " + Sources.readable(each.name()) + " of ")
+            .orElse("")
+        + info.destination();
+  }
+
+  @Override
+  public long count() {
+    return subscription.map(SubscriptionInfo::pendingCount).orElse(info.messageCount());
+  }
+
+  @Override
+  public boolean hasGroups() {
+    return info.options().lanes() > 1;
+  }
+
+  @Override
+  public List<FoundMessage> after(Bookmark position) {
+    long sequence = position.number();
+    for (long lane = Math.max(0, position.group()); lane < info.options().lanes(); lane++) {
+      List<FoundMessage> page = page(PageRequest.after(sequence, PAGE).inLane((int) lane));
+      if (!page.isEmpty()) {
+        return page;
+      }
+      sequence = 0;
+    }
+    return List.of();
+  }
+
+  private List<FoundMessage> page(PageRequest request) {
+    Page<FoundMessage> free = freePage(request);
+    if (held.isEmpty()) {
+      return free.items();
+    }
+    NavigableMap<Bookmark, FoundMessage> merged = new TreeMap<>();
+    free.items().forEach(message -> merged.put(message.position(), message));
+    long last = free.more() && !merged.isEmpty() ? merged.lastKey().number() : Long.MAX_VALUE;
+    Position from = new Position(info.id(), request.lane(), request.afterSequence() + 1);
+    Position through = new Position(info.id(), request.lane(), last);
+    held.subMap(from, true, through, true).keySet().stream()
+        .flatMap(position -> store.read(position).stream())
+        .limit(PAGE)
+        .map(this::found)
+        .forEach(message -> merged.put(message.position(), message));
+    return merged.values().stream().limit(PAGE).toList();
+  }
+
+  private Page<FoundMessage> freePage(PageRequest request) {
+    Destination destination = info.destination();
+    if (isChannel()) {
+      Page<DeadLetter> letters =
+          store.deadLetters().list(destination.name(), request.afterSequence(), request.limit());
+      return new Page<>(letters.items().stream().map(this::found).toList(), letters.more());
+    }
+    Page<StoredMessage> page =
+        subscription
+            .map(each -> store.subscriptions().browse(destination, each.name(), request))
+            .orElseGet(() -> store.browse(destination, request));
+    return new Page<>(page.items().stream().map(this::found).toList(), page.more());
+  }
+
+  private boolean isChannel() {
+    return info.destination().kind() == Destination.Kind.DEAD_LETTER_CHANNEL;
+  }
+
+  @Override
+  public Optional<FoundMessage> lookUp(String id) {
+    Matcher parts = IDENTITY.matcher(id);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    MessageIdentity identity =
+        new MessageIdentity(Bytes.utf8(parts.group(1)), Long.parseLong(parts.group(2)));
+    return store
+        .locate(info.destination(), identity)
+        .flatMap(
+            at ->
+                page(PageRequest.after(at.sequence() - 1, 1).inLane(at.lane())).stream()
+                    .findFirst())
+        .filter(message -> message.id().equals(Optional.of(id)));
+  }
+
+  @Override
+  public Optional<LongSupplier> purge() {
+    return subscription.isEmpty() && store.dtx().needing(info.destination()).isEmpty()
+        ? Optional.of(() -> store.purge(info.destination()))
+        : Optional.empty();
+  }
+
+  private FoundMessage found(DeadLetter letter) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put(FoundMessage.ORIGIN, letter.origin());
+    fields.put("reason", letter.reason());
+    fields.put("deadLetteredAt", Instant.ofEpochMilli(letter.deadLetteredAtMillis()));
+    return found(letter.message(), fields);
+  }
+
+  private FoundMessage found(StoredMessage message) {
+    return found(message, new LinkedHashMap<>());
+  }
+
+  private FoundMessage found(StoredMessage message, Map<String, Object> fields) {
+    Position at = message.position();
+    Payload body =
+        message
+            .body()
+            .map(Payload::of)
+            .orElseGet(
+                () -> new Payload(message.bodySize(), () -> store.openBody(at).orElseThrow()));
+    Optional<JmsEnvelope> jms = decoder.decode(message.header(), body);
+    fields.put("storedAt", Instant.ofEpochMilli(message.storedAtMillis()));
+    if (jms.isEmpty()) {
+      if (message.expiresAtMillis() != 0) {
+        fields.put("expiresAt", Instant.ofEpochMilli(message.expiresAtMillis()));
+      }
+      fields.put("redeliveries", message.redeliveries());
+      fields.put("header", message.header());
+    }
+    return new FoundMessage(
+        new Bookmark(hasGroups() ? at.lane() : Bookmark.NO_GROUP, at.sequence()),
+        FoundMessage.idOf(jms).or(() -> message.identity().map(DestinationSource::text)),
+        fields,
+        body,
+        jms,
+        Optional.of(message),
+        Optional.ofNullable(held.get(at)),
+        Optional.of(transaction -> remove(at, transaction)));
+  }
+
+  private static String text(MessageIdentity identity) {
+    return identity.producer().toUtf8() + ":" + identity.sequence();
+  }
+
+  private void remove(Position position, StoreTransaction transaction) {
+    subscription.ifPresentOrElse(
+        each -> transaction.settle(info.destination(), each.name(), position.sequence()),
+        () -> transaction.consume(position));
+  }
+}

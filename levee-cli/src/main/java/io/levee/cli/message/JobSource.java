@@ -1,0 +1,76 @@
+package io.levee.cli.message;
+
+import io.levee.activemq.scheduler.JobEntry;
+import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.store.CollectionInfo;
+import io.levee.store.MessageStore;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The jobs of a broker's scheduler, in the order in which they are due. */
+final class JobSource implements MessageSource {
+
+  static final String SCHEME = "scheduler://";
+
+  private static final int PAGE = 500;
+
+  private final MessageStore store;
+  private final CollectionInfo collection;
+  private final String scheduler;
+  private final JmsDecoder decoder = new JmsDecoder();
+
+  JobSource(MessageStore store, CollectionInfo collection) {
+    this.store = store;
+    this.collection = collection;
+    this.scheduler = OfflineJobs.schedulerOf(collection.name()).orElseThrow();
+  }
+
+  @Override
+  public String name() {
+    return SCHEME + scheduler;
+  }
+
+  @Override
+  public long count() {
+    return JobEntry.count(collection);
+  }
+
+  @Override
+  public boolean hasGroups() {
+    return true;
+  }
+
+  @Override
+  public List<FoundMessage> after(Bookmark position) {
+    long due = Math.max(0, position.group());
+    return JobEntry.after(store, scheduler, due, position.number(), PAGE).stream()
+        .map(this::found)
+        .toList();
+  }
+
+  private FoundMessage found(JobEntry job) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put(FoundMessage.JOB_ID, job.id());
+    fields.put("dueAt", Instant.ofEpochMilli(job.dueAtMillis()));
+    if (!job.cron().isEmpty()) {
+      fields.put("cron", job.cron());
+    }
+    if (job.repeat() != 0) {
+      fields.put("periodMillis", job.periodMillis());
+      fields.put("repeat", job.repeat());
+    }
+    Optional<JmsEnvelope> jms = decoder.decodeScheduled(job.payload());
+    return new FoundMessage(
+        new Bookmark(job.dueAtMillis(), job.number()),
+        FoundMessage.idOf(jms),
+        fields,
+        Payload.of(job.payload()),
+        jms,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(job::delete));
+  }
+}

@@ -1,0 +1,31 @@
+package io.levee.cli.message;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/** An ordered set of messages: a destination, a subscription, a log topic or a scheduler. */
+public interface MessageSource {
+
+  /** Its name with its scheme, such as {@code queue://orders}. */
+  String name();
+
+  /** How many messages it has, including held ones. */
+  long count();
+
+  /** Whether its positions have two parts. */
+  boolean hasGroups();
+
+  /** A bounded number of the messages after {@code position}; none at the end. */
+  List<FoundMessage> after(Bookmark position);
+
+  /** The message with this ID, if an index leads to it. Otherwise only a scan can tell. */
+  default Optional<FoundMessage> lookUp(String id) {
+    return Optional.empty();
+  }
+
+  /** Removes all messages in one step and returns their number; empty if that is not possible. */
+  default Optional<LongSupplier> purge() {
+    return Optional.empty();
+  }
+}
