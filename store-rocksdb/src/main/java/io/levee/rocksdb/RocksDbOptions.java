@@ -26,6 +26,7 @@ final class RocksDbOptions {
   static Options of(DatabaseSettings settings, Cache cache, boolean create) {
     Properties withoutSetter = new Properties();
     withoutSetter.setProperty("write_identity_file", "false");
+    withoutSetter.setProperty("db_host_id", ""); // otherwise every table records the host name
     try (DBOptions database = DBOptions.getDBOptionsFromProps(withoutSetter);
         ColumnFamilyOptions family = new ColumnFamilyOptions()) {
       Options options = new Options(database, family);
