@@ -6,6 +6,7 @@ import io.levee.leveldb.engine.log.ValuePointer;
 import io.levee.store.Internal;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
@@ -79,13 +80,26 @@ public final class CheckpointHistory {
   public Set<Long> listedSegments() {
     return segments.keySet().stream()
         .filter(segment -> segments.get(segment).stored() != null)
-        .collect(Collectors.toSet());
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   /** Whether the table has as many segments as the newest checkpoint says. */
   public boolean isSegmentTableComplete() {
     return !positionsBySequence.isEmpty()
         && newest().getInt(4 * Long.BYTES) == listedSegments().size();
+  }
+
+  /**
+   * An obsolete table lists segments that were freed since. Removes the missing segments if exactly
+   * they are too many, and returns whether it did.
+   */
+  public boolean forgetFreedSegments(Set<Long> existing) {
+    Set<Long> listed = listedSegments();
+    boolean tooMany =
+        !positionsBySequence.isEmpty()
+            && listed.retainAll(existing)
+            && listed.size() == newest().getInt(4 * Long.BYTES);
+    return tooMany && segments.keySet().retainAll(listed);
   }
 
   /** The length of a listed segment. */

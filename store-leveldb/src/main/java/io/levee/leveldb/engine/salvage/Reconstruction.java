@@ -37,6 +37,8 @@ final class Reconstruction {
   /** Whether the segment table describes the index as it was last written. */
   private final boolean knowsSegments;
 
+  private final boolean listsFreedSegments;
+
   private List<KeyRange> uncertainRanges = List.of();
   private boolean commitsLost;
 
@@ -54,12 +56,13 @@ final class Reconstruction {
     this.sorter = sorter;
     this.notes = notes;
     this.listener = listener;
+    this.listsFreedSegments = checkpoints.forgetFreedSegments(log.segments().keySet());
     this.knowsSegments = !survey.isAheadOfCheckpoint() && checkpoints.isSegmentTableComplete();
   }
 
   /** Writes every live key with its stored value to {@code table}. */
   void run(Path directory, byte[] firstKey, ScratchTable table) throws IOException {
-    if (!survey.isListed() && knowsSegments && !pointersAddUp()) {
+    if (!survey.isListed() && checkpoints.newestSequence() >= 0 && !matchesSegmentTable()) {
       lostRanges.add(KeyRanges.ALL); // a table is missing or obsolete
     }
     if (!lostRanges.isEmpty()) {
@@ -163,7 +166,10 @@ final class Reconstruction {
     return !log.segments().containsKey(segment) && checkpoints.liveBytes(segment).isEmpty();
   }
 
-  private boolean pointersAddUp() throws IOException {
+  private boolean matchesSegmentTable() throws IOException {
+    if (!knowsSegments || listsFreedSegments) {
+      return false;
+    }
     Map<Long, Long> found =
         new VersionResolver(survey, 0, 0)
             .certainLiveBytes(runs(), new Progress(listener, COMPARING, survey.entries()));

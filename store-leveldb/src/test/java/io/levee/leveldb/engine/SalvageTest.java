@@ -1,0 +1,335 @@
+package io.levee.leveldb.engine;
+
+import static io.levee.leveldb.engine.SalvageSample.key;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.SalvageSample.Outcome;
+import io.levee.leveldb.engine.salvage.Salvage;
+import io.levee.leveldb.key.Seal;
+import io.levee.store.ProgressListener;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@link SalvageSample#salvage} also checks that nothing is invented and no loss is hidden. */
+class SalvageTest {
+
+  private static final String TABLES = ".*\\.(sst|ldb)";
+  private static final String INDEX = TABLES + "|.*\\.log|MANIFEST.*|CURRENT";
+  private static final String SEGMENTS = "segment.*";
+  private static final int BLOCK = 4096;
+  private static final int LOGGED = 300;
+  private static final int SMALL = 40;
+
+  /** Samples per file; {@code -Dlevee.salvage.samples} raises it. */
+  private static final int SAMPLES = Integer.getInteger("levee.salvage.samples", 3);
+
+  @TempDir Path work;
+
+  private final SplittableRandom random = new SplittableRandom(4);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void oneFlippedByteAnywhereCostsNothing(boolean closed) throws IOException {
+    SalvageSample sample = sample(closed, SalvageTest::churn);
+    for (String name : sample.names(INDEX + "|" + SEGMENTS + "|levee.tail|levee.closed")) {
+      int length = sample.usedBytes(name);
+      for (int at : offsets(length)) {
+        Outcome outcome = salvage(sample, sample.flipped(name, at, 1 + random.nextInt(255)));
+        assertThat(outcome.isExact()).as("%s at %d: %s", name, at, outcome).isTrue();
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theCommitLogReplacesAnyPartOfTheIndexOfABacklog(boolean closed) throws IOException {
+    SalvageSample sample = sample(closed, SalvageTest::backlog);
+    for (String name : sample.names(INDEX)) {
+      assertExactAndCertain(name + " deleted", salvage(sample, sample.without(name)));
+      for (int at : offsets(sample.usedBytes(name))) {
+        Outcome outcome = salvage(sample, sample.zeroed(name, at / BLOCK * BLOCK, BLOCK));
+        assertExactAndCertain(name + " zeroed at " + at, outcome);
+      }
+    }
+    Map<String, ByteBuffer> onlyLog = sample.files();
+    sample.names(INDEX).forEach(onlyLog::remove);
+    assertExactAndCertain("no index", salvage(sample, onlyLog));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aZeroedBlockCostsLittleAndADeletedFileIsNeverHidden(boolean closed) throws IOException {
+    SalvageSample sample = sample(closed, SalvageTest::churn);
+    for (String name : sample.names(INDEX + "|" + SEGMENTS + "|levee.tail")) {
+      salvage(sample, sample.without(name));
+      for (int at : offsets(sample.usedBytes(name))) {
+        Outcome outcome = salvage(sample, sample.zeroed(name, at / BLOCK * BLOCK, BLOCK));
+        assertThat(outcome.lost().size())
+            .as("%s at %d: %s", name, at, outcome)
+            .isLessThanOrEqualTo(2 * BLOCK / SMALL);
+      }
+    }
+  }
+
+  @Test
+  void theDataBlocksOfATableAreFoundWithoutFooterAndManifest() throws IOException {
+    SalvageSample sample = sample(true, SalvageTest::onlyInTheIndex);
+    String table = largest(sample, TABLES);
+    Map<String, ByteBuffer> files = sample.zeroed(table, sample.usedBytes(table) - 60, 60);
+    sample.names("MANIFEST.*|CURRENT").forEach(files::remove);
+
+    Outcome outcome = salvage(sample, files);
+    assertThat(outcome.isExact()).as("%s", outcome).isTrue();
+    assertThat(outcome.findings().damage())
+        .contains(table + " has a damaged or missing footer or index block.");
+
+    files.get(table).put(2 * BLOCK, new byte[100]);
+    assertThat(salvage(sample, files).lost()).isNotEmpty().hasSizeLessThan(2 * BLOCK / SMALL);
+  }
+
+  @Test
+  void valuesThatWereDeletedInFreedSegmentsDoNotComeBackFromOlderOnes() throws IOException {
+    SalvageSample sample =
+        sample(
+            true,
+            store -> {
+              for (int n = 0; n < 400; n++) {
+                store.put(key(n % 4 == 0 ? "done" : "kept", n), LOGGED);
+                store.commit();
+              }
+              filler(store);
+              IntStream.range(0, 100).forEach(n -> store.delete(key("done", 4 * n)));
+              for (int n = 0; n < 150; n++) { // neighbours that share a block with the deleted keys
+                store.put(key("b", n), SMALL);
+                store.put(key("e", n), SMALL);
+              }
+              store.commit();
+              filler(store);
+              store.compact();
+            });
+    String table = largest(sample, TABLES);
+    byte[] deleted = key("done", 0).getBytes(US_ASCII);
+    int covering = 0;
+    for (int at = BLOCK + 1000; at < 3 * BLOCK; at += 2000) {
+      Outcome outcome = salvage(sample, sample.zeroed(table, at, 300));
+      assertThat(outcome.back()).isEmpty();
+      covering += outcome.findings().uncertainRanges().get(0).contains(deleted) ? 1 : 0;
+    }
+    assertThat(covering).isPositive();
+  }
+
+  @Test
+  void anObsoleteTableIsIgnoredOrAnnounced() throws IOException {
+    Path directory = work.resolve("store");
+    Map<String, ByteBuffer> before = new HashMap<>();
+    SalvageSample sample =
+        sample(
+            true,
+            store -> {
+              backlog(store);
+              store.compact();
+              before.putAll(read(directory));
+              IntStream.range(0, 1200).forEach(n -> store.delete(key("q", n)));
+              store.commit();
+              filler(store);
+              store.compact();
+            });
+    Map<String, ByteBuffer> files = sample.files();
+    before.keySet().removeIf(name -> !name.matches(TABLES) || files.containsKey(name));
+    assertThat(before).isNotEmpty();
+    files.putAll(before);
+    assertExactAndCertain("with the manifest", salvage(sample, files));
+
+    sample.names("MANIFEST.*").forEach(files::remove);
+    Outcome outcome = salvage(sample, files);
+    assertThat(outcome.lost()).isEmpty();
+    assertThat(outcome.back()).noneMatch(key -> key.startsWith("q"));
+  }
+
+  @Test
+  void aDamagedLargeCommitCostsOnlyTheOperationsThatWereHit() throws IOException {
+    SalvageSample sample =
+        SalvageSample.of(
+            work.resolve("store"),
+            TestStore.options().withWriteBufferBytes(16 << 20),
+            false,
+            store -> {
+              IntStream.range(0, 500).forEach(n -> store.put(key("a", n), SMALL));
+              store.commit();
+              for (int n = 0; n < 500; n++) {
+                store.put(key("b", n), LOGGED);
+                store.put(key("c", n), SMALL);
+                store.delete(key("a", n));
+              }
+              store.commit();
+              store.put("later", SMALL);
+              store.commit();
+            });
+    String segment = largest(sample, SEGMENTS);
+    Map<String, ByteBuffer> files = sample.zeroed(segment, 24 * BLOCK, BLOCK);
+    // As if no checkpoint had been written yet.
+    sample.names(".*\\.log").forEach(log -> files.put(log, ByteBuffer.allocate(0)));
+
+    Outcome outcome = salvage(sample, files);
+    assertThat(outcome.findings().commitsLost()).isTrue();
+    assertThat(outcome.lost()).hasSizeBetween(20, 26).doesNotContain("later");
+    assertThat(outcome.back()).hasSizeBetween(10, 14);
+  }
+
+  @Test
+  void aTornLastCommitIsLeftOutWholeAndIsNoLoss() throws IOException {
+    SalvageSample sample = sample(false, store -> {});
+    Map<String, ByteBuffer> confirmed = sample.files();
+    Path later = StoreFiles.write(confirmed, work.resolve("later"));
+    String segment = largest(sample, SEGMENTS);
+    byte[] bytes = Files.readAllBytes(later.resolve(segment));
+    byte[] torn = Arrays.copyOf(bytes, bytes.length + 30);
+    Arrays.fill(torn, sample.usedBytes(segment) + 4, torn.length, (byte) 'P');
+    confirmed.put(segment, ByteBuffer.wrap(torn));
+
+    Outcome outcome = salvage(sample, confirmed);
+    assertExactAndCertain("torn", outcome);
+    assertThat(outcome.findings().damage()).isEmpty();
+  }
+
+  @Test
+  void refusesWhatIsNoStoreAndAStoreInUse() throws IOException {
+    Path store = work.resolve("store");
+    TestStore.assertRefused(Code.DIRECTORY, "no Levee store", () -> open(store));
+    try (Engine engine = TestStore.open(store).engine()) {
+      TestStore.put(engine, 1, 1);
+      TestStore.assertRefused(Code.LOCKED, "already open", () -> open(store));
+    }
+    Files.createFile(store.resolve("FORMAT-3"));
+    TestStore.assertRefused(Code.DIRECTORY, "FORMAT-3", () -> open(store));
+  }
+
+  private void open(Path store) {
+    Salvage.open(store, work, Seal::isIntact, new byte[1], ProgressListener.NONE).close();
+  }
+
+  /** Every segment stays: most messages wait, and a few are consumed. */
+  private static void backlog(SalvageSample store) {
+    for (int n = 0; n < 1200; n++) {
+      store.put(key("q", n), LOGGED);
+      store.put(key("id", n), 9);
+      store.put("counter", SMALL);
+      if (n % 10 == 9) {
+        store.delete(key("q", n - 5));
+        store.delete(key("id", n - 5));
+        store.commit();
+      }
+      if (n == 800) {
+        store.commit();
+        store.compact();
+      }
+    }
+  }
+
+  /** Queue {@code slow} keeps old segments, while later ones are freed. */
+  private static void churn(SalvageSample store) {
+    for (int n = 0; n < 1500; n++) {
+      store.put(key("fast", n), LOGGED);
+      store.put(key("small", n), SMALL);
+      if (n < 150) {
+        store.put(key("slow", 2 * n), LOGGED);
+        store.put(key("slow", 2 * n + 1), LOGGED);
+      }
+      if (n >= 200) {
+        store.delete(key("fast", n - 200));
+      }
+      store.put("counter", SMALL);
+      if (n % 5 == 4) {
+        store.commit();
+      }
+      if (n == 904) {
+        store.compact();
+      }
+    }
+  }
+
+  private static void onlyInTheIndex(SalvageSample store) {
+    for (int n = 0; n < 2000; n++) {
+      store.put(key("q", n), SMALL);
+      store.commit();
+    }
+    store.compact();
+  }
+
+  /** Writes a few segments that are freed at once. */
+  private static void filler(SalvageSample store) {
+    for (int n = 0; n < 300; n++) {
+      store.put("z", LOGGED);
+      store.commit();
+    }
+    store.delete("z");
+    store.commit();
+    store.checkpoint();
+  }
+
+  private SalvageSample sample(boolean closed, Consumer<SalvageSample> workload)
+      throws IOException {
+    return SalvageSample.of(
+        work.resolve("store"),
+        TestStore.options().withWriteBufferBytes(128 << 10),
+        closed,
+        workload);
+  }
+
+  private Outcome salvage(SalvageSample sample, Map<String, ByteBuffer> files) throws IOException {
+    return sample.salvage(files, work);
+  }
+
+  /** One in the header, one in the footer, and the rest anywhere. */
+  private List<Integer> offsets(int length) {
+    int edge = Math.min(length, 80);
+    return IntStream.range(0, SAMPLES)
+        .map(
+            i ->
+                switch (i % 4) {
+                  case 0 -> random.nextInt(edge);
+                  case 1 -> length - 1 - random.nextInt(edge);
+                  default -> random.nextInt(length);
+                })
+        .boxed()
+        .toList();
+  }
+
+  private static String largest(SalvageSample sample, String pattern) {
+    return sample.names(pattern).stream()
+        .max(Comparator.comparingInt(sample::usedBytes))
+        .orElseThrow();
+  }
+
+  private static Map<String, ByteBuffer> read(Path directory) {
+    try {
+      return StoreFiles.read(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void assertExactAndCertain(String what, Outcome outcome) {
+    assertThat(outcome.isExact()).as("%s: %s", what, outcome).isTrue();
+    assertThat(outcome.findings().uncertainRanges()).as("%s: %s", what, outcome).isEmpty();
+    assertThat(outcome.findings().commitsLost()).as("%s: %s", what, outcome).isFalse();
+  }
+}
