@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.IndexType;
+import io.levee.leveldb.engine.index.IndexLibraries;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -41,7 +42,10 @@ class ShortCampaignsTest {
         Testbed.ownClassPath().stream()
             .filter(entry -> Files.isDirectory(entry) || isStoreJar(entry))
             .toList();
-    return new Testbed(classPath, work, Optional.empty(), Optional.of(FIXTURES), index);
+    // A format 1 store has a LevelDB index.
+    boolean migrates = IndexLibraries.choose(index, work.resolve("native")) == IndexType.LEVELDB;
+    Optional<Path> fixtures = migrates ? Optional.of(FIXTURES) : Optional.empty();
+    return new Testbed(classPath, work, Optional.empty(), fixtures, index);
   }
 
   /** As in scripts/fault-campaign: the broker's jars would only slow down each child JVM. */

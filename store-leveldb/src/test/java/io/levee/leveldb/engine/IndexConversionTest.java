@@ -14,6 +14,7 @@ import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.store.ProgressListener;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
@@ -87,6 +88,7 @@ final class IndexConversionTest {
     assertThat(result.from()).isEqualTo(from);
     assertThat(result.entries()).isGreaterThan(KEPT.size());
     assertThat(result.warnings()).isEmpty();
+    assertThat(Salvage.isIndexDamaged(store, (key, value) -> true)).isFalse();
     assertThat(StoreDirectory.recordedIndex(store)).isEqualTo(other(from));
     Map<String, ByteBuffer> after = StoreFiles.read(store);
     before.forEach(
