@@ -11,7 +11,7 @@ import java.util.Optional;
  * A topic and where its messages begin and end; written with every change to it.
  *
  * <pre>
- *   version u8 (2), removed u8 (0, 1), name text, created-at u64,
+ *   version u8 (2, 3), removed u8 (0, 1), name text, created-at u64,
  *   retain millis u64, retain bytes u64, retain messages u64, max message bytes u32,
  *   deduplicate millis u64,
  *   public messages u64, public per millis u64          0 for none; not in version 1
@@ -46,6 +46,12 @@ public record TopicRecord(
     Compacted compacted) {
 
   private static final int VERSION = 2;
+
+  /**
+   * Written only while a repair's gaps remain, which releases that do not know them must refuse.
+   */
+  private static final int VERSION_WITH_GAPS = 3;
+
   private static final int NEVER = 0;
   private static final int WAS_ON = 1;
   private static final int ON = 2;
@@ -57,7 +63,9 @@ public record TopicRecord(
         .with(options);
   }
 
-  /** Whether compaction is or was on, so that positions may have no message. */
+  /**
+   * Whether compaction is or was on or a repair left gaps, so that positions may have no message.
+   */
   public boolean isCompacted() {
     return compacted.indexedFrom() > 0;
   }
@@ -229,7 +237,8 @@ public record TopicRecord(
 
   /** The stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
-    FieldWriter out = new FieldWriter(208 + name.length()).u8(VERSION).u8(removed ? 1 : 0);
+    int version = compacted.gapsThrough() > 0 ? VERSION_WITH_GAPS : VERSION;
+    FieldWriter out = new FieldWriter(216 + name.length()).u8(version).u8(removed ? 1 : 0);
     out.text(name).u64(createdAtMillis);
     out.u64(options.retainMillis()).u64(options.retainBytes()).u64(options.retainMessages());
     out.u32(options.maxMessageBytes()).u64(options.deduplicateMillis());
@@ -252,7 +261,7 @@ public record TopicRecord(
   }
 
   private static TopicRecord read(FieldReader in) {
-    int version = Versions.requireUpTo(VERSION, in.u8());
+    int version = Versions.requireUpTo(VERSION_WITH_GAPS, in.u8());
     boolean removed = in.u8() == 1;
     String name = in.text();
     long createdAtMillis = in.u64();
@@ -279,13 +288,13 @@ public record TopicRecord(
             in.u64(),
             Compacted.NEVER);
     int compaction = version == 1 ? NEVER : in.u8();
-    return compaction == NEVER ? topic : topic.withCompaction(compaction == ON, in);
+    return compaction == NEVER ? topic : topic.withCompaction(compaction == ON, version, in);
   }
 
-  private TopicRecord withCompaction(boolean on, FieldReader in) {
+  private TopicRecord withCompaction(boolean on, int version, FieldReader in) {
     Compaction compaction = new Compaction(in.u64(), in.u64());
     TopicRecord compacting = on ? with(options.compacting(compaction)) : this;
-    return compacting.with(Compacted.read(in), 0);
+    return compacting.with(Compacted.read(in, version == VERSION_WITH_GAPS), 0);
   }
 
   private static Optional<PublicRate> publicRate(long messages, long perMillis) {

@@ -57,7 +57,7 @@ final class PendingPacks {
 
   /** Whether there is a message at a position that the topic holds. */
   boolean has(long position) {
-    return position > topic.compacted().through()
+    return position > topic.compacted().sparseThrough()
         || pending.get(Keys.pack(topicId, position)).isPresent();
   }
 
@@ -72,7 +72,7 @@ final class PendingPacks {
    * to; behind compaction every position has its message.
    */
   long next(long position, int count, Taker taker) {
-    long passed = topic.compacted().through();
+    long passed = topic.compacted().sparseThrough();
     if (position >= passed || count <= 0) {
       return position;
     }
