@@ -1,0 +1,68 @@
+package io.levee.leveldb.repair;
+
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyShapes;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.ProducerRecord;
+import io.levee.store.Bytes;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Rebuilds the producer table from the identity index of the new store. The store skips the
+ * duplicate check above a producer's last sequence number, so that must not be too low.
+ */
+final class ProducerRebuilder {
+
+  /** The default size of the store's table; lost records are recreated up to this many. */
+  static final int CAPACITY = 10_000;
+
+  private final Rebuild rebuild;
+  private final Map<Bytes, ProducerRecord> producers = new HashMap<>();
+  private final Map<Integer, Long> identities = new HashMap<>();
+
+  ProducerRebuilder(Rebuild rebuild) {
+    this.rebuild = rebuild;
+  }
+
+  /** Returns how many identities are indexed for each destination id. */
+  Map<Integer, Long> run() {
+    rebuild
+        .source()
+        .scan(
+            Keys.family(KeyFamily.PRODUCER),
+            ProducerRecord::fromBytes,
+            (key, record, stored) -> {
+              producers.put(Bytes.wrap(key), record);
+              rebuild.head().sawCommit(record.commitNumber());
+            });
+    rebuild.target().flush();
+    long[] visited = {0};
+    rebuild
+        .target()
+        .forEachKey(
+            Keys.family(KeyFamily.IDENTITY),
+            key -> {
+              advance(key);
+              rebuild.progress().progress("Rebuilding the producer table", ++visited[0], 0);
+            });
+    producers.forEach((key, record) -> rebuild.target().put(key.toArray(), record::toBytes));
+    return identities;
+  }
+
+  private void advance(byte[] identityKey) {
+    identities.merge(Keys.destinationOfIdentity(identityKey), 1L, Long::sum);
+    Bytes producer = Bytes.wrap(KeyShapes.producerOfIdentity(identityKey));
+    long sequence = KeyShapes.sequenceOfIdentity(identityKey);
+    ProducerRecord known = producers.get(producer);
+    if (known == null) {
+      if (rebuild.head().hadEvictedProducers() || producers.size() >= CAPACITY) {
+        rebuild.head().noteUnknownProducer();
+      } else {
+        producers.put(producer, new ProducerRecord(sequence, 0, true));
+      }
+    } else if (known.complete() && sequence > known.lastSequence()) {
+      producers.put(producer, new ProducerRecord(sequence, known.commitNumber(), true));
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package io.levee.leveldb.repair;
+
+import io.levee.store.NameResolver;
+import io.levee.store.ProgressListener;
+
+/**
+ * What all steps of one rebuild share.
+ *
+ * @param nowMillis the time for records whose own is lost
+ */
+record Rebuild(
+    SourceRecords source,
+    TargetWriter target,
+    HeadRebuilder head,
+    NameResolver names,
+    ReportBuilder report,
+    ProgressListener progress,
+    long nowMillis) {}

@@ -1,0 +1,110 @@
+package io.levee.leveldb.repair;
+
+import io.levee.engine.Engine;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.key.FormatRecord;
+import io.levee.leveldb.key.HeadRecord;
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.recovery.Recovery;
+import io.levee.store.NameResolver;
+import io.levee.store.ProgressListener;
+import io.levee.store.RepairReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Runs the steps of a rebuild in order. */
+public final class StoreRebuilder {
+
+  private final NameResolver names;
+  private final ProgressListener progress;
+  private final long nowMillis;
+
+  public StoreRebuilder(NameResolver names, ProgressListener progress, long nowMillis) {
+    this.names = names;
+    this.progress = progress;
+    this.nowMillis = nowMillis;
+  }
+
+  /**
+   * Writes a consistent store into the empty engine {@code to}. Its format record comes last, so an
+   * unfinished one does not open.
+   *
+   * @param from never throws for damage; an unreadable value is empty or fails its seal
+   * @param uncertain the key ranges in which puts or deletes may be lost
+   * @param damage the findings about files, asked for after all reads
+   * @throws StoreException {@code NEWER_FORMAT}
+   */
+  public RepairReport rebuild(
+      Engine from, List<KeyRange> uncertain, Supplier<List<String>> damage, Engine to) {
+    SourceRecords source = new SourceRecords(from, uncertain);
+    FormatRecord format = format(source);
+    TargetWriter target = new TargetWriter(to);
+    HeadRebuilder head = new HeadRebuilder(source);
+    ReportBuilder report = new ReportBuilder();
+    Rebuild rebuild = new Rebuild(source, target, head, names, report, progress, nowMillis);
+
+    Stream.of(Keys.entriesFence(), Keys.expiryFence()).forEach(target::mark);
+    Keys.branchFences().forEach(target::mark);
+    BranchSurvey branches = new BranchSurvey(source);
+    new LogTopicRebuilder(rebuild, branches).run();
+    new CollectionRebuilder(rebuild, branches).run();
+    Map<Integer, DestinationState> destinations = new DestinationRebuilder(rebuild, branches).run();
+    new BranchRebuilder(rebuild, destinations).run(branches);
+    noteUnlisted(source, report);
+
+    target.put(Keys.store(HeadRecord.NAME), head.toRecord()::toBytes);
+    target.put(Keys.store(FormatRecord.NAME), format::toBytes);
+    target.sync();
+    return report.build(damage.get());
+  }
+
+  private FormatRecord format(SourceRecords source) {
+    Optional<FormatRecord> format =
+        source.find(Keys.store(FormatRecord.NAME), FormatRecord::fromBytes);
+    format.ifPresent(Recovery::requireKnown);
+    return format.orElseGet(
+        () -> new FormatRecord(FormatRecord.VERSION, UUID.randomUUID(), nowMillis));
+  }
+
+  /** What has lost all of its records cannot have an entry. */
+  private static void noteUnlisted(SourceRecords source, ReportBuilder report) {
+    List<String> kinds = new ArrayList<>();
+    if (areUncertain(source, KeyFamily.DESTINATION, KeyFamily.COUNTERS, KeyFamily.ENTRY)) {
+      kinds.add("destination");
+    }
+    if (areUncertain(source, KeyFamily.TOPIC, KeyFamily.MESSAGE_PACK)
+        || areUncertain(source, KeyFamily.TOPIC, KeyFamily.DELAYED, KeyFamily.SCHEDULE)) {
+      kinds.add("log topic");
+    }
+    if (!kinds.isEmpty()) {
+      report.markInexact();
+    }
+    if (areUncertain(source, KeyFamily.COLLECTION, KeyFamily.ITEM)) {
+      kinds.add("collection");
+    }
+    if (areUncertain(source, KeyFamily.BRANCH, KeyFamily.PREPARED)
+        || areUncertain(source, KeyFamily.BRANCH, KeyFamily.HOLD)
+        || areUncertain(source, KeyFamily.BRANCH, KeyFamily.PROMISE)) {
+      kinds.add("XA branch");
+    }
+    if (!kinds.isEmpty()) {
+      report.note(
+          "Any %s that lost all of its records is missing from this report."
+              .formatted(String.join(" or ", kinds)));
+    }
+    long unknown = source.countUnknown();
+    if (unknown > 0) {
+      report.note(unknown + " records of unknown key families were not copied.");
+    }
+  }
+
+  private static boolean areUncertain(SourceRecords source, KeyFamily... families) {
+    return Stream.of(families).map(Keys::family).allMatch(source::isUncertain);
+  }
+}

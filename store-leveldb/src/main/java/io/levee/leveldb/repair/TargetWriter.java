@@ -1,0 +1,97 @@
+package io.levee.leveldb.repair;
+
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.Engine;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.key.Marker;
+import io.levee.store.Bytes;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/** Writes the records of the new store in large batches. Reads see only what was flushed. */
+final class TargetWriter {
+
+  private static final int BATCH_BYTES = 1 << 20;
+
+  private final Engine engine;
+  private final Batch batch = new Batch();
+  private final Set<Bytes> claimed = new HashSet<>();
+
+  TargetWriter(Engine engine) {
+    this.engine = engine;
+  }
+
+  void put(byte[] key, byte[] stored) {
+    batch.put(key, stored);
+    flushIfFull();
+  }
+
+  /** Puts the value that {@code encoder}, a record's {@code toBytes}, gives for the key. */
+  void put(byte[] key, UnaryOperator<byte[]> encoder) {
+    put(key, encoder.apply(key));
+  }
+
+  /** Puts a fence or an index entry without a value. */
+  void mark(byte[] key) {
+    put(key, Marker.toBytes(key));
+  }
+
+  /**
+   * Puts a record unless the key was flushed or put by this method before. Returns whether it did.
+   */
+  boolean putIfAbsent(byte[] key, UnaryOperator<byte[]> encoder) {
+    boolean absent = !contains(key) && claimed.add(Bytes.wrap(key));
+    if (absent) {
+      put(key, encoder);
+    }
+    return absent;
+  }
+
+  void delete(byte[] key) {
+    batch.delete(key);
+    flushIfFull();
+  }
+
+  boolean contains(byte[] key) {
+    return engine.get(key).isPresent();
+  }
+
+  <T> Optional<T> find(byte[] key, BiFunction<byte[], byte[], T> decoder) {
+    return engine.get(key).map(stored -> decoder.apply(key, stored));
+  }
+
+  /** Visits the keys of a range. The visitor must not write. */
+  void forEachKey(KeyRange range, Consumer<byte[]> visitor) {
+    engine.scan(
+        range,
+        (key, stored) -> {
+          visitor.accept(key);
+          return true;
+        });
+  }
+
+  void flush() {
+    write(Durability.BUFFERED);
+  }
+
+  void sync() {
+    write(Durability.SYNC);
+  }
+
+  private void flushIfFull() {
+    if (batch.sizeBytes() >= BATCH_BYTES) {
+      flush();
+    }
+  }
+
+  private void write(Durability durability) {
+    engine.write(batch, durability);
+    batch.clear();
+    claimed.clear();
+  }
+}

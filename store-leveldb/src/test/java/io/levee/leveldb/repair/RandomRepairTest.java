@@ -1,0 +1,182 @@
+package io.levee.leveldb.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.key.CountersRecord;
+import io.levee.leveldb.key.HeadRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.TopicRecord;
+import io.levee.leveldb.repair.Contents.Held;
+import io.levee.leveldb.repair.Contents.Owner;
+import io.levee.leveldb.repair.Damage.Repaired;
+import io.levee.store.BranchInfo;
+import io.levee.store.RepairReport;
+import io.levee.store.RepairReport.Entry;
+import io.levee.store.RepairReport.Kind;
+import io.levee.testkit.Seeds;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Repairs random stores with random damage. {@code -Dlevee.repair.stores=N} makes a longer run, and
+ * {@code -Dlevee.seed=N} chooses the seed of the first store.
+ */
+class RandomRepairTest {
+
+  private static final long FIRST_SEED = Long.getLong(Seeds.SEED, 1);
+  private static final int STORES = Integer.getInteger("levee.repair.stores", 8);
+  private static final int REPAIRS_PER_STORE = 20;
+
+  @Test
+  void aRepairKeepsWhatIsIntactAndAccountsForTheRest() {
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + STORES; seed++) {
+      Random random = new Random(seed);
+      RandomStore store = new RandomStore(Instant.parse("2026-03-01T12:00:00Z"));
+      store.run(random, 100 + random.nextInt(500));
+      store.run(random, random.nextInt(300)); // a reopened store reuses some ids
+      Contents before = new Contents(store.records());
+      for (int i = 0; i <= REPAIRS_PER_STORE; i++) {
+        Damage damage = new Damage(store);
+        for (int faults = i == 0 ? 0 : 1 + random.nextInt(8); faults > 0; faults--) {
+          damage.addRandom(random);
+        }
+        try {
+          verify(store, before, damage, random);
+        } catch (AssertionError | RuntimeException e) {
+          throw new AssertionError(
+              "-D%s=%d, repair %d: %s".formatted(Seeds.SEED, seed, i, damage.done), e);
+        }
+      }
+    }
+  }
+
+  private static void verify(RandomStore store, Contents before, Damage damage, Random random) {
+    // Even damage that salvaging did not notice must give a working store.
+    boolean noticed = random.nextInt(6) != 0;
+    if (!noticed) {
+      damage.uncertain.clear();
+    }
+    Repaired repaired = damage.repair();
+    assertThat(repaired.store().faults()).isEmpty();
+    String shown = repaired.store().describe();
+    assertThat(shown).doesNotContain("NOT LOCATED", "cannot be read");
+    if (damage.done.isEmpty()) {
+      assertThat(repaired.report().losses()).isEmpty();
+      assertThat(repaired.report().notes()).isEmpty();
+    }
+    if (noticed || damage.done.isEmpty()) {
+      if (repaired.report().lossless()) {
+        assertThat(shown).isEqualTo(store.describe());
+      }
+      Contents after = new Contents(repaired.store().records());
+      for (Owner owner : before.held.keySet()) {
+        assertKeepsIntact(owner, before, damage, after);
+        assertAccounts(owner, before, after, repaired.report());
+      }
+      assertReusesNoNumber(before, after);
+    }
+    assertWorks(repaired.store(), random);
+  }
+
+  private static void assertKeepsIntact(
+      Owner owner, Contents before, Damage damage, Contents after) {
+    before
+        .of(owner)
+        .forEach(
+            (place, held) -> {
+              boolean intact =
+                  !held.keys().isEmpty()
+                      && held.keys().stream()
+                          .allMatch(key -> before.records.get(key).equals(damage.records.get(key)));
+              if (intact) {
+                assertThat(after.of(owner).get(place))
+                    .as("%s of %s", place, owner)
+                    .isNotNull()
+                    .extracting(Held::content)
+                    .isEqualTo(held.content());
+              }
+            });
+  }
+
+  private static void assertAccounts(
+      Owner owner, Contents before, Contents after, RepairReport report) {
+    Set<Object> had = before.of(owner).keySet();
+    Set<Object> has = after.of(owner).keySet();
+    long lost = had.stream().filter(place -> !has.contains(place)).count();
+    long returned = has.stream().filter(place -> !had.contains(place)).count();
+    Optional<Entry> found =
+        report.entries().stream()
+            .filter(
+                entry ->
+                    entry.kind() == owner.kind() && entry.name().equals(after.names.get(owner)))
+            .findFirst();
+    String context = owner + " in\n" + String.join("\n", report.lines());
+    if (found.isEmpty()) {
+      assertThat(has).as(context).isEmpty();
+      assertThat(lost == 0 || !report.lossless()).as(context).isTrue();
+      return;
+    }
+    Entry entry = found.get();
+    assertThat(entry.saved()).as(context).isEqualTo(has.size());
+    // A note says so if the record that proves removals is gone; removed ones then count as live.
+    boolean knowsRemovals = entry.notes().isEmpty();
+    if (entry.exact() && (knowsRemovals || entry.lost() == 0) && owner.kind() != Kind.BRANCH) {
+      assertThat(entry.lost()).as(context).isEqualTo(lost);
+    } else if (entry.exact()) {
+      assertThat(entry.lost()).as(context).isGreaterThanOrEqualTo(lost);
+    }
+    if (knowsRemovals) {
+      assertThat(entry.lost()).as(context).isLessThanOrEqualTo(lost);
+      assertThat(entry.mayRedeliver()).as(context).isGreaterThanOrEqualTo(returned);
+    }
+  }
+
+  private static void assertReusesNoNumber(Contents before, Contents after) {
+    HeadRecord was = before.record(Keys.store(HeadRecord.NAME), HeadRecord::fromBytes);
+    HeadRecord is = after.record(Keys.store(HeadRecord.NAME), HeadRecord::fromBytes);
+    assertThat(is.commitNumber()).isGreaterThanOrEqualTo(was.commitNumber());
+    assertThat(is.nextDestinationId()).isGreaterThanOrEqualTo(was.nextDestinationId());
+    assertThat(is.nextContentId()).isGreaterThanOrEqualTo(was.nextContentId());
+    assertThat(is.nextSubscriptionId()).isGreaterThanOrEqualTo(was.nextSubscriptionId());
+    for (Owner owner : before.held.keySet()) {
+      if (after.held.containsKey(owner)) {
+        assertThat(lastNumber(owner, after))
+            .as("%s", owner)
+            .isGreaterThanOrEqualTo(lastNumber(owner, before));
+      }
+    }
+  }
+
+  private static long lastNumber(Owner owner, Contents contents) {
+    int id = (int) owner.id();
+    return switch (owner.kind()) {
+      case DESTINATION ->
+          contents.record(Keys.counters(id), CountersRecord::fromBytes).lastSequence();
+      case LOG_TOPIC -> contents.record(Keys.topic(id), TopicRecord::fromBytes).last();
+      default -> 0;
+    };
+  }
+
+  /** Completes every branch, goes on with random steps, and checks the result. */
+  private static void assertWorks(RandomStore repaired, Random random) {
+    try (LevelDbMessageStore store = repaired.open()) {
+      for (BranchInfo branch : store.dtx().list(0, 100).items()) {
+        if (branch.state() != BranchInfo.State.PREPARED) {
+          store.dtx().forget(branch.id());
+        } else if (random.nextBoolean()) {
+          store.dtx().commit(branch.id());
+        } else {
+          store.dtx().rollback(branch.id());
+        }
+      }
+      store.runHousekeeping();
+    }
+    repaired.run(random, 60);
+    assertThat(repaired.faults()).isEmpty();
+    assertThat(repaired.describe()).doesNotContain("NOT LOCATED", "cannot be read");
+  }
+}
