@@ -6,6 +6,7 @@ import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.KeyText;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -18,6 +19,8 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions.Start;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +126,47 @@ class StoreCheckTest {
     assertThat(faults())
         .anyMatch(fault -> fault.equals("the checksum of ENTRY 1/1/1 does not match"))
         .anyMatch(fault -> fault.startsWith("lane 1/1 records 1 messages"));
+  }
+
+  @Test
+  void anIdentityThatPointsToAnotherMessageIsNoticed() {
+    byte[] identity =
+        keys().stream()
+            .filter(key -> KeyText.key(key).startsWith("IDENTITY"))
+            .findFirst()
+            .orElseThrow();
+    replace(identity, new IdentityRecord(0, 2).toBytes(identity));
+
+    assertThat(faults()).contains("the identity index does not point back to 1/1/1");
+  }
+
+  @Test
+  void anIntactStoreNeedsNoLookupPerMessage() {
+    int messages = 2_000;
+    try (MessageStore store =
+        LevelDbMessageStore.open(
+            MemoryEngine.open(disk), SmallStore.options(InstantSource.system()))) {
+      for (int number = 2; number < messages; number++) {
+        send(store, QUEUE, rich().withIdentity(MessageIdentity.of("producer", number)));
+      }
+    }
+    List<String> calls = new ArrayList<>();
+    List<Long> progress = new ArrayList<>();
+    try (Engine engine = MemoryEngine.open(disk)) {
+      InvocationHandler counting =
+          (proxy, method, arguments) -> {
+            calls.add(method.getName());
+            return method.invoke(engine, arguments);
+          };
+      Engine counted =
+          (Engine)
+              Proxy.newProxyInstance(
+                  Engine.class.getClassLoader(), new Class<?>[] {Engine.class}, counting);
+
+      assertThat(StoreCheck.faults(counted, (phase, done, total) -> progress.add(done))).isEmpty();
+    }
+    assertThat(calls).hasSizeLessThan(100);
+    assertThat(progress).anyMatch(done -> done > messages * 3_000L / 2);
   }
 
   private byte[] keyOf(String text) {

@@ -23,6 +23,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     footer = {
       "",
+      CheckCommand.ADVICE,
+      "",
       "Example:",
       "  levee check data/levee",
       "",
@@ -33,6 +35,9 @@ import picocli.CommandLine.Parameters;
       "  3  the store could not be checked"
     })
 public final class CheckCommand implements Callable<Integer> {
+
+  static final String ADVICE =
+      "If the store is damaged, restore a backup or run 'levee repair DIR --to NEWDIR'.";
 
   @Parameters(
       paramLabel = "DIR",
@@ -61,6 +66,9 @@ public final class CheckCommand implements Callable<Integer> {
     }
     Report report = new Report(place.path().toString(), faults.isEmpty(), faults);
     output.print(report, report::print);
+    if (!report.ok()) {
+      output.warn(ADVICE);
+    }
     return report.ok() ? Exit.DONE : Exit.BAD;
   }
 

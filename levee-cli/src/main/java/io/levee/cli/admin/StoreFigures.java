@@ -84,7 +84,7 @@ public record StoreFigures(
             place(store, info, channel ? DeadLetterCounts.of(engine, info, progress) : Map.of()));
       }
       DiskUse use = store.diskUse(HOLDERS);
-      Map<String, Long> disk = disk(place.files());
+      Map<String, Long> disk = disk(place);
       return new StoreFigures(
           place.path().toAbsolutePath().toString(),
           places.stream().mapToLong(Place::messageCount).sum(),
@@ -144,10 +144,11 @@ public record StoreFigures(
     return jobs;
   }
 
-  private static Map<String, Long> disk(List<Path> files) throws IOException {
+  private static Map<String, Long> disk(StorePlace place) throws IOException {
     Map<String, Long> bytes = new TreeMap<>();
-    for (Path file : files) {
-      bytes.merge(use(file), Files.size(file), Long::sum);
+    for (Path file : place.files()) {
+      boolean kept = place.path().relativize(file).toString().startsWith("levee.damaged.");
+      bytes.merge(kept ? "damaged originals" : use(file), Files.size(file), Long::sum);
     }
     return bytes;
   }

@@ -117,9 +117,9 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     }
   }
 
-  /** The files of the store, those of its subdirectories included. */
+  /** All files of the store. The dot makes the walk enter a path that is a symbolic link. */
   List<Path> files() throws IOException {
-    try (Stream<Path> files = Files.walk(path)) {
+    try (Stream<Path> files = Files.walk(path.resolve("."))) {
       return files.filter(Files::isRegularFile).toList();
     }
   }

@@ -4,6 +4,7 @@ import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsEnvelope;
 import io.levee.cli.message.Payload;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Locale;
@@ -61,17 +62,51 @@ final class BodyStream {
     InputStream in = stored.get().open();
     if (message.jms().filter(jms -> jms.message().isCompressed()).isPresent()) {
       if (type(message) == Type.BYTES) {
-        skipLength(in);
+        // The client also compresses the unused end of its buffer.
+        int length = readLength(in);
+        return new Prefix(new InflaterInputStream(in), length);
       }
       in = new InflaterInputStream(in);
     }
-    if (type(message) == Type.TEXT) {
-      skipLength(in);
-    }
-    return in;
+    return type(message) == Type.TEXT ? new Prefix(in, readLength(in)) : in;
   }
 
-  private static void skipLength(InputStream in) throws IOException {
-    new DataInputStream(in).readInt();
+  private static int readLength(InputStream in) throws IOException {
+    return Math.max(0, new DataInputStream(in).readInt());
+  }
+
+  /** Exactly the first bytes of a stream. */
+  private static final class Prefix extends InputStream {
+    private final InputStream in;
+    private int remaining;
+
+    Prefix(InputStream in, int length) {
+      this.in = in;
+      this.remaining = length;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      if (remaining == 0) {
+        return length == 0 ? 0 : -1;
+      }
+      int count = in.read(target, offset, Math.min(length, remaining));
+      if (count < 0) {
+        throw new EOFException("the body is " + remaining + " bytes shorter than it declares");
+      }
+      remaining -= count;
+      return count;
+    }
+
+    @Override
+    public void close() throws IOException {
+      in.close();
+    }
   }
 }

@@ -3,6 +3,8 @@ package io.levee.cli.admin;
 import static java.util.Comparator.comparingLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.engine.Batch;
@@ -75,6 +77,18 @@ final class CheckTest {
     assertThat(result.out().get(0)).contains("belongs to an unknown key family");
     assertThat(result.lastLine()).isEqualTo("1 fault in " + directory);
     assertThat(result.status()).isEqualTo(Exit.BAD);
+  }
+
+  @Test
+  void faultsAreListedAsJson() throws IOException {
+    Files.delete(directory.resolve("CURRENT"));
+
+    Levee.Result result = Levee.run("check", directory, "--json");
+
+    JsonNode report = new ObjectMapper().readTree(result.text());
+    assertThat(report.get("ok").asBoolean(true)).isFalse();
+    assertThat(report.at("/faults/0").asText()).contains("CURRENT is missing");
+    assertThat(result.err()).singleElement().asString().contains("levee repair");
   }
 
   @Test

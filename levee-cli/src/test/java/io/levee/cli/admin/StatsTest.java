@@ -10,10 +10,16 @@ import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
+import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions.Start;
+import io.levee.store.topic.GroupOptions;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +70,60 @@ class StatsTest {
     assertThat(stats.at("/keyBytes/entry").isNumber()).isTrue();
     assertThat(stats.at("/collections/0/name").asText()).isEqualTo("effects");
     assertThat(stats.at("/collections/0/bytes").asLong()).isEqualTo(9);
+  }
+
+  @Test
+  void logTopicsAreListedWithTheirReadersAndGroups() throws IOException {
+    new BranchStore(directory).open(StatsTest::fillLogTopics);
+
+    assertThat(Levee.run("stats", directory).text())
+        .contains(
+            """
+            Log topic    Messages  Bytes  First  Last  Delayed
+            clicks              3      3      1     3        0
+            quiet\\u001b         0      0      1     0        0
+
+            Reader   Log topic  Position  Lag
+            billing  clicks            1    2
+
+            Consumer group  Log topic  Committed  Lag  In flight
+            workers         clicks             0    3          1
+            """,
+            "Messages  3 (3 bytes)");
+    JsonNode stats = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+    assertThat(stats.at("/logTopics/0/readers/0/lag").asLong()).isEqualTo(2);
+    assertThat(stats.at("/logTopics/0/groups/0/inFlight").asLong()).isEqualTo(1);
+    assertThat(stats.at("/logTopics/1/messageCount").isNumber()).isTrue();
+  }
+
+  @Test
+  void aDeadLetterThatABranchHoldsCountsForItsOrigin() throws IOException {
+    new BranchStore(directory).open(StatsTest::holdADeadLetter);
+
+    JsonNode stats = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+
+    assertThat(stats.at("/destinations/1/deadLettersByOrigin").toString())
+        .isEqualTo("{\"queue://orders\":1}");
+    assertThat(stats.at("/destinations/1/heldCount").asLong()).isEqualTo(1);
+  }
+
+  private static Void fillLogTopics(MessageStore store) {
+    store.topics().create("quiet\u001b", TopicOptions.KEEP_ALL);
+    Topic clicks = store.topics().create("clicks", TopicOptions.KEEP_ALL);
+    Stream.of("a", "b", "c").forEach(value -> clicks.append(TopicMessage.of(Bytes.utf8(value))));
+    clicks.reader("billing").read(1);
+    clicks.createGroup("workers", GroupOptions.withAckDeadlineMillis(86_400_000)).poll(1);
+    return null;
+  }
+
+  private static Void holdADeadLetter(MessageStore store) {
+    store.declare(Destination.deadLetterChannel("dead"));
+    StoreTransaction failure = store.begin();
+    failure.deadLetter(
+        BranchStore.put(store, BranchStore.ORDERS, BranchStore.message("x")), "dead", "invalid");
+    Position letter = failure.commit().outcomes().get(0).position().orElseThrow();
+    BranchStore.prepare(store, BranchStore.branch(1), work -> work.acknowledge(letter));
+    return null;
   }
 
   private static Void fill(MessageStore store) {

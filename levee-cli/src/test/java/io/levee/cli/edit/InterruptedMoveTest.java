@@ -1,0 +1,140 @@
+package io.levee.cli.edit;
+
+import static io.levee.cli.BranchStore.ORDERS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.cli.FileTree;
+import io.levee.cli.Levee;
+import io.levee.cli.Main;
+import io.levee.cli.console.Exit;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.StoreTransaction;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.MessageId;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A move that is killed or terminated half way, in a process with a restrictive umask. */
+@Tag("slow")
+final class InterruptedMoveTest {
+
+  private static final int MESSAGES = 20_000;
+  private static final int OTHER_USER = 12_345;
+  private static final long SOME_BATCHES_BYTES = 1 << 20;
+  private static final Destination PARKED = Destination.queue("parked");
+  private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
+  private static final boolean ROOT = System.getProperty("user.name").equals("root");
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void leavesEachMessageInOnePlaceAndTheStoreWithItsOwner(boolean kill) throws Exception {
+    fill();
+    Set<File> before = Set.of(directory.toFile().listFiles());
+    Process move = startMove();
+    try {
+      await()
+          .pollInterval(Duration.ofMillis(2))
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> newLogBytes(before) > SOME_BATCHES_BYTES);
+      (kill ? move.destroyForcibly() : terminate(move)).waitFor();
+    } finally {
+      move.destroyForcibly();
+    }
+    if (!kill) {
+      assertOneOwner();
+    }
+
+    assertThat(Levee.run("check", directory).status()).isEqualTo(Exit.DONE);
+    assertThat(sequences(PARKED)).isNotEmpty();
+    assertThat(sequences(PARKED, ORDERS)).isEqualTo(all());
+    Levee.run("move", directory, "orders", "--to", "parked", "--all", "--yes");
+    assertThat(sequences(PARKED)).isEqualTo(all());
+    assertOneOwner();
+  }
+
+  private static Process terminate(Process process) {
+    process.destroy();
+    return process;
+  }
+
+  private static List<Long> all() {
+    return LongStream.rangeClosed(1, MESSAGES).boxed().toList();
+  }
+
+  private void fill() throws IOException {
+    try (MessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
+      store.declare(ORDERS, QueueStoreAdapter.OPTIONS);
+      JmsMessages codec = new JmsMessages(new StoreGate(store, failure -> {}));
+      StoreTransaction sends = store.begin();
+      for (long sequence : all()) {
+        ActiveMQMessage message = new ActiveMQMessage();
+        message.setMessageId(new MessageId("ID:test:1:1:1", sequence));
+        message.setDestination(new ActiveMQQueue(ORDERS.name()));
+        sends.enqueue(ORDERS, codec.toStored(message, 1));
+      }
+      sends.commit();
+    }
+    for (Path path : ROOT ? FileTree.paths(directory) : List.<Path>of()) {
+      Files.setAttribute(path, "unix:uid", OTHER_USER);
+    }
+  }
+
+  private Process startMove() throws IOException {
+    List<String> command = new ArrayList<>(List.of("sh", "-c", "umask 077; exec \"$@\"", "sh"));
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(
+        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of(Main.class.getName(), "move", directory.toString(), "orders"));
+    command.addAll(List.of("--to", "parked", "--all", "--yes"));
+    return new ProcessBuilder(command)
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start();
+  }
+
+  private long newLogBytes(Set<File> before) {
+    return Stream.of(directory.toFile().listFiles())
+        .filter(file -> file.getName().startsWith("segment-") && !before.contains(file))
+        .mapToLong(File::length)
+        .sum();
+  }
+
+  private List<Long> sequences(Destination... queues) {
+    try (MessageStore store = LevelDbMessageStore.openReadOnly(directory, OPTIONS)) {
+      return Stream.of(queues)
+          .map(queue -> store.browse(queue, PageRequest.first(MESSAGES + 1).inLane(1)))
+          .flatMap(page -> page.items().stream())
+          .map(message -> message.identity().orElseThrow().sequence())
+          .toList();
+    }
+  }
+
+  private void assertOneOwner() throws IOException {
+    for (Path path : FileTree.paths(directory)) {
+      assertThat(Files.getOwner(path)).as("%s", path).isEqualTo(Files.getOwner(directory));
+    }
+  }
+}

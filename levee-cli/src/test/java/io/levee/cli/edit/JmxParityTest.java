@@ -1,0 +1,235 @@
+package io.levee.cli.edit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.cli.Levee;
+import io.levee.cli.RunningBroker;
+import io.levee.cli.console.Exit;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTextMessage;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.store.TopicMessageStore;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** After an offline edit, consumers see what they see after the same JMX operation on KahaDB. */
+final class JmxParityTest {
+
+  private static final String DLQ = "ActiveMQ.DLQ";
+  private static final ActiveMQTopic NEWS = new ActiveMQTopic("news");
+  private static final List<String> QUEUES = List.of("orders", "inbox", "fifo", "parked", DLQ);
+  private static final long TIMEOUT_MILLIS = 10_000;
+
+  @TempDir private Path directory;
+
+  @Test
+  void moveAndRetryMatchJmxOnKahaDb() throws Exception {
+    Path reference = directory.resolve("kahadb");
+    try (RunningBroker broker = start(reference, JmxParityTest::kahaDb)) {
+      fill(broker);
+    }
+    try (RunningBroker broker = start(reference, JmxParityTest::kahaDb)) {
+      queue(broker, DLQ).getActiveMQDestination().setDLQ(true);
+      Queue inbox = queue(broker, "inbox");
+      var admin = broker.service().getAdminConnectionContext();
+      queue(broker, DLQ).retryMessages(admin, Integer.MAX_VALUE);
+      inbox.moveMatchingMessagesTo(admin, "route = 'orders'", new ActiveMQQueue("orders"));
+      inbox.moveMatchingMessagesTo(admin, "route = 'parked'", new ActiveMQQueue("parked"));
+      queue(broker, "orders")
+          .moveMatchingMessagesTo(admin, "route = 'fifo'", new ActiveMQQueue("fifo"));
+    }
+    Path levee = directory.resolve("levee");
+    try (RunningBroker broker = start(levee, RunningBroker::levee)) {
+      fill(broker);
+    }
+    edit("dlq", "retry", levee, "--all");
+    edit("move", levee, "inbox", "--to", "orders", "--selector", "route = 'orders'");
+    edit("move", levee, "inbox", "--to", "parked", "--selector", "route = 'parked'");
+    edit("move", levee, "orders", "--to", "fifo", "--selector", "route = 'fifo'");
+    assertThat(Levee.run("check", levee).status()).isEqualTo(Exit.DONE);
+
+    List<String> expected = drain(reference, JmxParityTest::kahaDb);
+
+    assertThat(drain(levee, RunningBroker::levee)).containsExactlyElementsOf(expected);
+    assertThat(expected)
+        .anyMatch(line -> line.startsWith("orders: poison") && line.contains("from queue://" + DLQ))
+        .anyMatch(line -> line.startsWith("topic: bad news"))
+        .noneMatch(line -> line.startsWith(DLQ));
+  }
+
+  @Test
+  void deletedJobsAndMessagesStayDeleted() throws Exception {
+    try (RunningBroker broker = start(directory, RunningBroker::levee, true)) {
+      Session session = broker.connect("").createSession();
+      for (String name : List.of("keep", "drop")) {
+        send(session, "inbox", name, name, 4);
+        jakarta.jms.Message job = session.createTextMessage(name);
+        job.setStringProperty("route", name);
+        job.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 86_400_000);
+        session.createProducer(session.createQueue("inbox")).send(job);
+      }
+    }
+    edit("delete", directory, "scheduler://JMS", "--selector", "route = 'drop'");
+    edit("delete", directory, "inbox", "--selector", "route = 'drop'");
+    Levee.Result unroutable =
+        Levee.run("move", directory, "inbox", "--to", "a,b", "--all", "--yes");
+    assertThat(unroutable.lastLine()).contains("is not the name of a single destination");
+    assertThat(Levee.run("dlq", "retry", directory, "inbox", "--all", "--yes").lastLine())
+        .startsWith("Left 1 message: no original destination");
+
+    try (RunningBroker broker = start(directory, RunningBroker::levee, true)) {
+      assertThat(broker.service().getJobSchedulerStore().getJobScheduler("JMS").getAllJobs())
+          .hasSize(1);
+      assertThat(queue(broker, "inbox").browse())
+          .singleElement()
+          .satisfies(message -> assertThat(message.getProperty("route")).isEqualTo("keep"));
+    }
+  }
+
+  private static void edit(Object... arguments) {
+    Levee.Result result =
+        Levee.run(Stream.concat(Stream.of(arguments), Stream.of("--yes")).toArray());
+    assertThat(result.status()).as("%s", result).isEqualTo(Exit.DONE);
+  }
+
+  private static PersistenceAdapter kahaDb() {
+    KahaDBPersistenceAdapter adapter = new KahaDBPersistenceAdapter();
+    adapter.setJournalMaxFileLength(4 << 20);
+    return adapter;
+  }
+
+  private static RunningBroker start(Path directory, Supplier<PersistenceAdapter> adapter)
+      throws Exception {
+    return start(directory, adapter, false);
+  }
+
+  private static RunningBroker start(
+      Path directory, Supplier<PersistenceAdapter> adapter, boolean scheduler) throws Exception {
+    PolicyEntry prioritized = new PolicyEntry();
+    prioritized.setQueue("orders");
+    prioritized.setPrioritizedMessages(true);
+    PolicyMap policies = new PolicyMap();
+    policies.setPolicyEntries(List.of(prioritized));
+    return new RunningBroker(
+        directory,
+        adapter.get(),
+        broker -> {
+          broker.setDestinationPolicy(policies);
+          broker.setSchedulerSupport(scheduler);
+        });
+  }
+
+  private static Queue queue(RunningBroker broker, String name) throws Exception {
+    return (Queue) broker.service().getDestination(new ActiveMQQueue(name));
+  }
+
+  private static long depth(RunningBroker broker, String name) throws Exception {
+    return queue(broker, name).getDestinationStatistics().getMessages().getCount();
+  }
+
+  private static void fill(RunningBroker broker) throws Exception {
+    Session session =
+        broker
+            .connect("jms.clientID=app&jms.redeliveryPolicy.maximumRedeliveries=0")
+            .createSession(Session.SESSION_TRANSACTED);
+    session.createDurableSubscriber(NEWS, "other", "route = 'other'", false).close();
+    MessageConsumer subscriber = session.createDurableSubscriber(NEWS, "all");
+    session.createProducer(NEWS).send(session.createTextMessage("bad news"));
+    send(session, "orders", "poison", "", 9);
+    session.commit();
+    reject(session, subscriber);
+    reject(session, session.createConsumer(session.createQueue("orders")));
+    await().pollInterval(Duration.ofMillis(10)).until(() -> depth(broker, DLQ) == 2);
+
+    send(session, "orders", "waiting", "", 4);
+    send(session, "fifo", "first", "", 4);
+    send(session, "orders", "urgent", "fifo", 8);
+    send(session, "inbox", "low", "orders", 1);
+    send(session, "inbox", "high", "orders", 7);
+    send(session, "inbox,orders", "twice", "orders", 4);
+    send(session, "inbox", "stays", "", 4);
+    send(session, "inbox", "large " + "x".repeat(1_200_000), "parked", 4);
+    session.commit();
+    // A large transaction stores its headers with the bodies.
+    for (int number = 0; number < 150; number++) {
+      send(session, "inbox", number + " " + "x".repeat(15_000), "parked", 4);
+    }
+    session.commit();
+    send(broker.connect("jms.useCompression=true").createSession(), "inbox", "zip", "parked", 9);
+  }
+
+  private static void reject(Session session, MessageConsumer consumer) throws JMSException {
+    assertThat(consumer.receive(TIMEOUT_MILLIS)).isNotNull();
+    session.rollback();
+    consumer.close();
+  }
+
+  private static void send(Session session, String queue, String text, String route, int priority)
+      throws JMSException {
+    jakarta.jms.Message message = session.createTextMessage(text);
+    message.setStringProperty("route", route);
+    try (MessageProducer producer = session.createProducer(session.createQueue(queue))) {
+      producer.send(message, DeliveryMode.PERSISTENT, priority, Duration.ofDays(1).toMillis());
+    }
+  }
+
+  private static List<String> drain(Path directory, Supplier<PersistenceAdapter> adapter)
+      throws Exception {
+    List<String> lines = new ArrayList<>();
+    try (RunningBroker broker = start(directory, adapter)) {
+      Session session = broker.connect("jms.clientID=app").createSession();
+      for (String name : QUEUES) {
+        long depth = depth(broker, name);
+        receive(name, depth, session.createConsumer(session.createQueue(name)), lines);
+      }
+      TopicMessageStore topic =
+          (TopicMessageStore) broker.service().getDestination(NEWS).getMessageStore();
+      lines.add("pending for other: " + topic.getMessageCount("app", "other"));
+      long pending = topic.getMessageCount("app", "all");
+      receive("topic", pending, session.createDurableSubscriber(NEWS, "all"), lines);
+    }
+    return lines;
+  }
+
+  private static void receive(String name, long count, MessageConsumer consumer, List<String> lines)
+      throws Exception {
+    for (long i = 0; i < count; i++) {
+      ActiveMQTextMessage message = (ActiveMQTextMessage) consumer.receive(TIMEOUT_MILLIS);
+      String text = message.getText();
+      lines.add(
+          "%s: %.8s (%d) to %s from %s, priority %d, redelivered %d, expires %b, tx %b/%b, %s"
+              .formatted(
+                  name,
+                  text,
+                  text.hashCode(),
+                  message.getDestination(),
+                  message.getOriginalDestination(),
+                  message.getPriority(),
+                  message.getRedeliveryCounter(),
+                  message.getExpiration() != 0,
+                  message.getTransactionId() != null,
+                  message.getOriginalTransactionId() != null,
+                  new TreeSet<>(message.getProperties().keySet())));
+    }
+    consumer.close();
+  }
+}
