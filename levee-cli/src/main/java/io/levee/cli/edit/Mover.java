@@ -41,7 +41,7 @@ final class Mover {
       return new Leave(target + " does not exist");
     }
     StoredMessage stored = message.stored().orElseThrow();
-    long bytes = stored.header().size() + stored.body().map(body -> body.size()).orElse(0);
+    long bytes = stored.body().isPresent() ? stored.countedBytes() : stored.header().size();
     return new Change(Optional.of(target), false, bytes, tx -> move(stored.position(), target, tx));
   }
 
