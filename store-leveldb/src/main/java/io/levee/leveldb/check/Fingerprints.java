@@ -84,6 +84,6 @@ final class Fingerprints {
   }
 
   private static int bucket(long group) {
-    return (int) (group * GOLDEN_RATIO >>> (Long.SIZE - BUCKET_BITS));
+    return (int) ((group * GOLDEN_RATIO) >>> (Long.SIZE - BUCKET_BITS));
   }
 }
