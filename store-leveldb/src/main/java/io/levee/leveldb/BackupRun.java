@@ -7,6 +7,7 @@ import io.levee.leveldb.engine.backup.BackupWriter;
 import io.levee.leveldb.engine.backup.Piece;
 import io.levee.leveldb.engine.backup.PieceId;
 import io.levee.leveldb.engine.backup.Snapshot;
+import io.levee.leveldb.engine.backup.SourceDirectory;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyText;
@@ -56,12 +57,19 @@ final class BackupRun implements Snapshot.Receiver {
 
   static BackupInfo run(Source source, Path destination, Instant now, ProgressListener progress)
       throws IOException {
-    Optional<String> broker =
-        source.directory().isPresent()
-            ? BrokerLayout.brokerOf(source.directory().get())
-            : Optional.empty();
-    String index = "";
     List<String> warnings = new ArrayList<>(source.warnings());
+    Optional<String> broker = Optional.empty();
+    String index = "";
+    if (source.directory().isPresent()) {
+      broker = BrokerLayout.brokerOf(source.directory().get());
+      SourceDirectory files = SourceDirectory.of(BrokerLayout.storeIn(source.directory().get()));
+      index = files.index().id();
+      if (files.format1()) {
+        warnings.add(
+            "The store has storage format 1, but its backup restores as format 2. To be able to"
+                + " return to the older release, also copy the store's directory.");
+      }
+    }
     try (BackupWriter writer = BackupWriter.open(destination)) {
       BackupRun run = new BackupRun(destination, writer, progress);
       run.copy(source.snapshot(), writer.verifyPieces(progress, warnings));

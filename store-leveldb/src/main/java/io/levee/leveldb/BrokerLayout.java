@@ -40,7 +40,7 @@ final class BrokerLayout {
     }
     Path file = store.toAbsolutePath().normalize().resolveSibling(NAME_FILE);
     return Optional.of(
-        Files.exists(file)
+        Files.isRegularFile(file)
             ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip()
             : "");
   }

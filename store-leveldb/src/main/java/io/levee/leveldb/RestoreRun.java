@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.StoreCopier;
 import io.levee.leveldb.engine.backup.BackupManifest;
@@ -32,22 +33,39 @@ final class RestoreRun {
     try (BackupReader reader = BackupReader.open(backup)) {
       BackupManifest manifest = reader.manifest();
       CopyTarget.requireEmpty(directory, Set.of());
-      Optional<String> broker =
-          manifest.broker().filter(name -> !BrokerLayout.isBrokersStore(directory));
+      EngineOptions given = options.engineOptions();
+      // Any other index is the default wherever it runs.
+      boolean keepRocksDb =
+          given.index().isEmpty() && manifest.index().equals(IndexType.ROCKSDB.id());
       List<String> warnings = new ArrayList<>();
-      EngineOptions engineOptions = options.engineOptions();
       try {
-        StoreCopier.write(
-            broker.isPresent() ? directory.resolve(BrokerLayout.STORE) : directory,
-            engineOptions,
-            entries -> {
-              reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry(entries));
-              broker.filter(name -> !name.isEmpty()).ifPresent(name -> note(name, directory));
-            });
+        write(
+            reader, directory, keepRocksDb ? given.withIndex(IndexType.ROCKSDB) : given, progress);
       } catch (EngineException e) {
-        throw e.code() == Code.DISK_FULL ? tooLarge(manifest, directory, engineOptions, e) : e;
+        if (!keepRocksDb || e.code() != Code.NATIVE_LIBRARY) {
+          throw e;
+        }
+        write(reader, directory, given, progress);
+        warnings.add("The restored store uses LevelDB instead of RocksDB: " + e.detail());
       }
       return BackupRun.info(manifest, manifest.bytes(), warnings);
+    }
+  }
+
+  private static void write(
+      BackupReader reader, Path directory, EngineOptions options, ProgressListener progress) {
+    Optional<String> broker =
+        reader.manifest().broker().filter(name -> !BrokerLayout.isBrokersStore(directory));
+    try {
+      StoreCopier.write(
+          broker.isPresent() ? directory.resolve(BrokerLayout.STORE) : directory,
+          options,
+          entries -> {
+            reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry(entries));
+            broker.filter(name -> !name.isEmpty()).ifPresent(name -> note(name, directory));
+          });
+    } catch (EngineException e) {
+      throw e.code() == Code.DISK_FULL ? tooLarge(reader.manifest(), directory, options, e) : e;
     }
   }
 

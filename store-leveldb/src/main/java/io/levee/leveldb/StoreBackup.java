@@ -87,7 +87,8 @@ public final class StoreBackup {
    * broker's directory, with the store in the subdirectory {@code store}.
    *
    * @param directory missing or empty
-   * @param options how the new store's files are written; it can be opened with others
+   * @param options how the new store's files are written; it can be opened with others. Unless they
+   *     name an index, it gets that of the original store if that runs here.
    */
   public static BackupInfo restore(
       Path backup, Path directory, StoreOptions options, ProgressListener progress) {

@@ -16,6 +16,9 @@ record BackupFiles(Path directory) {
   static final String MANIFEST = "backup.manifest";
   static final String PIECES = "pieces";
 
+  /** Replaces the usual advice for {@code CORRUPT}, which is meant for stores. */
+  static final String ADVICE = "Back up again or use another backup; 'levee repair' cannot fix it.";
+
   Path manifestFile() {
     return directory.resolve(MANIFEST);
   }
@@ -65,9 +68,6 @@ record BackupFiles(Path directory) {
 
   private static EngineException damaged(Path file, String what, IOException cause) {
     return new EngineException(
-        Code.CORRUPT,
-        "The backup is damaged: %s %s. Run the backup again, or use another one."
-            .formatted(file, what),
-        cause);
+        Code.CORRUPT, "The backup is damaged: %s %s. %s".formatted(file, what, ADVICE), cause);
   }
 }

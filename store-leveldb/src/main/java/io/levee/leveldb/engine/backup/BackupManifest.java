@@ -101,7 +101,7 @@ public record BackupManifest(
   private static EngineException damaged(Path file, Exception cause) {
     return new EngineException(
         Code.CORRUPT,
-        file + " is damaged, so this backup cannot be restored or updated. Use another directory.",
+        file + " is damaged, so the backup cannot be updated in place. " + BackupFiles.ADVICE,
         cause);
   }
 }

@@ -43,8 +43,8 @@ public final class BackupReader implements AutoCloseable {
   private static EngineException incomplete(BackupFiles files) {
     return new EngineException(
         Code.CORRUPT,
-        "The backup is incomplete: %s is missing. Run the backup again, or use another one."
-            .formatted(files.manifestFile()));
+        "The backup is incomplete: %s is missing. %s"
+            .formatted(files.manifestFile(), BackupFiles.ADVICE));
   }
 
   public BackupManifest manifest() {

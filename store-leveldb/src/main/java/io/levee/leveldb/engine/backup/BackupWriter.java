@@ -39,14 +39,16 @@ public final class BackupWriter implements AutoCloseable {
   private final BackupFiles files;
   private final DirectoryLock lock;
   private final FileStore disk;
+  private final long marginBytes;
   private final Optional<BackupManifest> previous;
   private final Set<String> intact = new HashSet<>();
   private Optional<BackupManifest> current;
   private boolean manifestInDoubt;
 
-  private BackupWriter(BackupFiles files, DirectoryLock lock) throws IOException {
+  private BackupWriter(BackupFiles files, DirectoryLock lock, long marginBytes) throws IOException {
     this.files = files;
     this.lock = lock;
+    this.marginBytes = marginBytes;
     this.disk = Files.getFileStore(files.directory());
     this.previous = files.manifest();
     this.current = previous;
@@ -55,6 +57,10 @@ public final class BackupWriter implements AutoCloseable {
 
   /** Locks {@code directory}, which must be missing, empty or a backup. */
   public static BackupWriter open(Path directory) throws IOException {
+    return open(directory, MARGIN_BYTES);
+  }
+
+  static BackupWriter open(Path directory, long marginBytes) throws IOException {
     BackupFiles files = new BackupFiles(directory);
     CopyTarget.requireOutsideStores(directory);
     if (!Files.exists(files.manifestFile())) {
@@ -63,7 +69,7 @@ public final class BackupWriter implements AutoCloseable {
     Files.createDirectories(directory);
     DirectoryLock lock = files.lock(true);
     try {
-      return new BackupWriter(files, lock);
+      return new BackupWriter(files, lock, marginBytes);
     } catch (IOException | RuntimeException | Error e) {
       lock.close();
       throw e;
@@ -172,7 +178,7 @@ public final class BackupWriter implements AutoCloseable {
 
   private void requireRoom(long bytes, IOException cause) throws IOException {
     // Some network and FUSE file systems report no sizes.
-    if (disk.getUsableSpace() < bytes + MARGIN_BYTES && disk.getTotalSpace() > 0) {
+    if (disk.getUsableSpace() < bytes + marginBytes && disk.getTotalSpace() > 0) {
       throw new EngineException(
           Code.DISK_FULL,
           "The disk of %s is full. %s Free some space and run the backup again."

@@ -70,7 +70,8 @@ final class SnapshotSender implements Snapshot.Receiver {
         clientGone = !Spool.exists(spool.request()) || isLate(since);
         spool.pause();
       }
-      if (clientGone) { // otherwise it still needs the last parts, and deletes them itself
+      // A client that is still there needs the last parts, and deletes them itself.
+      if (clientGone || !Spool.exists(spool.request())) {
         spool.delete();
       }
     } catch (IOException | EngineException e) {

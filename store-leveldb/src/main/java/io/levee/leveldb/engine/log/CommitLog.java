@@ -238,9 +238,4 @@ public final class CommitLog implements AutoCloseable {
       tail.close();
     }
   }
-
-  /** Durably notes that the log in {@code directory}, a copy, ends at {@code end}. */
-  public static void markEnd(Path directory, long storeId, LogPosition end) throws IOException {
-    new LogTail(storeId, end, end.offset()).install(directory).close();
-  }
 }

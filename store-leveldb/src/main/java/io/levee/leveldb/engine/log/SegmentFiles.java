@@ -1,8 +1,6 @@
 package io.levee.leveldb.engine.log;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.PositionalFile;
@@ -20,7 +18,6 @@ import java.util.Optional;
 public final class SegmentFiles implements AutoCloseable {
 
   private static final int MAX_IDLE_FILES = 64;
-  private static final int COPY_BYTES = 128 << 10;
 
   private static final class Handle {
     final PositionalFile file;
@@ -74,20 +71,6 @@ public final class SegmentFiles implements AutoCloseable {
       records.visit(header.get(), visitor);
       offset = header.get().end();
       number = header.get().number();
-    }
-  }
-
-  /** Copies the first {@code length} bytes of a segment into a new file, and syncs it. */
-  public void copy(long segment, long length, Path target) throws IOException {
-    ByteBuffer piece = ByteBuffer.allocate(COPY_BYTES);
-    try (PositionalFile file = PositionalFile.open(target, CREATE_NEW, WRITE)) {
-      for (long at = 0; at < length; at += COPY_BYTES) {
-        if (!read(segment, piece.clear().limit((int) Math.min(COPY_BYTES, length - at)), at)) {
-          throw damaged(segment, "is shorter than " + length + " bytes", null);
-        }
-        file.write(piece.flip(), at);
-      }
-      file.sync();
     }
   }
 

@@ -61,11 +61,6 @@ public final class SegmentPool {
     reusable.add(segment);
   }
 
-  /** Keeps a segment from being overwritten once it is freed, for example after a hard link. */
-  public void forbidReuse(long segment) {
-    reusable.remove(segment);
-  }
-
   /** Removes a segment that neither the index nor a reader needs. */
   public void free(long segment) throws IOException {
     Path file = SegmentFiles.path(directory, segment);

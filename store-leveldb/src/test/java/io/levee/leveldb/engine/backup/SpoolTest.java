@@ -1,0 +1,145 @@
+package io.levee.leveldb.engine.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.Epoch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How the transfer of an endless snapshot ends when either side stops. */
+@Timeout(120)
+final class SpoolTest {
+
+  private static final long FLOOR_BYTES = 128 << 20;
+  private static final Duration SHORT = Duration.ofMillis(400);
+
+  private final AtomicLong usableBytes = new AtomicLong(1L << 40);
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final LocalSnapshot endless =
+      new LocalSnapshot(this::scan, () -> 0, usableBytes::get, FLOOR_BYTES);
+
+  @TempDir private Path directory;
+  private DirectoryLock lock;
+  private Epoch epoch;
+  private SnapshotServer server;
+
+  @BeforeEach
+  void lock() throws IOException {
+    lock = DirectoryLock.take(directory);
+    epoch = Epoch.raise(directory);
+  }
+
+  @AfterEach
+  void leavesNoFile() throws IOException {
+    if (server != null) {
+      server.stop();
+    }
+    lock.close();
+    assertThat(Spool.list(directory, "levee.backup*")).isEmpty();
+  }
+
+  private void scan(ScanVisitor visitor) {
+    try {
+      for (long number = 0; ; number++) {
+        visitor.visit(ByteBuffer.allocate(8).putLong(number).array(), new byte[50_000]);
+      }
+    } finally {
+      released.complete(null);
+    }
+  }
+
+  private void serve(Duration timeout) {
+    server = new SnapshotServer(directory, epoch.door(), endless, timeout);
+    server.start();
+  }
+
+  private void assertFails(String words, Duration timeout, Runnable atBegin) {
+    Snapshot.Receiver receiver =
+        new Snapshot.Receiver() {
+          @Override
+          public void begin(long expectedBytes) {
+            atBegin.run();
+          }
+
+          @Override
+          public void changed(Piece piece) {}
+
+          @Override
+          public void unchanged(PieceId piece) {}
+        };
+    assertThatThrownBy(() -> new RemoteSnapshot(directory, timeout).read(Set.of(), receiver))
+        .hasMessageContaining(words);
+  }
+
+  @Test
+  void aClientThatFailsReleasesTheSnapshot() {
+    serve(Duration.ofHours(1));
+    assertFails(
+        "no room",
+        Spool.TIMEOUT,
+        () -> {
+          throw new IllegalStateException("no room");
+        });
+    released.join();
+  }
+
+  @Test
+  void aClientThatStopsReadingIsDropped() {
+    serve(SHORT);
+    assertFails("stopped waiting", Spool.TIMEOUT, released::join);
+  }
+
+  @Test
+  void aServerThatStopsSaysSo() {
+    serve(Spool.TIMEOUT);
+    assertFails("closed during the backup", Spool.TIMEOUT, server::stop);
+  }
+
+  @Test
+  void aSnapshotIsReleasedBeforeItFillsTheDisk() {
+    serve(Spool.TIMEOUT);
+    assertFails("free space", Spool.TIMEOUT, () -> usableBytes.set(5 * FLOOR_BYTES));
+  }
+
+  @Test
+  void theSpoolStaysAboveTheEnginesFloor() {
+    usableBytes.set(FLOOR_BYTES + 1);
+    serve(Spool.TIMEOUT);
+    assertFails("through JMX", Spool.TIMEOUT, () -> {});
+  }
+
+  @Test
+  void aFormerOwnerDoesNotAnswer() throws IOException {
+    serve(Spool.TIMEOUT);
+    Epoch.raise(directory);
+    assertFails("has not answered", SHORT, () -> {});
+    assertThat(released).isNotDone();
+  }
+
+  @Test
+  void aKilledServerIsNoticedByItsLock() throws IOException {
+    lock.close();
+    assertFails("has ended", Spool.TIMEOUT, () -> {});
+  }
+
+  @Test
+  void anOpeningDeletesWhatKilledProcessesLeft() throws IOException {
+    Path part = Files.createFile(new Spool(directory, "0123456789abcdef").part(3));
+    serve(Spool.TIMEOUT);
+    assertThat(part).doesNotExist();
+  }
+}
