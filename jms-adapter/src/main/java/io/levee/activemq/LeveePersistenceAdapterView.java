@@ -1,7 +1,10 @@
 package io.levee.activemq;
 
+import io.levee.activemq.jmx.BackupControl;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.jmx.StoreFigures;
+import io.levee.activemq.registry.StoreHandle;
+import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 
 /** The management view of the adapter. */
@@ -9,10 +12,12 @@ final class LeveePersistenceAdapterView extends StoreFigures
     implements LeveePersistenceAdapterViewMBean {
 
   private final BranchControl branches;
+  private final StoreHandle handle;
 
   LeveePersistenceAdapterView(LeveePersistenceAdapter adapter, BranchControl branches) {
     super(adapter, adapter.handle());
     this.branches = branches;
+    this.handle = adapter.handle();
     setDataViewCallable(() -> adapter.getDirectory().getAbsolutePath());
     setInflightTransactionViewCallable(() -> adapter.handle().transactions().toString());
   }
@@ -40,5 +45,10 @@ final class LeveePersistenceAdapterView extends StoreFigures
   @Override
   public void forgetBranch(String branch) throws Exception {
     branches.forget(branch);
+  }
+
+  @Override
+  public CompositeData backup(String directory) throws Exception {
+    return BackupControl.backup(handle, directory);
   }
 }

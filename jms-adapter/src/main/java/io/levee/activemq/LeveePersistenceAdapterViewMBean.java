@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 import org.apache.activemq.broker.jmx.MBeanInfo;
 
@@ -39,4 +40,16 @@ public interface LeveePersistenceAdapterViewMBean extends StoreFiguresMBean {
   /** Forgets a branch that an operator ended; for a transaction manager that is gone for good. */
   @MBeanInfo("Forgets a heuristically completed XA branch")
   void forgetBranch(@MBeanInfo("branch") String branch) throws Exception;
+
+  /**
+   * Backs the store up while the broker runs, and returns when the backup is complete.
+   *
+   * @param directory an absolute path on the broker's machine: missing, empty, or an earlier backup
+   *     of this store
+   * @return the components of {@link io.levee.leveldb.BackupInfo}
+   */
+  @MBeanInfo("Backs the store up into a directory on the broker's machine")
+  default CompositeData backup(@MBeanInfo("directory") String directory) throws Exception {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot write a backup");
+  }
 }

@@ -1,0 +1,90 @@
+package io.levee.cli.backup;
+
+import io.levee.cli.admin.Ownership;
+import io.levee.cli.console.Output;
+import io.levee.leveldb.StoreBackup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code levee backup}. */
+@Command(
+    name = "backup",
+    customSynopsis = {
+      "levee backup [--json] DIR DEST",
+      "       levee backup [--json] --verify BACKUP"
+    },
+    description = {
+      "Backs up a running or stopped store, or verifies a backup.",
+      "The backup has everything that was confirmed before it began. A second backup into the"
+          + " same DEST replaces the first and writes only what has changed."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee backup data/levee /backup/levee",
+      "  levee backup --verify /backup/levee",
+      "",
+      "Exit status:",
+      "  0  the backup is complete",
+      "  1  the store or the backup is damaged or incomplete",
+      "  2  invalid command line",
+      "  3  the command could not run; the previous backup is unchanged"
+    })
+public final class BackupCommand implements Callable<Integer> {
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "DIR",
+      description = "Broker data directory or store directory.")
+  private Path directory;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "DEST",
+      description = "A new or empty directory, or an earlier backup of this store.")
+  private Path destination;
+
+  @Option(
+      names = "--verify",
+      paramLabel = "BACKUP",
+      description = "Check every checksum of this backup, and write nothing.")
+  private Path verified;
+
+  @Mixin private Output output;
+  @Spec private CommandSpec spec;
+
+  @Override
+  @SuppressWarnings("try") // acts when it is closed
+  public Integer call() throws IOException {
+    if (verified == null ? destination == null : directory != null) {
+      throw new ParameterException(spec.commandLine(), "Give either DIR DEST or --verify BACKUP");
+    }
+    if (verified != null) {
+      return BackupReport.run(
+          spec.qualifiedName(),
+          output,
+          verified,
+          "The backup in " + verified + " is complete and intact.",
+          progress -> StoreBackup.verify(verified, progress));
+    }
+    try (Ownership owner = Ownership.ofCopy(directory, destination)) {
+      return BackupReport.run(
+          spec.qualifiedName(),
+          output,
+          destination,
+          "Backed up " + directory + " to " + destination + ".",
+          progress -> StoreBackup.create(directory, destination, progress));
+    }
+  }
+}
