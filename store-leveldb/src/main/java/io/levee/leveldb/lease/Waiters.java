@@ -23,6 +23,7 @@ final class Waiters {
   }
 
   /** Waits for a signal or the timeout, and for the deadline if no other receiver does. */
+  @SuppressWarnings("WaitNotInLoop") // the caller loops
   void await(long timeoutNanos, long dueAtMillis, long nowMillis) throws InterruptedException {
     if (timekeeper != null || dueAtMillis == Long.MAX_VALUE) {
       idle.awaitNanos(timeoutNanos);

@@ -12,6 +12,7 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
+import io.levee.store.QueueDelivery;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
@@ -132,6 +133,26 @@ class WorkQueueTest {
 
       eventually().until(woken::isDone);
       assertThat(woken).isCompletedWithValue(Code.STORE_FAILED);
+    }
+  }
+
+  @Test
+  void aRetryThatAFullDiskRefusesKeepsTheLease() {
+    MemoryDisk disk = new MemoryDisk();
+    try (MessageStore store =
+        LevelDbMessageStore.open(MemoryEngine.open(disk), StoreOptions.DEFAULT)) {
+      store.declare(JOBS);
+      send(store, JOBS);
+      WorkQueue queue = store.workQueue(JOBS);
+      QueueDelivery job = queue.receive(0).orElseThrow();
+
+      disk.setCapacityBytes(1 << 20);
+      assertThat(refusal(() -> queue.retry(job, "failed", 0))).isEqualTo(Code.DISK_FULL);
+      assertThat(queue.receive(0)).isEmpty();
+      disk.setCapacityBytes(1L << 40);
+
+      assertThat(queue.retry(job, "failed", 0)).isTrue();
+      assertThat(queue.receive(0).orElseThrow().attempt()).isEqualTo(2);
     }
   }
 
