@@ -10,11 +10,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
@@ -44,6 +46,7 @@ public final class CommitLogSalvage {
   private final DamageNotes notes;
   private final NavigableMap<Long, Path> segments;
   private final Map<Long, SegmentHeader> headers = new HashMap<>();
+  private final Map<Long, SegmentHeader> spares = new HashMap<>();
   private final Optional<LogTail> tail;
   private final long storeId;
 
@@ -75,6 +78,7 @@ public final class CommitLogSalvage {
     this.storeId = knownStoreId.orElseGet(() -> likeliestStoreId(found));
     this.tail = found.filter(known -> known.storeId() == storeId);
     headers.values().removeIf(this::isForeign);
+    addSpares();
     if (tail.isEmpty() && !segments.isEmpty()) {
       String state = Files.exists(tailFile) ? "is damaged" : "is missing";
       notes.add(tailFile, state + ", so the end of the commit log was not checked");
@@ -85,9 +89,16 @@ public final class CommitLogSalvage {
     return storeId;
   }
 
-  /** The segment files that exist, by number. */
+  /** The segment files that exist, by number, with the freed ones that are still intact. */
   public NavigableMap<Long, Path> segments() {
     return segments;
+  }
+
+  /** The numbers of the segments that exist and were not freed. */
+  public Set<Long> unfreedSegments() {
+    Set<Long> numbers = new HashSet<>(segments.keySet());
+    numbers.removeAll(spares.keySet());
+    return numbers;
   }
 
   /** The number of the newest segment, which may be missing; 0 if there is no log. */
@@ -139,13 +150,16 @@ public final class CommitLogSalvage {
       value = file.read(pointer.offset(), pointer.length());
       stored = ByteBuffer.wrap(file.read(pointer.offset() + value.length, Integer.BYTES)).getInt();
     }
+    int computed =
+        new RecordFormat(storeId)
+            .valueChecksum(pointer.segment(), pointer.offset(), key, ByteBuffer.wrap(value));
+    if (computed == stored) {
+      return Optional.of(value); // in a freed segment, which has another name now
+    }
     if (isSealed.test(key, value)) {
       notes.add(path, "has a damaged checksum at offset " + (pointer.offset() + value.length));
       return Optional.of(value);
     }
-    int computed =
-        new RecordFormat(storeId)
-            .valueChecksum(pointer.segment(), pointer.offset(), key, ByteBuffer.wrap(value));
     OptionalInt wrong = ByteCorrection.apply(value, 0, value.length, computed ^ stored);
     if (wrong.isPresent() && isSealed.test(key, value)) {
       notes.corrected(path, pointer.offset() + wrong.getAsInt());
@@ -166,6 +180,18 @@ public final class CommitLogSalvage {
 
   DamageNotes notes() {
     return notes;
+  }
+
+  /** A freed segment keeps its contents until it is reused, and can close a gap in the log. */
+  private void addSpares() throws IOException {
+    long newest = newestSegment();
+    for (Path spare : NumberedFiles.in(directory, NumberedFiles.SPARE).values()) {
+      SegmentHeader.decode(readStart(spare, SegmentHeader.BYTES))
+          .filter(header -> header.storeId() == storeId && header.number() < newest)
+          .filter(header -> segments.putIfAbsent(header.number(), spare) == null)
+          .ifPresent(header -> spares.put(header.number(), header));
+    }
+    headers.putAll(spares);
   }
 
   private SegmentSalvage.End end(long segment, OptionalLong indexed) {

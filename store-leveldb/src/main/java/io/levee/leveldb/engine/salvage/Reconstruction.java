@@ -38,6 +38,7 @@ final class Reconstruction {
   private final boolean knowsSegments;
 
   private final boolean listsFreedSegments;
+  private final Set<Long> unfreedSegments;
 
   private List<KeyRange> uncertainRanges = List.of();
   private boolean commitsLost;
@@ -56,7 +57,8 @@ final class Reconstruction {
     this.sorter = sorter;
     this.notes = notes;
     this.listener = listener;
-    this.listsFreedSegments = checkpoints.forgetFreedSegments(log.segments().keySet());
+    this.unfreedSegments = log.unfreedSegments();
+    this.listsFreedSegments = checkpoints.forgetFreedSegments(unfreedSegments);
     this.knowsSegments = !survey.isAheadOfCheckpoint() && checkpoints.isSegmentTableComplete();
   }
 
@@ -163,7 +165,7 @@ final class Reconstruction {
       return false;
     }
     long segment = StoredValues.pointer(stored).segment();
-    return !log.segments().containsKey(segment) && checkpoints.liveBytes(segment).isEmpty();
+    return !unfreedSegments.contains(segment) && checkpoints.liveBytes(segment).isEmpty();
   }
 
   private boolean matchesSegmentTable() throws IOException {
