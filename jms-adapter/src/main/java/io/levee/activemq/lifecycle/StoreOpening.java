@@ -69,7 +69,8 @@ public final class StoreOpening {
 
   /** Opens the store, and makes one if there is none; or says why not. */
   MessageStore open() throws IOException {
-    return open(LevelDbMessageStore::open);
+    StartupRepair repair = new StartupRepair(place, options);
+    return open((directory, with) -> repair.open(() -> LevelDbMessageStore.open(directory, with)));
   }
 
   /** Opens a store that was there: where its disk is gone, none may be made in its place. */

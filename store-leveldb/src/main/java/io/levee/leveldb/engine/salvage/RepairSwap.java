@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the files of a damaged store by those of its repaired copy, and keeps the originals.
@@ -31,12 +33,14 @@ import java.util.stream.Stream;
  */
 public final class RepairSwap {
 
-  /** Runs before each change of the directory. Tests stop the swap there. */
+  /** Runs before each rename. Tests stop the swap there. */
   interface Steps {
     void next() throws IOException;
   }
 
   static final String IN_PROGRESS = "repair-in-progress";
+
+  private static final Logger log = LoggerFactory.getLogger(RepairSwap.class);
 
   private static final String COPY = "levee.repair";
   private static final String ORIGINALS = "levee.damaged.";
@@ -112,9 +116,20 @@ public final class RepairSwap {
       sync(store);
       sync(inProgress);
     }
-    deleteTree(inProgress);
+    move(inProgress, store.resolve(COPY));
     sync(store);
+    deleteRemains();
     return store.resolve(ORIGINALS + number);
+  }
+
+  /** NFS keeps the copy's native library while this process has it loaded. */
+  private void deleteRemains() {
+    try {
+      deleteTree(store.resolve(COPY));
+    } catch (IOException e) {
+      log.warn(
+          "Cannot delete {}, which is no longer needed: {}", store.resolve(COPY), e.toString());
+    }
   }
 
   private void moveData(Path from, Path to) throws IOException {
@@ -143,7 +158,6 @@ public final class RepairSwap {
     if (Files.exists(root, NOFOLLOW_LINKS)) {
       try (Stream<Path> files = Files.walk(root)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          steps.next();
           Files.delete(file);
         }
       }
