@@ -1,0 +1,128 @@
+package io.levee.cli.repair;
+
+import io.levee.activemq.repair.JmsNameResolver;
+import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.StorePlace;
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Printable;
+import io.levee.cli.console.ProgressBar;
+import io.levee.cli.option.IndexConverter;
+import io.levee.engine.IndexType;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.StoreRepair;
+import io.levee.store.RepairReport;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "repair",
+    description = {
+      "Copies everything readable from a damaged store into a new one, and reports what is lost.",
+      "The store must not be in use, and is not changed."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Example:",
+      "  levee repair levee-data --to levee-repaired",
+      "",
+      "Exit status:",
+      "  0  repaired, and nothing is lost",
+      "  1  repaired, but something is lost, in doubt or may be redelivered",
+      "  2  invalid command line",
+      "  3  not repaired; there is no new store"
+    })
+public final class RepairCommand implements Callable<Integer> {
+
+  /** The JSON form: where the stores are, and the fields of the {@link RepairReport}. */
+  record Result(
+      String source,
+      String target,
+      boolean lossless,
+      long saved,
+      long lost,
+      boolean exact,
+      long mayRedeliver,
+      List<RepairReport.Entry> entries,
+      long omittedEntries,
+      List<String> notes,
+      List<String> damage) {}
+
+  /** A repair is often short of space, so it may use what a broker would keep in reserve. */
+  private static final long RESERVE_BYTES = 128L << 20;
+
+  @Parameters(paramLabel = "DIR", description = "Broker data directory or store directory.")
+  private Path directory;
+
+  @Option(
+      names = "--to",
+      required = true,
+      paramLabel = "NEWDIR",
+      description = "A missing or empty directory. It gets the same layout as DIR.")
+  private Path newDirectory;
+
+  @Option(
+      names = "--index",
+      paramLabel = "INDEX",
+      converter = IndexConverter.class,
+      description = "The index of the new store: leveldb or rocksdb (default: as in DIR).")
+  private IndexType index;
+
+  @Mixin private Output output;
+
+  @Override
+  public Integer call() throws IOException {
+    RepairReport report = repair();
+    Result result =
+        new Result(
+            directory.toString(),
+            newDirectory.toString(),
+            report.lossless(),
+            report.saved(),
+            report.lost(),
+            report.exact(),
+            report.mayRedeliver(),
+            report.entries(),
+            report.omittedEntries(),
+            report.notes(),
+            report.damage());
+    output.print(result, out -> print(report, out));
+    return report.lossless() ? Exit.DONE : Exit.BAD;
+  }
+
+  @SuppressWarnings("try") // the ownership is applied when it is closed
+  private RepairReport repair() throws IOException {
+    Path source = StorePlace.in(directory, output::warn).path();
+    StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(RESERVE_BYTES);
+    if (index != null) {
+      options = options.withIndex(index);
+    }
+    try (Ownership owner = Ownership.ofCopy(directory, newDirectory);
+        RepairLayout layout = RepairLayout.of(directory, source, newDirectory);
+        ProgressBar progress = output.progressBar()) {
+      RepairReport report =
+          StoreRepair.repair(source, layout.store(), options, new JmsNameResolver(), progress);
+      layout.complete(output::warn);
+      return report;
+    }
+  }
+
+  private void print(RepairReport report, PrintWriter out) {
+    report.lines().forEach(out::println);
+    out.println(
+        Printable.of(
+            "Wrote the repaired store to %s. %s %s is unchanged."
+                .formatted(
+                    newDirectory,
+                    report.lossless() ? "Nothing is lost." : "Read the report before you use it.",
+                    directory)));
+  }
+}

@@ -1,0 +1,5 @@
+/** The {@code levee repair} command. */
+@Internal
+package io.levee.cli.repair;
+
+import io.levee.store.Internal;
