@@ -41,7 +41,7 @@ public final class StoreCopy implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
-  private static final String NOTES = "activemq.copy";
+  public static final String NOTES = "activemq.copy";
   private static final Bytes STATE = Bytes.utf8("state");
   private static final Bytes BEGUN = Bytes.utf8("begun");
   private static final String SCHEDULER = "JMS"; // the broker has this one only
@@ -79,7 +79,7 @@ public final class StoreCopy implements AutoCloseable {
     Path partial = place.resolveSibling(place.getFileName() + ".partial");
     if (!Files.exists(partial)) {
       MessageStore store = opening.call();
-      if (!state(store).equals(Optional.of(BEGUN))) {
+      if (!isIncomplete(store)) {
         return store;
       }
       store.close();
@@ -112,6 +112,11 @@ public final class StoreCopy implements AutoCloseable {
       empty.close();
       throw e;
     }
+  }
+
+  /** Whether {@code store} holds only part of a migration. */
+  public static boolean isIncomplete(MessageStore store) {
+    return state(store).equals(Optional.of(BEGUN));
   }
 
   private static Optional<Bytes> state(MessageStore store) {

@@ -245,6 +245,9 @@ public sealed interface Intent {
   /** Give a topic other options. */
   record AlterTopic(String name, TopicOptions options) implements Intent {}
 
+  /** Advance a topic past positions that retention or compaction removed in another store. */
+  record SkipPositions(String topic, long through, boolean compacted) implements Intent {}
+
   /** Remove a topic. */
   record DropTopic(String name) implements Intent {}
 

@@ -103,6 +103,8 @@ public final class Planner {
       TopicPlanner.create(create, draft);
     } else if (intent instanceof Intent.AlterTopic alter) {
       TopicPlanner.alter(alter, draft);
+    } else if (intent instanceof Intent.SkipPositions skip) {
+      SkipPlanner.skip(skip, draft);
     } else if (intent instanceof Intent.DropTopic drop) {
       TopicPlanner.drop(drop, draft);
     } else if (intent instanceof Intent.CreateGroup create) {

@@ -154,6 +154,11 @@ final class StoredTopic implements Topic {
         : List.of(new Intent.Trim(view.id(), pages.beginningAt(view, position), removed::set));
   }
 
+  void skip(long through, boolean compacted) {
+    access.executeThroughInterrupts(
+        List.of(new Intent.SkipPositions(name, through, compacted)), CommitDurability.BUFFERED);
+  }
+
   @Override
   public NamedReader reader(String readerName) {
     return new StoredReader(name, StoredTopics.requireName(readerName), topics, access);

@@ -232,7 +232,9 @@ public final class StoreDirectory {
             Code.DIRECTORY,
             path + " has storage " + name + "; open it with the release of Levee that wrote it");
       }
-      if (!DATA.matcher(name).matches() && !WITHOUT_DATA.matcher(name).matches()) {
+      if (name.equals(ImportMarker.FILE)) {
+        ImportMarker.requireClaimed(path);
+      } else if (!DATA.matcher(name).matches() && !WITHOUT_DATA.matcher(name).matches()) {
         throw new EngineException(
             Code.DIRECTORY,
             path
