@@ -9,6 +9,7 @@ import io.levee.cli.client.SendCommand;
 import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
+import io.levee.cli.convert.ConvertCommand;
 import io.levee.cli.demo.DemoCommand;
 import io.levee.cli.option.DecodedArguments;
 import io.levee.cli.xa.XaCommand;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Spec;
       ReceiveCommand.class,
       StatsCommand.class,
       CheckCommand.class,
+      ConvertCommand.class,
       ShellCommand.class,
       XaCommand.class
     },
