@@ -66,6 +66,7 @@ record Arguments(
     List<Campaign> all =
         List.of(
             new KillCampaign(),
+            new WorkerKillCampaign(),
             new PowerCutCampaign(),
             new IoErrorCampaign(),
             new DamageCampaign(),

@@ -74,6 +74,12 @@ class ShortCampaignsTest {
 
   @Test
   @Tag("slow")
+  void killedQueueWorkersHaveEachEffectOnce() throws InterruptedException {
+    assertGood("worker-kill=3");
+  }
+
+  @Test
+  @Tag("slow")
   void damage() throws InterruptedException {
     assertGood("damage=80");
   }

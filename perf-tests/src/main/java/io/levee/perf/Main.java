@@ -26,6 +26,7 @@ import picocli.CommandLine.ParseResult;
       BrokerRestarts.class,
       Branches.class,
       TopicLogs.class,
+      WorkQueueScenario.class,
       XaCrashes.class,
       Bench.class
     },

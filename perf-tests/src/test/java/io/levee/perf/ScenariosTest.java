@@ -67,6 +67,13 @@ class ScenariosTest {
   }
 
   @Test
+  void queueWorkersAreComparedWithSendersAndOnADeepQueue() throws IOException {
+    String figures = run("work-queue", "--messages=100", "--backlog=2000", "--rounds=1");
+
+    assertThat(figures).contains("queue_workers_to_senders", "queue_deep_to_shallow");
+  }
+
+  @Test
   void aBrokerWithManyQueuesIsStarted() throws IOException {
     String figures = run("many-queues", "--queues=30", "--messages=2", "--rounds=1");
 
