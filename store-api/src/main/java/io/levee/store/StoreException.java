@@ -161,10 +161,21 @@ public final class StoreException extends RuntimeException {
   }
 
   private StoreException(Code code, String message, Throwable cause, long retryAfterMillis) {
-    super(code + ": " + message, cause);
+    super(code + ": " + withAdvice(code, message), cause);
     this.code = Objects.requireNonNull(code);
     this.detail = message;
     this.retryAfterMillis = retryAfterMillis;
+  }
+
+  /** Every report of damage ends by naming the way out, so no caller has to. */
+  private static String withAdvice(Code code, String message) {
+    if (code != Code.CORRUPT || message == null || message.contains("levee repair")) {
+      return message;
+    }
+    return message
+        + (message.endsWith(".")
+            ? " Run 'levee repair' or restore a backup."
+            : "; run 'levee repair' or restore a backup");
   }
 
   /** Creates an exception for a request that may succeed after {@code millis} milliseconds. */

@@ -50,10 +50,21 @@ public final class EngineException extends RuntimeException {
   }
 
   private EngineException(Code code, String message, Throwable cause, byte[] key) {
-    super(code + ": " + message, cause);
+    super(code + ": " + withAdvice(code, message), cause);
     this.code = Objects.requireNonNull(code);
-    this.detail = message;
+    this.detail = withAdvice(code, message);
     this.key = key;
+  }
+
+  /** Every report of damage ends by naming the way out, so no caller has to. */
+  private static String withAdvice(Code code, String message) {
+    if (code != Code.CORRUPT || message == null || message.contains("levee repair")) {
+      return message;
+    }
+    return message
+        + (message.endsWith(".")
+            ? " Run 'levee repair' or restore a backup."
+            : "; run 'levee repair' or restore a backup");
   }
 
   /** A {@link Code#CORRUPT} that is about the value of one key alone. */

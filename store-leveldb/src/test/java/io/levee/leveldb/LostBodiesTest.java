@@ -38,7 +38,10 @@ final class LostBodiesTest {
     loseBodies();
     assertThat(faults())
         .satisfiesExactly(
-            gap -> assertThat(gap).contains("segment-0000000001 is missing; restore a backup"),
+            gap ->
+                assertThat(gap)
+                    .contains(
+                        "segment-0000000001 is missing; run 'levee repair' or restore a backup"),
             message ->
                 assertThat(message)
                     .isEqualTo("the chunks of 1/0/1 total 0 bytes; expected 300000"));

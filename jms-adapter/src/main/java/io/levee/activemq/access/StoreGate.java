@@ -109,7 +109,7 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     }
     IOException damage =
         new IOException(
-            "Cannot read the message at %s (CORRUPT). See the log, then restore a backup or set skipDamagedMessages."
+            "Cannot read the message at %s (CORRUPT). See the log, then run 'levee repair', restore a backup or set skipDamagedMessages."
                 .formatted(position),
             cause);
     whenFailed.accept(damage);
@@ -159,9 +159,10 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     }
     // The text of the cause stays out: the broker's handler ignores a failure that speaks of a lack
     // of space, and this one does not go away by itself.
+    String remedy = e.code() == Code.CORRUPT ? "run 'levee repair'" : "restart the broker";
     IOException failure =
         new IOException(
-            "The store has failed (" + e.code() + "). See the log, then restart the broker.", e);
+            "The store has failed (%s). See the log, then %s.".formatted(e.code(), remedy), e);
     whenFailed.accept(failure);
     return failure;
   }

@@ -128,7 +128,9 @@ final class CheckTest {
     Path current = directory.resolve("CURRENT");
     String manifest = Files.readString(current).strip();
     Files.delete(directory.resolve(manifest));
-    assertDamaged(manifest + ", named in CURRENT, is missing; put it back or restore a backup");
+    assertDamaged(
+        manifest
+            + ", named in CURRENT, is missing; put it back if you can; run 'levee repair' or restore a backup");
 
     Files.delete(current);
     assertDamaged(current + " is missing beside ", "put it back", "or restore a backup");

@@ -107,9 +107,7 @@ final class Checkpoint {
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new EngineException(
           Code.CORRUPT,
-          "the index in "
-              + directory
-              + " has a damaged checkpoint or lost a write; restore a backup",
+          "the index in " + directory + " has a damaged checkpoint or lost a write",
           e);
     }
   }

@@ -109,7 +109,7 @@ final class MergedReads {
           ? Format1Values.read(location.door(), stored)
           : StoredValues.value(stored);
     } catch (DamagedSegmentException | Format1Values.Damaged e) {
-      String message = "a value cannot be read: " + location.plain(e) + "; restore a backup";
+      String message = "a value cannot be read: " + location.plain(e);
       throw location.explain(EngineException.unreadableValue(key, message, e));
     } catch (IOException e) {
       throw location.failure(Code.FAILED, "a value cannot be read, open the store again: ", e);

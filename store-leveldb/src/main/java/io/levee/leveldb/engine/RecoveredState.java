@@ -41,8 +41,8 @@ record RecoveredState(
         throw new EngineException(
             Code.CORRUPT,
             loss
-                + "; put it back or restore a backup, or set skipDamagedMessages to open the store"
-                + " without the messages in it");
+                + "; put it back, or set skipDamagedMessages to open the store without the"
+                + " messages in it");
       }
       damage.add(loss + ". The messages in this segment are unreadable.");
     }

@@ -123,7 +123,7 @@ final class SegmentCollector {
     if (usage.liveBytes() > 0) {
       unmovable.add(segment);
       log.warn(
-          "Cannot reclaim {}, because {} bytes of its values are unreadable: {}. Run levee check.",
+          "Cannot reclaim {}, because {} bytes of its values are unreadable: {}. Run 'levee repair'.",
           SegmentFiles.path(location.directory(), segment),
           usage.liveBytes(),
           move.problem);

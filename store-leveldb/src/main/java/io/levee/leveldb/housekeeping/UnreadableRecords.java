@@ -49,7 +49,7 @@ final class UnreadableRecords implements GapListener {
     if (first != null) {
       throw new StoreException(
           Code.CORRUPT,
-          "Cannot erase removed records starting at %s: they are unreadable (%s). They use disk space until you drain and replace the store."
+          "Cannot erase removed records starting at %s: they are unreadable (%s). They use disk space until you run 'levee repair'."
               .formatted(KeyText.key(first), reason));
     }
   }

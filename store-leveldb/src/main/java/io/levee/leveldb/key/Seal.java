@@ -64,12 +64,7 @@ public final class Seal {
   public static StoreException corrupt(byte[] key, String what) {
     return new StoreException(
         StoreException.Code.CORRUPT,
-        "The value of "
-            + KeyText.key(key)
-            + " is damaged: "
-            + what
-            + ". Nothing was changed. Stop the store and copy its directory, then run"
-            + " 'levee check' to list the damage, or restore a backup.");
+        "The value of " + KeyText.key(key) + " is damaged: " + what + ". Nothing was changed.");
   }
 
   static int checksum(byte[] key, byte[] value, int length) {

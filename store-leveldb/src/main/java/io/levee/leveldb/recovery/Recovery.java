@@ -130,8 +130,8 @@ public final class Recovery {
           throw new StoreException(
               Code.CORRUPT,
               KeyText.key(key)
-                  + " belongs to an unknown key family. Nothing was changed. Use"
-                  + " the version that wrote it, or restore a backup.");
+                  + " belongs to an unknown key family. Nothing was changed. Use the version that"
+                  + " wrote it; 'levee repair' would leave such keys out.");
         });
   }
 

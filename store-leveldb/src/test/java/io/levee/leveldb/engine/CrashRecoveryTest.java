@@ -116,7 +116,7 @@ final class CrashRecoveryTest {
   void deletingTheTailOpensAShortenedLogWithAWarning() throws IOException {
     StoreFiles.write(killedAfter(engine -> TestStore.put(engine, 1, 10)), store);
     StoreFiles.truncate(StoreFiles.newestSegment(store), endOfRecord(6));
-    assertRefusedUnchanged("or delete " + store.resolve(TAIL));
+    assertRefusedUnchanged("but was synced up to byte");
     Files.delete(store.resolve(TAIL));
 
     OpenedEngine opened = TestStore.open(store);

@@ -116,8 +116,7 @@ public final class StoreDirectory {
           path.resolve("CURRENT")
               + " is missing beside "
               + data.get(0)
-              + "; put it back (it holds the name of the newest MANIFEST and a line feed)"
-              + " or restore a backup");
+              + "; put it back if you can");
     }
   }
 

@@ -90,7 +90,7 @@ final class CloseMarker {
           Code.CORRUPT,
           directory.resolve(FILE)
               + " says that a store was closed here, but CURRENT and its data files are"
-              + " missing; restore a backup, or delete that marker to create an empty store");
+              + " missing; delete that marker only if you want an empty store");
     }
   }
 
@@ -116,7 +116,7 @@ final class CloseMarker {
             path
                 + " is missing; it had "
                 + file.getValue()
-                + " bytes when the store was closed; put it back or restore a backup");
+                + " bytes when the store was closed; put it back if you can");
       }
     }
   }
@@ -150,13 +150,7 @@ final class CloseMarker {
   }
 
   private EngineException damaged(Path path, String what) {
-    return new EngineException(
-        Code.CORRUPT,
-        path
-            + what
-            + "; restore a backup, or delete "
-            + directory.resolve(FILE)
-            + " to try opening the store without the lost data");
+    return new EngineException(Code.CORRUPT, path + what);
   }
 
   /** Takes the marker away, for good. Without one, nothing happens. */

@@ -127,8 +127,7 @@ public final class IndexFiles {
       long size = Files.size(file);
       if (size < span.bytes() || (size > span.bytes() && manifest.type() == IndexType.ROCKSDB)) {
         throw new EngineException(
-            Code.CORRUPT,
-            file + " has " + size + " bytes instead of " + span.bytes() + "; restore a backup");
+            Code.CORRUPT, file + " has " + size + " bytes instead of " + span.bytes());
       }
       TableFile.verify(file, span.bytes());
       tables.add(new ReadOnlyIndex.Table(file, manifest.level(number), span.bytes(), span.keys()));
@@ -138,8 +137,7 @@ public final class IndexFiles {
 
   private static EngineException missing(Path file) {
     return new EngineException(
-        Code.CORRUPT,
-        file + " belongs to the store and is missing; put it back or restore a backup");
+        Code.CORRUPT, file + " belongs to the store and is missing; put it back if you can");
   }
 
   /** The library that wrote these files, as their manifest shows. */

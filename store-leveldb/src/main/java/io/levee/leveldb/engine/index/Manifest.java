@@ -143,16 +143,12 @@ public final class Manifest {
     var name = CURRENT.matcher(Files.readString(current, ISO_8859_1));
     if (!name.matches()) {
       throw new EngineException(
-          Code.CORRUPT,
-          current
-              + " does not hold the name of a MANIFEST and a line feed"
-              + "; write that of the newest one, or restore a backup");
+          Code.CORRUPT, current + " does not hold the name of a MANIFEST and a line feed");
     }
     Path manifest = directory.resolve(name.group(1));
     if (!Files.exists(manifest)) {
       throw new EngineException(
-          Code.CORRUPT,
-          manifest + ", named in CURRENT, is missing; put it back or restore a backup");
+          Code.CORRUPT, manifest + ", named in CURRENT, is missing; put it back if you can");
     }
     return manifest;
   }
@@ -285,8 +281,7 @@ public final class Manifest {
   }
 
   private EngineException damaged(long offset) {
-    return new EngineException(
-        Code.CORRUPT, file + " is damaged at byte " + offset + "; restore a backup");
+    return new EngineException(Code.CORRUPT, file + " is damaged at byte " + offset);
   }
 
   static String text(ByteBuffer in) {

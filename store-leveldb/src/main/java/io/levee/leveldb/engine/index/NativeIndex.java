@@ -197,8 +197,7 @@ public final class NativeIndex implements Index {
       table = SuspectTables.damaged(directory).orElse(directory);
       damagedTable = table;
     }
-    return new EngineException(
-        Code.CORRUPT, table + " cannot be compacted: " + reason + ReadErrors.RESTORE, e);
+    return new EngineException(Code.CORRUPT, table + " cannot be compacted: " + reason, e);
   }
 
   private EngineException unreadable(byte[] from, byte[] through, IOException e) {

@@ -9,8 +9,6 @@ import java.nio.file.Path;
 /** The exceptions for failed reads, worded alike for the native and the Java reader. */
 final class ReadErrors {
 
-  static final String RESTORE = "; restore a backup";
-
   private ReadErrors() {}
 
   /** Malformed bytes at {@code offset} of {@code file}. */
@@ -30,7 +28,7 @@ final class ReadErrors {
   static EngineException unreadable(String place, String reason, boolean damaged, Exception cause) {
     return new EngineException(
         damaged ? Code.CORRUPT : Code.FAILED,
-        place + " cannot be read: " + reason + (damaged ? RESTORE : "; open the store again"),
+        place + " cannot be read: " + reason + (damaged ? "" : "; open the store again"),
         cause);
   }
 }

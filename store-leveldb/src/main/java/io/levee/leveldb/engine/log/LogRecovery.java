@@ -92,7 +92,7 @@ public final class LogRecovery {
   private void replaySealed(OperationVisitor visitor) throws IOException {
     SegmentHeader next = header(end.segment() + 1);
     if (next.storeId() != storeId) {
-      throw corrupt(next.number(), "belongs to another store; restore a backup");
+      throw corrupt(next.number(), "belongs to another store");
     }
     if (end.offset() < next.previousEnd()) {
       try (PositionalFile file = open(end.segment())) {
@@ -102,7 +102,7 @@ public final class LogRecovery {
     if (end.offset() != next.previousEnd() || end.nextRecord() != next.firstRecord()) {
       throw corrupt(
           end.segment(),
-          "is damaged or truncated at byte %d; its records should end at byte %d. Restore a backup"
+          "is damaged or truncated at byte %d; its records should end at byte %d"
               .formatted(end.offset(), next.previousEnd()));
     }
     lengths.put(end.segment(), end.offset());
@@ -123,9 +123,8 @@ public final class LogRecovery {
     if (end.offset() < syncedOffset) {
       throw corrupt(
           end.segment(),
-          ("is damaged or truncated at byte %d, but was synced up to byte %d. Restore a backup, or"
-                  + " delete %s to open the store without the commits in between")
-              .formatted(end.offset(), syncedOffset, tailFile));
+          "is damaged or truncated at byte %d, but was synced up to byte %d"
+              .formatted(end.offset(), syncedOffset));
     }
     if (known.isPresent() && known.get().written().offset() > end.offset()) {
       droppedBytes = Math.max(droppedBytes, known.get().written().offset() - end.offset());
@@ -152,7 +151,7 @@ public final class LogRecovery {
       if (later.get().syncedOffset() > end.offset()) {
         throw corrupt(
             end.segment(),
-            "is damaged at byte %d, before a later commit at byte %d; restore a backup"
+            "is damaged at byte %d, before a later commit at byte %d"
                 .formatted(end.offset(), later.get().offset()));
       }
       droppedBytes = later.get().end() - end.offset();
@@ -164,7 +163,7 @@ public final class LogRecovery {
         SegmentHeader.decode(readStart(existing(segment), SegmentHeader.BYTES));
     return header
         .filter(found -> found.number() == segment)
-        .orElseThrow(() -> corrupt(segment, "has a damaged or missing header; restore a backup"));
+        .orElseThrow(() -> corrupt(segment, "has a damaged or missing header"));
   }
 
   private static ByteBuffer readStart(Path path, int bytes) throws IOException {
@@ -188,8 +187,7 @@ public final class LogRecovery {
   private Path existing(long segment) {
     Path path = segments.get(segment);
     if (path == null) {
-      throw corrupt(
-          segment, "belongs to the store and is missing; put it back or restore a backup");
+      throw corrupt(segment, "belongs to the store and is missing; put it back if you can");
     }
     return path;
   }

@@ -138,9 +138,7 @@ final class MirrorSelector implements IndexFiles.LogSelector {
     return new EngineException(
         Code.CORRUPT,
         String.format(
-            "%s is damaged at byte %d, and %s does not hold all of the later commits. Restore a"
-                + " backup, or move the mirror out of the directory to open the store from the log;"
-                + " the last confirmed commits will then be missing",
+            "%s is damaged at byte %d, and %s does not hold all of the later commits",
             mirror.file(), mirror.end().validBytes(), log.file()));
   }
 }

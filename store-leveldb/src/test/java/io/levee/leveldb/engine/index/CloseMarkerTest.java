@@ -66,7 +66,7 @@ final class CloseMarkerTest {
 
     String said = log + " has " + Files.size(log) + " bytes instead of the " + whole;
     assertRefused(said);
-    assertRefused("or delete " + marker + " to try opening");
+    assertRefused("run 'levee repair'");
 
     Files.delete(marker);
     assertThat(keys(IndexFiles.validate(store))).isEqualTo(upTo(RECORDS - 1));

@@ -51,7 +51,7 @@ final class NativeIndexTest {
     try (NativeIndex index = database.open()) {
       assertThatThrownBy(() -> index.get(key(0)))
           .hasMessage(
-              "CORRUPT: %s cannot be read: Corruption: block checksum mismatch; restore a backup",
+              "CORRUPT: %s cannot be read: Corruption: block checksum mismatch; run 'levee repair' or restore a backup",
               table.path());
       index.write(puts(500, 501));
       index.compact(ALL);

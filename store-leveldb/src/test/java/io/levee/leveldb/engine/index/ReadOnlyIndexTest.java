@@ -105,7 +105,8 @@ final class ReadOnlyIndexTest {
       assertThat(cursor.value()).isEqualTo(value(first - 1));
       assertThatThrownBy(cursor::next)
           .hasMessageStartingWith("CORRUPT: " + table.path() + " cannot be read: Corruption: ")
-          .hasMessageMatching(".*block checksum mismatch at byte \\d+; restore a backup");
+          .hasMessageMatching(
+              ".*block checksum mismatch at byte \\d+; run 'levee repair' or restore a backup");
       cursor.seek(key(end));
       assertThat(cursor.value()).isEqualTo(value(end));
     }

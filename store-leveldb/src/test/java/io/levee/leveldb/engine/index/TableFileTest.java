@@ -68,6 +68,6 @@ final class TableFileTest {
   private static void assertRefused(Table table) {
     assertThatThrownBy(() -> TableFile.verify(table.path(), table.bytes()))
         .hasMessageStartingWith("CORRUPT: " + table.path() + " cannot be read: Corruption: ")
-        .hasMessageMatching(".* at byte \\d+; restore a backup");
+        .hasMessageMatching(".* at byte \\d+; run 'levee repair' or restore a backup");
   }
 }

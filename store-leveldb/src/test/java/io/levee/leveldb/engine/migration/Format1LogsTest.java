@@ -162,7 +162,8 @@ final class Format1LogsTest {
     flip(writer.mirror(), 5000);
 
     assertCorrupt(store, writer.mirror() + " is damaged", () -> Format1Logs.validate(store));
-    assertCorrupt(store, "move the mirror out", () -> Format1Logs.validate(store));
+    assertCorrupt(
+        store, "does not hold all of the later commits", () -> Format1Logs.validate(store));
     Files.delete(writer.mirror());
     assertThat(Format1Logs.validate(store).mirrorMissing()).isTrue();
     migrate(20);
