@@ -15,8 +15,8 @@ final class Main {
 
   private static final String USAGE =
       "Usage: fault-campaign [--seed N] [--jobs N] [--index NAME] [--baseline DIR] [--keep DIR]"
-          + " [--round N] (all | kill | worker-kill | power-cut | io-error | damage | disk-full)"
-          + "[=ROUNDS]...";
+          + " [--round N] (all | kill | worker-kill | power-cut | io-error | damage | repair"
+          + " | disk-full | backup)[=ROUNDS]...";
 
   private Main() {}
 

@@ -4,6 +4,7 @@ import io.levee.cli.admin.CheckCommand;
 import io.levee.cli.admin.ShellCommand;
 import io.levee.cli.admin.StatsCommand;
 import io.levee.cli.broker.BrokerCommand;
+import io.levee.cli.browse.BrowseCommand;
 import io.levee.cli.client.ReceiveCommand;
 import io.levee.cli.client.SendCommand;
 import io.levee.cli.console.BrokenOff;
@@ -11,6 +12,10 @@ import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.convert.ConvertCommand;
 import io.levee.cli.demo.DemoCommand;
+import io.levee.cli.edit.DeleteCommand;
+import io.levee.cli.edit.DlqCommand;
+import io.levee.cli.edit.MoveCommand;
+import io.levee.cli.edit.PurgeCommand;
 import io.levee.cli.option.DecodedArguments;
 import io.levee.cli.xa.XaCommand;
 import java.io.PrintStream;
@@ -47,6 +52,11 @@ import picocli.CommandLine.Spec;
       StatsCommand.class,
       CheckCommand.class,
       ConvertCommand.class,
+      BrowseCommand.class,
+      DeleteCommand.class,
+      MoveCommand.class,
+      PurgeCommand.class,
+      DlqCommand.class,
       ShellCommand.class,
       XaCommand.class
     },
