@@ -2,6 +2,7 @@ package io.levee.cli.broker;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.levee.cli.admin.Ownership;
 import io.levee.cli.broker.StoreBroker.Settings;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
@@ -124,9 +125,21 @@ public final class BrokerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     requireSensible();
+    try (Ownership ownership = Ownership.of(directory)) {
+      return run(ownership);
+    }
+  }
+
+  private int run(Ownership ownership) throws Exception {
     Consumer<String> whenLocked = this::announceStandby;
     StoreBroker broker = new StoreBroker(settings(), noWait ? null : whenLocked);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(broker), "levee-stop"));
+    Thread hook = new Thread(() -> stop(broker), "levee-stop");
+    Runtime.getRuntime().addShutdownHook(hook);
+    ownership.stopOnTermination(
+        () -> {
+          stop(broker);
+          hook.join(); // it may be the one that stops the broker
+        });
     if (stopWithStdin) {
       stopWithStdin(broker);
     }
