@@ -45,6 +45,7 @@ class LayeringTest {
               "monitor",
               "read",
               "recovery",
+              "repair",
               "topic",
               "transaction",
               "visible",
@@ -157,6 +158,8 @@ class LayeringTest {
         .doNotHaveFullyQualifiedName("io.levee.leveldb.commit.BatchWriter")
         .and() // hands on what the committer writes
         .doNotHaveFullyQualifiedName("io.levee.leveldb.measure.MeasuredEngine")
+        .and() // fills a new store that nobody has open
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.repair.TargetWriter")
         .should()
         .callMethodWhere(
             JavaAccess.Predicates.target(name("write"))

@@ -104,7 +104,8 @@ final class TopicCheck {
     long expected = before == null ? pack.first() : before.last() + 1;
     boolean first = before == null && pack.first() > topic.first() && topic.count() > 0;
     boolean follows = pack.first() == expected && !first;
-    if (!follows && (pack.first() < expected || pack.first() > topic.compacted().through() + 1)) {
+    if (!follows
+        && (pack.first() < expected || pack.first() > topic.compacted().sparseThrough() + 1)) {
       findings.add("topic %d has a gap or overlap before position %d".formatted(id, pack.first()));
     } else if (follows && before != null && pack.bytesBefore() != before.bytesThrough()) {
       findings.add(
@@ -127,7 +128,7 @@ final class TopicCheck {
         last == null
             ? topic.count() == 0
             : last.last() == topic.last() && last.bytesThrough() == topic.bytesEver();
-    if (!ends && topic.last() > topic.compacted().through()) {
+    if (!ends && topic.last() > topic.compacted().sparseThrough()) {
       findings.add(
           "topic %d records last position %d and %d appended bytes, which its messages do not match"
               .formatted(id, topic.last(), topic.bytesEver()));

@@ -131,7 +131,7 @@ final class PollPlanner {
       position = first - 1;
     }
     position = packs.next(position, wanted(), this::handOutCompacted);
-    if (position < topic.compacted().through()) {
+    if (position < topic.compacted().sparseThrough()) {
       return position;
     }
     long through = room.fitting(position + 1, Math.min(position + wanted(), topic.last()));
