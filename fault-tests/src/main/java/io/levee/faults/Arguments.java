@@ -70,7 +70,8 @@ record Arguments(
             new PowerCutCampaign(),
             new IoErrorCampaign(),
             new DamageCampaign(),
-            new DiskFullCampaign());
+            new DiskFullCampaign(),
+            new BackupCampaign());
     if (word.equals("all")) {
       return all.stream().map(campaign -> new Selection(campaign, campaign.fullRounds())).toList();
     }

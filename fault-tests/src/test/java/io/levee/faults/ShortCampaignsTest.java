@@ -86,6 +86,12 @@ class ShortCampaignsTest {
 
   @Test
   @Tag("slow")
+  void backups() throws InterruptedException {
+    assertGood("backup=3");
+  }
+
+  @Test
+  @Tag("slow")
   void ioErrors() throws InterruptedException {
     try {
       new IoErrorCampaign().checkPrerequisites();

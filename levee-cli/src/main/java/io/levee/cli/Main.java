@@ -3,6 +3,8 @@ package io.levee.cli;
 import io.levee.cli.admin.CheckCommand;
 import io.levee.cli.admin.ShellCommand;
 import io.levee.cli.admin.StatsCommand;
+import io.levee.cli.backup.BackupCommand;
+import io.levee.cli.backup.RestoreCommand;
 import io.levee.cli.broker.BrokerCommand;
 import io.levee.cli.browse.BrowseCommand;
 import io.levee.cli.client.ReceiveCommand;
@@ -57,6 +59,8 @@ import picocli.CommandLine.Spec;
       MoveCommand.class,
       PurgeCommand.class,
       DlqCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
       ShellCommand.class,
       XaCommand.class
     },

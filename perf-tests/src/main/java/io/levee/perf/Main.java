@@ -18,6 +18,7 @@ import picocli.CommandLine.ParseResult;
       ReportCommand.class,
       GenerateCommand.class,
       HeadLatency.class,
+      BackupPause.class,
       Reclaim.class,
       FlatHeap.class,
       LargeTransaction.class,

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,15 @@ class ScenariosTest {
     String figures = run("head-latency", "--pairs=500", "--depth=10", "--reads=50");
 
     assertThat(figures).contains("head_after_p99", "head_reopened_p99");
+  }
+
+  @Test
+  @Tag("slow")
+  void backupPauseMeasuresBackupsByThisAndAnotherProcess() throws IOException {
+    String figures = run("backup-pause", "--messages=100", "--writers=1", "--idle-seconds=0");
+
+    assertThat(figures)
+        .contains("other_process_full_longest_commit", "own_process_incremental_longest_commit");
   }
 
   @Test

@@ -156,6 +156,8 @@ class LayeringTest {
     noClasses()
         .that()
         .doNotHaveFullyQualifiedName("io.levee.leveldb.commit.BatchWriter")
+        .and() // fills a new engine that no store has open
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.engine.StoreCopier")
         .and() // hands on what the committer writes
         .doNotHaveFullyQualifiedName("io.levee.leveldb.measure.MeasuredEngine")
         .and() // fills a new store that nobody has open

@@ -5,6 +5,7 @@ import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import io.levee.engine.RawEngine;
 import io.levee.engine.ScanVisitor;
@@ -13,6 +14,7 @@ import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.backup.SnapshotServer;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.Index;
 import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.log.CommitLog;
@@ -219,7 +221,8 @@ public final class LevelDbEngine implements RawEngine {
   @Override
   public void checkpointTo(Path directory) {
     checkpointer.checkpoint();
-    StoreCopier.write(directory, options, snapshot::forEachEntry);
+    IndexType type = StoreDirectory.recordedIndex(location.door());
+    StoreCopier.write(directory, options.withIndex(type), snapshot::forEachEntry);
   }
 
   @Override
