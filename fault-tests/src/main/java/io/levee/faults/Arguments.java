@@ -72,6 +72,8 @@ record Arguments(
             new DamageCampaign(),
             new DiskFullCampaign(),
             new BackupCampaign());
+            new RepairCampaign(),
+            new DiskFullCampaign());
     if (word.equals("all")) {
       return all.stream().map(campaign -> new Selection(campaign, campaign.fullRounds())).toList();
     }

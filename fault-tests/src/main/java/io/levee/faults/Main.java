@@ -53,6 +53,8 @@ final class Main {
       out.println(e.getMessage() + "\n" + USAGE);
       return CANNOT_BE_TRIED;
     }
+    // The repair campaign creates its stores in this process.
+    arguments.index().ifPresent(index -> System.setProperty("levee.index", index.id()));
     out.println("seed " + arguments.seed());
     Path work = Files.createTempDirectory("levee-faults-");
     try (Testbed testbed =

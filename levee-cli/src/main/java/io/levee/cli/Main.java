@@ -19,6 +19,7 @@ import io.levee.cli.edit.DlqCommand;
 import io.levee.cli.edit.MoveCommand;
 import io.levee.cli.edit.PurgeCommand;
 import io.levee.cli.option.DecodedArguments;
+import io.levee.cli.repair.RepairCommand;
 import io.levee.cli.xa.XaCommand;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Spec;
       DlqCommand.class,
       BackupCommand.class,
       RestoreCommand.class,
+      RepairCommand.class,
       ShellCommand.class,
       XaCommand.class
     },
