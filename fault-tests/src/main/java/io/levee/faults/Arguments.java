@@ -70,10 +70,9 @@ record Arguments(
             new PowerCutCampaign(),
             new IoErrorCampaign(),
             new DamageCampaign(),
+            new RepairCampaign(),
             new DiskFullCampaign(),
             new BackupCampaign());
-            new RepairCampaign(),
-            new DiskFullCampaign());
     if (word.equals("all")) {
       return all.stream().map(campaign -> new Selection(campaign, campaign.fullRounds())).toList();
     }

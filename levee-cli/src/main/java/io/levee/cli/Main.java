@@ -43,28 +43,28 @@ import picocli.CommandLine.Spec;
 /** The {@code levee} command: reads the command line and runs one of its subcommands. */
 @Command(
     name = "levee",
-    description = "Runs an ActiveMQ broker on a Levee store, and inspects stores on disk.",
+    description = "Inspects, backs up, repairs and edits Levee stores, and runs a test broker.",
     mixinStandardHelpOptions = true,
     versionProvider = Main.Version.class,
     preprocessor = DecodedArguments.class,
     subcommands = {
-      DemoCommand.class,
-      BrokerCommand.class,
-      SendCommand.class,
-      ReceiveCommand.class,
       StatsCommand.class,
       CheckCommand.class,
-      ConvertCommand.class,
       BrowseCommand.class,
+      BackupCommand.class,
+      RestoreCommand.class,
+      RepairCommand.class,
+      ConvertCommand.class,
       DeleteCommand.class,
       MoveCommand.class,
       PurgeCommand.class,
       DlqCommand.class,
-      BackupCommand.class,
-      RestoreCommand.class,
-      RepairCommand.class,
+      XaCommand.class,
       ShellCommand.class,
-      XaCommand.class
+      DemoCommand.class,
+      BrokerCommand.class,
+      SendCommand.class,
+      ReceiveCommand.class
     },
     footer = {
       "",

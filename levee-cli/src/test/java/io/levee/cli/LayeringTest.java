@@ -1,5 +1,7 @@
 package io.levee.cli;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -37,8 +39,9 @@ final class LayeringTest {
         .that()
         .resideInAnyPackage("io.levee.cli.console", "io.levee.cli.option")
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage("io.levee.cli.(admin|broker|client|demo|xa)")
+        .dependOnClassesThat(
+            resideInAPackage("io.levee.cli..")
+                .and(resideOutsideOfPackages("io.levee.cli.console", "io.levee.cli.option")))
         .check(CLI);
   }
 }

@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import javax.sql.XADataSource;
@@ -51,8 +50,8 @@ public final class Narayana implements AutoCloseable {
     private final Path log;
     private final String node;
     private final Set<String> names = new HashSet<>();
-    private final Map<MessageStore, String> stores = new IdentityHashMap<>();
-    private final Map<XADataSource, String> databases = new IdentityHashMap<>();
+    private final IdentityHashMap<MessageStore, String> stores = new IdentityHashMap<>();
+    private final IdentityHashMap<XADataSource, String> databases = new IdentityHashMap<>();
     private final List<XAResourceRecoveryHelper> others = new ArrayList<>();
 
     private Builder(Path log, String node) {
@@ -86,7 +85,7 @@ public final class Narayana implements AutoCloseable {
       return this;
     }
 
-    private <T> Builder register(Map<T, String> kind, String name, T resource) {
+    private <T> Builder register(IdentityHashMap<T, String> kind, String name, T resource) {
       Objects.requireNonNull(resource, "resource");
       if (name.isBlank() || kind.containsKey(resource) || !names.add(name)) {
         throw new IllegalArgumentException(
@@ -113,8 +112,8 @@ public final class Narayana implements AutoCloseable {
 
   private record Store(String name, XaResourceManager manager) {}
 
-  private final Map<MessageStore, Store> stores = new IdentityHashMap<>();
-  private final Map<XADataSource, ConnectionPool> pools = new IdentityHashMap<>();
+  private final IdentityHashMap<MessageStore, Store> stores = new IdentityHashMap<>();
+  private final IdentityHashMap<XADataSource, ConnectionPool> pools = new IdentityHashMap<>();
   private final List<DatabaseRecovery> recoveries = new ArrayList<>();
   private final NarayanaRuntime runtime;
   private final TransactionManager manager;

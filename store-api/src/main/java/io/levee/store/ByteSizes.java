@@ -5,11 +5,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * The size parser of the adapter, the command line and the shell.
- *
- * @hidden
- */
+/** The size parser of the adapter, the command line and the shell. Not API. */
 @Internal
 public final class ByteSizes {
 
