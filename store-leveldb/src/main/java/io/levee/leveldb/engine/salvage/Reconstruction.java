@@ -150,7 +150,7 @@ final class Reconstruction {
         hasLostPointers,
         new Progress(listener, MERGING, entries),
         (key, stored) -> {
-          if (!pointsIntoFreedSegment(stored)) {
+          if (!pointsIntoFreedSegment(stored, checkpoint)) {
             table.append(key, stored);
           }
         });
@@ -160,12 +160,14 @@ final class Reconstruction {
   /**
    * A segment is freed only after its last pointer was deleted, so that delete is what was lost.
    */
-  private boolean pointsIntoFreedSegment(byte[] stored) {
+  private boolean pointsIntoFreedSegment(byte[] stored, LogPosition checkpoint) {
     if (!knowsSegments || !StoredValues.isPointer(stored)) {
       return false;
     }
     long segment = StoredValues.pointer(stored).segment();
-    return !unfreedSegments.contains(segment) && checkpoints.liveBytes(segment).isEmpty();
+    return segment < checkpoint.segment()
+        && !unfreedSegments.contains(segment)
+        && checkpoints.liveBytes(segment).isEmpty();
   }
 
   private boolean matchesSegmentTable() throws IOException {
