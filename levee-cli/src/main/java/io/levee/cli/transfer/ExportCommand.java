@@ -1,0 +1,204 @@
+package io.levee.cli.transfer;
+
+import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.StorePlace;
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Printable;
+import io.levee.cli.console.ProgressBar;
+import io.levee.cli.transfer.dump.JsonExport;
+import io.levee.cli.transfer.format.Layout;
+import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.kahadb.KahaDbExport;
+import io.levee.cli.transfer.scan.ExportSource;
+import io.levee.cli.transfer.scan.InDoubt;
+import io.levee.store.ProgressListener;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code levee export}. */
+@Command(
+    name = "export",
+    description =
+        "Writes the contents of a stopped store as JSON Lines, or as a KahaDB directory. Does not change the store.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee export data/levee all.jsonl",
+      "  levee export data/levee orders.jsonl --destination queue://orders",
+      "  levee export data/levee --kahadb data/kahadb-new",
+      "",
+      "Exit status:",
+      "  0  the export is complete",
+      "  2  invalid command line",
+      "  3  the export failed, and left no file or directory"
+    })
+public final class ExportCommand implements Callable<Integer> {
+
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  @Parameters(
+      index = "0",
+      paramLabel = "DIR",
+      description = "Broker data directory or store directory.")
+  private Path directory;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "New file to write (default: -, standard output).")
+  private Path file;
+
+  @Option(
+      names = "--kahadb",
+      paramLabel = "DEST",
+      description = "Write a KahaDB store into this new directory instead.")
+  private Path kahaDb;
+
+  @Option(
+      names = "--destination",
+      paramLabel = "NAME",
+      description =
+          "Export only this: queue://, topic://, dlc://, log:// or collection:// and a name, or a bare name. Repeatable.")
+  private List<String> destinations = new ArrayList<>();
+
+  @Option(
+      names = "--in-doubt",
+      paramLabel = "OUTCOME",
+      description =
+          "For in-doubt XA branches: refuse (default), or export the state after their commit or rollback.")
+  private InDoubt inDoubt = InDoubt.REFUSE;
+
+  @Option(
+      names = "--prioritized-topic",
+      paramLabel = "NAME",
+      description =
+          "With --kahadb: a topic or wildcard whose policy has prioritizedMessages. Repeatable.")
+  private List<String> prioritizedTopics = new ArrayList<>();
+
+  @Mixin private Output output;
+
+  @Spec private CommandSpec spec;
+
+  @Override
+  public Integer call() throws Exception {
+    if (kahaDb != null && file != null) {
+      throw new ParameterException(spec.commandLine(), "Give either FILE or --kahadb, not both");
+    }
+    if (kahaDb == null && !prioritizedTopics.isEmpty()) {
+      throw new ParameterException(spec.commandLine(), "--prioritized-topic needs --kahadb");
+    }
+    Totals totals = new Totals();
+    StorePlace place = StorePlace.in(directory, output::warn);
+    boolean piped = kahaDb == null && (file == null || file.toString().equals("-"));
+    Path target;
+    try (ExportSource source = ExportSource.open(place, destinations, inDoubt, totals);
+        ProgressBar progress = output.progressBar()) {
+      target = export(source, place, piped, totals, progress);
+    }
+    if (piped) { // standard output carries the records
+      spec.commandLine().setOut(spec.commandLine().getErr());
+    }
+    TransferReport report = TransferReport.of(place.path(), target, totals);
+    report.warnings().forEach(output::warn);
+    output.print(report, out -> print(report, piped, out));
+    return Exit.DONE;
+  }
+
+  private Path export(
+      ExportSource source,
+      StorePlace place,
+      boolean piped,
+      Totals totals,
+      ProgressListener progress)
+      throws Exception {
+    if (piped) {
+      writeJson(source, place, new StandardOutput(), totals, progress);
+      return Path.of("-");
+    }
+    boolean json = kahaDb == null;
+    if (json
+        && Files.exists(file)
+        && !Files.isRegularFile(file)
+        && !Files.isDirectory(file)) { // a pipe or a device
+      try (OutputStream out = Files.newOutputStream(file)) {
+        writeJson(source, place, out, totals, progress);
+      }
+      return file;
+    }
+    StagedOutput staged = new StagedOutput(json ? file : kahaDb, !json, place.path());
+    try (Ownership owner = Ownership.ofCopy(place.path(), staged.target());
+        staged) {
+      owner.include(staged.partial());
+      staged.create(!json);
+      if (json) {
+        try (OutputStream out = Files.newOutputStream(staged.partial())) {
+          writeJson(source, place, out, totals, progress);
+        }
+      } else {
+        new KahaDbExport(source, prioritizedTopics, totals, progress).run(staged.partial());
+      }
+      progress.progress("Syncing", 0, 0);
+      staged.publish();
+    } catch (IOException e) {
+      throw new IOException(
+          "Cannot export to " + (json ? file : kahaDb) + ": " + e.getMessage(), e);
+    }
+    return staged.target();
+  }
+
+  private static void writeJson(
+      ExportSource source,
+      StorePlace place,
+      OutputStream out,
+      Totals totals,
+      ProgressListener progress)
+      throws IOException {
+    Layout layout =
+        place.path().toRealPath().endsWith("store") || place.path().endsWith("store")
+            ? Layout.BROKER
+            : Layout.EMBEDDED;
+    new JsonExport(
+            source, new RecordWriter(new BufferedOutputStream(out, BUFFER_BYTES)), totals, progress)
+        .run(layout);
+  }
+
+  private void print(TransferReport report, boolean piped, PrintWriter out) {
+    String target = Printable.of(report.target());
+    out.println("Exported " + report.summary() + (piped ? "." : " to " + target));
+    if (kahaDb != null) {
+      out.println("In activemq.xml, replace Levee's bean in <persistenceAdapter> with:");
+      out.println("  <kahaDB directory=\"" + attribute(target) + "\"/>");
+      out.println("KahaDB keeps scheduled jobs in a directory of their own. On <broker>, set:");
+      out.println(
+          "  "
+              + (report.jobs() > 0 ? "schedulerSupport=\"true\" " : "")
+              + "schedulerDirectory=\""
+              + attribute(Printable.of(Path.of(report.target(), KahaDbExport.SCHEDULER).toString()))
+              + "\"");
+      out.println(
+          "Do not start a broker on the Levee store again: it would deliver the same messages.");
+    }
+  }
+
+  private static String attribute(String text) {
+    return text.replace("&", "&amp;").replace("<", "&lt;").replace("\"", "&quot;");
+  }
+}

@@ -1,0 +1,137 @@
+package io.levee.cli.transfer;
+
+import io.levee.cli.admin.Ownership;
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
+import io.levee.cli.console.ProgressBar;
+import io.levee.cli.transfer.format.Layout;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.load.ImportInput;
+import io.levee.cli.transfer.load.JsonImport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code levee import}. */
+@Command(
+    name = "import",
+    description =
+        "Adds the records of a JSON Lines file to a new or stopped store: all of them, or none.",
+    mixinStandardHelpOptions = true,
+    customSynopsis = {
+      "levee import [--again] [--json] [--layout=LAYOUT] FILE DIR",
+      "       levee import [--json] --undo=DIR"
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  levee import all.jsonl data/levee",
+      "  levee import --undo data/levee",
+      "",
+      "Exit status:",
+      "  0  everything was imported, or undone",
+      "  2  invalid command line",
+      "  3  the import failed, and nothing was imported"
+    })
+public final class ImportCommand implements Callable<Integer> {
+
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "File to read, or - for standard input.")
+  private Path file;
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "DIR",
+      description = "Broker data directory or store directory. Created if it is missing.")
+  private Path directory;
+
+  @Option(names = "--again", description = "Import a file that this store has imported before.")
+  private boolean again;
+
+  @Option(
+      names = "--layout",
+      paramLabel = "LAYOUT",
+      description =
+          "For a new store: broker (in DIR/store) or embedded (in DIR). Default: that of the exported store, else broker.")
+  private Layout layout;
+
+  @Option(
+      names = "--undo",
+      paramLabel = "DIR",
+      description = "Only remove what an interrupted import wrote to this store.")
+  private Path undo;
+
+  @Mixin private Output output;
+
+  @Spec private CommandSpec spec;
+
+  /** The result of {@code --undo}. */
+  record Undone(String target, boolean undone) {}
+
+  @Override
+  public Integer call() throws IOException {
+    if (undo == null ? directory == null : file != null) {
+      throw new ParameterException(spec.commandLine(), "Give either FILE and DIR, or --undo DIR");
+    }
+    if (undo == null) {
+      load();
+    } else {
+      undo();
+    }
+    return Exit.DONE;
+  }
+
+  @SuppressWarnings("try") // the owner is applied when it is closed
+  private void load() throws IOException {
+    Totals totals = new Totals();
+    Path store;
+    try (Ownership owner = Ownership.of(directory, file);
+        ProgressBar progress = output.progressBar();
+        ImportInput input = ImportInput.open(file, progress)) {
+      store =
+          new JsonImport(directory, totals, progress)
+              .run(input, Optional.ofNullable(layout), again);
+    }
+    long duplicates = totals.of(Totals.Unit.DUPLICATES);
+    if (duplicates > 0) {
+      totals.warn("Skipped " + Plural.of(duplicates, "record") + " that the store already had.");
+    }
+    TransferReport report = TransferReport.of(file, store, totals);
+    report.warnings().forEach(output::warn);
+    output.print(
+        report,
+        out ->
+            out.println("Imported " + report.summary() + " into " + Printable.of(report.target())));
+  }
+
+  @SuppressWarnings("try") // the owner is applied when it is closed
+  private void undo() throws IOException {
+    Totals totals = new Totals();
+    boolean undone;
+    try (Ownership owner = Ownership.of(undo);
+        ProgressBar progress = output.progressBar()) {
+      undone = new JsonImport(undo, totals, progress).undo();
+    }
+    totals.warnings().forEach(output::warn);
+    output.print(
+        new Undone(undo.toString(), undone),
+        out ->
+            out.println(
+                (undone ? "Removed the interrupted import from " : "No import was interrupted in ")
+                    + Printable.of(undo.toString())));
+  }
+}

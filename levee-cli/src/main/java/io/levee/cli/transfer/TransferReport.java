@@ -1,0 +1,43 @@
+package io.levee.cli.transfer;
+
+import io.levee.cli.console.Plural;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.format.Totals.Unit;
+import java.util.List;
+
+/** The result of an export or import, and its JSON form. */
+record TransferReport(
+    String source,
+    String target,
+    long destinations,
+    long messages,
+    long subscriptions,
+    long jobs,
+    long items,
+    long duplicates,
+    List<String> warnings) {
+
+  static TransferReport of(Object source, Object target, Totals totals) {
+    return new TransferReport(
+        source.toString(),
+        target.toString(),
+        totals.of(Unit.DESTINATIONS),
+        totals.of(Unit.MESSAGES),
+        totals.of(Unit.SUBSCRIPTIONS),
+        totals.of(Unit.JOBS),
+        totals.of(Unit.ITEMS),
+        totals.of(Unit.DUPLICATES),
+        totals.warnings());
+  }
+
+  /** The counts in words. */
+  String summary() {
+    return "%s, %s, %s%s and %s"
+        .formatted(
+            Plural.of(messages, "message"),
+            Plural.of(destinations, "destination"),
+            Plural.of(subscriptions, "subscription"),
+            items == 0 ? "" : ", " + Plural.of(items, "collection item"),
+            Plural.of(jobs, "scheduled job"));
+  }
+}

@@ -1,0 +1,199 @@
+package io.levee.cli.transfer.dump;
+
+import io.levee.activemq.cursor.PriorityBand;
+import io.levee.cli.transfer.format.Address;
+import io.levee.cli.transfer.format.JmsCodec;
+import io.levee.cli.transfer.format.JmsFields;
+import io.levee.cli.transfer.format.JmsMessage;
+import io.levee.cli.transfer.format.JmsNames;
+import io.levee.cli.transfer.format.JsonObject;
+import io.levee.cli.transfer.format.OptionFields;
+import io.levee.cli.transfer.format.RawBody;
+import io.levee.cli.transfer.format.RecordType;
+import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.format.Totals.Unit;
+import io.levee.cli.transfer.scan.ExportSource;
+import io.levee.cli.transfer.scan.MessageScan;
+import io.levee.cli.transfer.scan.SubscriptionScan;
+import io.levee.store.DeadLetter;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.Message;
+import io.levee.store.MessageIdentity;
+import io.levee.store.MessageStore;
+import io.levee.store.Page;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Exports queues, JMS topics and dead-letter channels. */
+final class DestinationExport {
+
+  private static final int PAGE = 200;
+
+  private final ExportSource source;
+  private final MessageStore store;
+  private final JmsCodec codec;
+  private final RecordWriter out;
+  private final Totals totals;
+  private final Runnable step;
+
+  DestinationExport(ExportSource source, RecordWriter out, Totals totals, Runnable step) {
+    this.source = source;
+    this.store = source.store();
+    this.codec = source.newCodec();
+    this.out = out;
+    this.totals = totals;
+    this.step = step;
+  }
+
+  void run() throws IOException {
+    List<DestinationInfo> destinations = source.destinations();
+    for (DestinationInfo info : destinations) {
+      out.write(
+          record(RecordType.DESTINATION, info)
+              .put("options", JmsCodec.isBrokers(info) ? null : OptionFields.of(info.options())));
+      totals.add(Unit.DESTINATIONS);
+    }
+    // An import passes dead letters through their origins, where no identity may collide yet.
+    for (DestinationInfo info : destinations) {
+      if (isChannel(info)) {
+        deadLetters(info);
+      }
+    }
+    for (DestinationInfo info : destinations) {
+      if (!isChannel(info)) {
+        messages(info);
+      }
+      Optional<Message> retained = store.retained(info.destination());
+      if (retained.isPresent()) {
+        retained(info, retained.get());
+      }
+    }
+  }
+
+  private static boolean isChannel(DestinationInfo info) {
+    return info.destination().kind() == Destination.Kind.DEAD_LETTER_CHANNEL;
+  }
+
+  private static JsonObject record(RecordType type, DestinationInfo info) {
+    return JsonObject.of(type, Address.of(info.destination()));
+  }
+
+  private void messages(DestinationInfo info) throws IOException {
+    List<SubscriptionScan> subscriptions = SubscriptionScan.of(store, info);
+    for (int i = 0; i < subscriptions.size(); i++) {
+      subscription(info, subscriptions.get(i), i + 1);
+    }
+    boolean queue = info.destination().kind() == Destination.Kind.QUEUE;
+    boolean jms = JmsCodec.isBrokers(info) && (queue || !subscriptions.isEmpty());
+    long left = info.messageCount();
+    for (MessageScan scan = new MessageScan(store, info); scan.hasNext(); left--) {
+      StoredMessage message = scan.next();
+      long sequence = message.position().sequence();
+      boolean needed = subscriptions.isEmpty();
+      List<Integer> acknowledgedBy = new ArrayList<>();
+      for (int i = 0; i < subscriptions.size(); i++) {
+        if (subscriptions.get(i).isPending(sequence, left)) {
+          needed = true;
+        } else if (sequence >= subscriptions.get(i).firstPending()) {
+          acknowledgedBy.add(i + 1);
+        }
+      }
+      if (needed) { // otherwise it is consumed, and only waits to be erased
+        message(info, message, jms, acknowledgedBy);
+      }
+    }
+  }
+
+  private void subscription(DestinationInfo topic, SubscriptionScan scan, int number)
+      throws IOException {
+    JsonObject record = record(RecordType.SUBSCRIPTION, topic);
+    scan.toJms()
+        .filter(jms -> JmsCodec.isBrokers(topic))
+        .ifPresentOrElse(
+            jms -> {
+              String subscribed = JmsNames.of(jms.getSubscribedDestination());
+              record
+                  .put("clientId", jms.getClientId())
+                  .put("name", jms.getSubscriptionName())
+                  .put("selector", jms.getSelector())
+                  .flag("noLocal", jms.isNoLocal())
+                  .put(
+                      "subscribedDestination",
+                      topic.destination().toString().equals(subscribed) ? null : subscribed);
+            },
+            () -> record.put("name", scan.info().name()).put("data", scan.info().data()));
+    out.write(record.put("number", number).put("firstPending", scan.firstPending()));
+    totals.add(Unit.SUBSCRIPTIONS);
+  }
+
+  private void message(
+      DestinationInfo info, StoredMessage stored, boolean jms, List<Integer> acknowledgedBy)
+      throws IOException {
+    Optional<JmsMessage> message =
+        jms ? codec.decode(stored.header(), MessageScan.body(store, stored)) : Optional.empty();
+    JsonObject record =
+        record(message.isPresent() ? RecordType.MESSAGE : RecordType.ENTRY, info)
+            .put("sequence", stored.position().sequence())
+            .put("acknowledgedBy", acknowledgedBy.isEmpty() ? null : acknowledgedBy);
+    if (message.isPresent()) {
+      record.flag(
+          "prioritized",
+          info.options().lanes() > 1 && stored.position().lane() != PriorityBand.DEFAULT.lane());
+      write(JmsFields.write(record, message.get(), info.destination().toString()));
+    } else {
+      write(entry(record.put("storedAt", stored.storedAtMillis()), stored));
+    }
+  }
+
+  private void deadLetters(DestinationInfo channel) throws IOException {
+    long after = 0;
+    Page<DeadLetter> page;
+    do {
+      page = store.deadLetters().list(channel.destination().name(), after, PAGE);
+      for (DeadLetter letter : page.items()) {
+        JsonObject record =
+            record(RecordType.DEAD_LETTER, channel)
+                .put("origin", letter.origin().toString())
+                .put("reason", letter.reason())
+                .put("deadLetteredAt", letter.deadLetteredAtMillis());
+        write(entry(record, letter.message()));
+        after = letter.message().position().sequence();
+      }
+    } while (page.more());
+  }
+
+  private JsonObject entry(JsonObject record, StoredMessage stored) throws IOException {
+    return identity(record, stored.identity())
+        .number("lane", stored.position().lane())
+        .number("expiration", stored.expiresAtMillis())
+        .number("redeliveryCount", stored.redeliveries())
+        .put("header", stored.header().isEmpty() ? null : stored.header())
+        .body(MessageScan.body(store, stored));
+  }
+
+  private void retained(DestinationInfo info, Message message) throws IOException {
+    write(
+        identity(record(RecordType.RETAINED, info), message.identity())
+            .number("lane", message.lane())
+            .number("expiration", message.expiresAtMillis())
+            .put("header", message.header().isEmpty() ? null : message.header())
+            .body(RawBody.of(((Message.Inline) message.body()).bytes())));
+  }
+
+  private static JsonObject identity(JsonObject record, Optional<MessageIdentity> identity) {
+    identity.ifPresent(
+        id -> record.put("producer", id.producer()).put("producerSequence", id.sequence()));
+    return record;
+  }
+
+  private void write(JsonObject message) throws IOException {
+    out.write(message);
+    totals.add(Unit.MESSAGES);
+    step.run();
+  }
+}

@@ -1,0 +1,112 @@
+package io.levee.cli.transfer.dump;
+
+import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.cli.transfer.format.Address;
+import io.levee.cli.transfer.format.JmsFields;
+import io.levee.cli.transfer.format.JmsMessage;
+import io.levee.cli.transfer.format.JmsNames;
+import io.levee.cli.transfer.format.JsonObject;
+import io.levee.cli.transfer.format.Layout;
+import io.levee.cli.transfer.format.RawBody;
+import io.levee.cli.transfer.format.RecordType;
+import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.format.Totals.Unit;
+import io.levee.cli.transfer.scan.ExportSource;
+import io.levee.store.CollectionInfo;
+import io.levee.store.DestinationInfo;
+import io.levee.store.Item;
+import io.levee.store.ItemRequest;
+import io.levee.store.Page;
+import io.levee.store.ProgressListener;
+import io.levee.store.topic.TopicInfo;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Writes the records of an export, in an order that an import can apply as it reads. */
+public final class JsonExport {
+
+  private static final int PAGE = 1_000;
+
+  private final ExportSource source;
+  private final RecordWriter out;
+  private final Totals totals;
+  private final ProgressListener progress;
+
+  public JsonExport(
+      ExportSource source, RecordWriter out, Totals totals, ProgressListener progress) {
+    this.source = source;
+    this.out = out;
+    this.totals = totals;
+    this.progress = progress;
+  }
+
+  /** Writes everything from the header to the end record. */
+  public void run(Layout layout) throws IOException {
+    out.write(
+        JsonObject.of(RecordType.HEADER)
+            .put("format", RecordType.FORMAT)
+            .put("version", RecordType.VERSION)
+            .put("exportedAt", Instant.now().toString())
+            .put("layout", layout));
+    long expected =
+        source.destinations().stream().mapToLong(DestinationInfo::messageCount).sum()
+            + source.logTopics().stream().mapToLong(TopicInfo::count).sum()
+            + source.collections().stream().mapToLong(CollectionInfo::count).sum();
+    Runnable step =
+        () ->
+            progress.progress(
+                "Exporting", totals.of(Unit.MESSAGES) + totals.of(Unit.ITEMS), expected);
+    new DestinationExport(source, out, totals, step).run();
+    source.forEachJob(this::job);
+    new LogTopicExport(source, out, totals, step).run();
+    for (CollectionInfo collection : source.collections()) {
+      collection(collection.name(), step);
+    }
+    out.write(JsonObject.of(RecordType.END).put("records", out.records() - 1));
+    out.flush();
+  }
+
+  private void job(String scheduler, OfflineJobs.Job job, Optional<JmsMessage> message)
+      throws IOException {
+    String destination =
+        message.map(jms -> JmsNames.of(jms.headers().getDestination())).orElse(null);
+    JsonObject record =
+        JsonObject.of(RecordType.JOB)
+            .put("destination", destination)
+            .put("scheduler", scheduler)
+            .put("jobId", job.id())
+            .put("dueAt", job.dueAtMillis())
+            .put("cron", job.cron().isEmpty() ? null : job.cron())
+            .put("scheduledAt", job.startMillis())
+            .number("delay", job.delayMillis())
+            .number("period", job.periodMillis())
+            .number("repeat", job.repeat())
+            .number("fired", job.fired());
+    out.write(
+        message.isPresent()
+            ? JmsFields.write(record, message.get(), destination)
+            : record.flag("opaque", true).body(RawBody.of(job.payload())));
+    totals.add(Unit.JOBS);
+  }
+
+  private void collection(String name, Runnable step) throws IOException {
+    Address address = new Address(Address.Kind.COLLECTION, name);
+    out.write(JsonObject.of(RecordType.COLLECTION, address));
+    ItemRequest request = ItemRequest.first(PAGE);
+    Page<Item> page;
+    do {
+      page = source.store().collections().browse(name, request);
+      for (Item item : page.items()) {
+        out.write(
+            JsonObject.of(RecordType.ITEM, address)
+                .put("key", item.key())
+                .body(RawBody.of(item.value())));
+        request = request.after(item.key());
+        totals.add(Unit.ITEMS);
+        step.run();
+      }
+    } while (page.more());
+  }
+}

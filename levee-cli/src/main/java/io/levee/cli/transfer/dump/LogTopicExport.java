@@ -1,0 +1,173 @@
+package io.levee.cli.transfer.dump;
+
+import io.levee.cli.console.Plural;
+import io.levee.cli.transfer.format.Address;
+import io.levee.cli.transfer.format.JmsCodec;
+import io.levee.cli.transfer.format.JmsFields;
+import io.levee.cli.transfer.format.JmsMessage;
+import io.levee.cli.transfer.format.JsonObject;
+import io.levee.cli.transfer.format.OptionFields;
+import io.levee.cli.transfer.format.RawBody;
+import io.levee.cli.transfer.format.RecordType;
+import io.levee.cli.transfer.format.RecordWriter;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.format.Totals.Unit;
+import io.levee.cli.transfer.scan.ExportSource;
+import io.levee.store.Bytes;
+import io.levee.store.Page;
+import io.levee.store.topic.DelayedMessage;
+import io.levee.store.topic.GroupInfo;
+import io.levee.store.topic.Seek;
+import io.levee.store.topic.StoredTopicMessage;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicInfo;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
+import io.levee.store.topic.TopicPage;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Exports log topics with their delayed messages, named readers and consumer groups. */
+final class LogTopicExport {
+
+  private static final int PAGE = 1_000;
+
+  private final ExportSource source;
+  private final JmsCodec codec;
+  private final RecordWriter out;
+  private final Totals totals;
+  private final Runnable step;
+
+  LogTopicExport(ExportSource source, RecordWriter out, Totals totals, Runnable step) {
+    this.source = source;
+    this.codec = source.newCodec();
+    this.out = out;
+    this.totals = totals;
+    this.step = step;
+  }
+
+  void run() throws IOException {
+    List<TopicInfo> topics = source.logTopics();
+    for (TopicInfo info : topics) {
+      topic(info);
+    }
+    // Groups come last, because each needs its dead-letter topic, selected or not.
+    Set<String> declared =
+        topics.stream().map(TopicInfo::name).collect(Collectors.toCollection(HashSet::new));
+    for (TopicInfo info : topics) {
+      for (GroupInfo group : info.groups()) {
+        Optional<String> letters = group.options().deadLetterTopic();
+        if (letters.isPresent() && declared.add(letters.get())) {
+          TopicOptions options =
+              source
+                  .store()
+                  .topics()
+                  .find(letters.get())
+                  .map(TopicInfo::options)
+                  .orElse(TopicOptions.KEEP_ALL);
+          out.write(
+              record(RecordType.LOG_TOPIC, letters.get()).put("options", OptionFields.of(options)));
+        }
+        group(info, group);
+      }
+    }
+  }
+
+  private static JsonObject record(RecordType type, String topic) {
+    return JsonObject.of(type, new Address(Address.Kind.LOG, topic));
+  }
+
+  private void topic(TopicInfo info) throws IOException {
+    Topic topic = source.store().topics().get(info.name());
+    LogSurvey survey = new LogSurvey(topic);
+    out.write(
+        record(RecordType.LOG_TOPIC, info.name())
+            .put("options", OptionFields.of(info.options()))
+            .number("lapsed", survey.lapsed())
+            .number("compactedThrough", survey.lastGap()));
+    totals.add(Unit.DESTINATIONS);
+    TopicPage page = topic.read(Seek.beginning(), PAGE);
+    for (; !page.messages().isEmpty(); page = topic.read(page.next(), PAGE)) {
+      for (StoredTopicMessage stored : page.messages()) {
+        JsonObject record =
+            record(RecordType.LOG_MESSAGE, info.name())
+                .put("position", stored.position())
+                .put("appendedAt", stored.appendedAtMillis());
+        survey
+            .sequenceToKeep(stored)
+            .ifPresent(
+                sequence ->
+                    record
+                        .put("producer", sequence.producer())
+                        .put("producerSequence", sequence.sequence()));
+        message(record, info.name(), stored.message());
+      }
+    }
+    delayed(topic);
+    for (TopicInfo.ReaderInfo reader : info.readers()) {
+      out.write(
+          record(RecordType.READER, info.name())
+              .put("name", reader.name())
+              .put("position", reader.position()));
+      totals.add(Unit.SUBSCRIPTIONS);
+    }
+  }
+
+  private void delayed(Topic topic) throws IOException {
+    Page<DelayedMessage> page = topic.delayed(PAGE);
+    while (!page.items().isEmpty()) {
+      for (DelayedMessage delayed : page.items()) {
+        message(
+            record(RecordType.DELAYED_MESSAGE, topic.name())
+                .put("dueAt", delayed.append().dueAtMillis()),
+            topic.name(),
+            delayed.message());
+      }
+      page = topic.delayedAfter(page.items().get(page.items().size() - 1).append(), PAGE);
+    }
+  }
+
+  private void message(JsonObject record, String topic, TopicMessage message) throws IOException {
+    RawBody value = RawBody.of(message.value());
+    Map<String, Bytes> headers = new TreeMap<>(message.headers());
+    Bytes header = headers.get(JmsCodec.LOG_HEADER);
+    Optional<JmsMessage> jms = header == null ? Optional.empty() : codec.decode(header, value);
+    if (jms.isPresent()) {
+      headers.remove(JmsCodec.LOG_HEADER);
+    }
+    message.eventAtMillis().ifPresent(millis -> record.put("eventAt", millis));
+    record
+        .put("key", message.key().orElse(null))
+        .put("identity", message.identity().orElse(null))
+        .put("deduplicationKey", message.deduplicationKey().orElse(null))
+        .put("headers", headers.isEmpty() ? null : headers);
+    out.write(jms.isPresent() ? JmsFields.write(record, jms.get(), topic) : record.body(value));
+    totals.add(Unit.MESSAGES);
+    step.run();
+  }
+
+  private void group(TopicInfo topic, GroupInfo group) throws IOException {
+    out.write(
+        record(RecordType.GROUP, topic.name())
+            .put("name", group.name())
+            .put("position", group.committed())
+            .put("options", OptionFields.of(group.options())));
+    totals.add(Unit.SUBSCRIPTIONS);
+    if (group.inFlight() > 0) {
+      totals.warn(
+          "Group %s of log topic %s has %s in flight. After an import it receives positions %d to %d again."
+              .formatted(
+                  group.name(),
+                  topic.name(),
+                  Plural.of(group.inFlight(), "message"),
+                  group.committed() + 1,
+                  group.position()));
+    }
+  }
+}

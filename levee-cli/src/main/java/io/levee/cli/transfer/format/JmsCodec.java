@@ -1,0 +1,110 @@
+package io.levee.cli.transfer.format;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.codec.DetachedContent;
+import io.levee.activemq.codec.DetachedContent.Layout;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.DestinationOptions;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.openwire.OpenWireFormat;
+import org.apache.activemq.util.ByteSequence;
+
+/** Converts between the adapter's stored forms and {@link JmsMessage}. */
+public final class JmsCodec {
+
+  /** The header of a log message that holds the broker's message without its content. */
+  public static final String LOG_HEADER = "jms";
+
+  private final JmsMessages messages;
+  private final DetachedContent detached;
+  private final OpenWireFormat jobs = new OpenWireFormat(); // as in the broker's scheduler
+
+  public JmsCodec(StoreGate gate) {
+    messages = new JmsMessages(gate);
+    detached = new DetachedContent(messages);
+  }
+
+  /** The options that the broker gives a destination; empty for a dead-letter channel. */
+  public static Optional<DestinationOptions> brokerOptions(Destination destination) {
+    return switch (destination.kind()) {
+      case QUEUE -> Optional.of(QueueStoreAdapter.OPTIONS);
+      case TOPIC -> Optional.of(TopicStoreAdapter.OPTIONS);
+      case DEAD_LETTER_CHANNEL -> Optional.empty();
+    };
+  }
+
+  /** Whether a broker would use this destination. */
+  public static boolean isBrokers(DestinationInfo info) {
+    return brokerOptions(info.destination()).filter(info.options()::equals).isPresent();
+  }
+
+  /** The broker's name for a queue or a JMS topic. */
+  public static ActiveMQDestination toJms(Destination destination) {
+    return destination.kind() == Destination.Kind.QUEUE
+        ? new ActiveMQQueue(destination.name())
+        : new ActiveMQTopic(destination.name());
+  }
+
+  /** The message in a stored header and body; empty if a broker did not write them. */
+  public Optional<JmsMessage> decode(Bytes header, RawBody body) throws IOException {
+    Layout layout = DetachedContent.layout(header, body.size());
+    if (layout == Layout.FOREIGN) {
+      return Optional.empty();
+    }
+    byte[] whole = layout == Layout.ALL_IN_BODY ? body.readAll() : new byte[0];
+    try {
+      JmsMessage message =
+          layout == Layout.CONTENT_IN_BODY
+              ? new JmsMessage((ActiveMQMessage) detached.unmarshal(header), Optional.of(body))
+              : JmsMessage.split(
+                  (ActiveMQMessage) messages.unmarshal(header, new ByteArrayInputStream(whole)));
+      return Optional.of(message).filter(JmsCodec::isComplete);
+    } catch (IOException | RuntimeException e) {
+      return Optional.empty(); // an application's header that only starts like the adapter's
+    }
+  }
+
+  /** The stored header for {@code message}, whose content becomes the stored body. */
+  public Bytes header(JmsMessage message) throws IOException {
+    if (message.content().isEmpty()) {
+      return messages.header(message.headers());
+    }
+    long size = message.content().get().size();
+    if (size > Integer.MAX_VALUE) {
+      throw new IllegalArgumentException(
+          "The body has " + size + " bytes, but a JMS message holds less than 2 GiB.");
+    }
+    return detached.header(message.headers(), (int) size);
+  }
+
+  /** The message of a scheduled job; empty if a plug-in scheduled something else. */
+  public Optional<JmsMessage> decodeJob(Bytes payload) {
+    try {
+      ActiveMQMessage message =
+          (ActiveMQMessage) jobs.unmarshal(new ByteSequence(payload.toArray()));
+      return Optional.of(JmsMessage.split(message)).filter(JmsCodec::isComplete);
+    } catch (IOException | RuntimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  public Bytes jobPayload(JmsMessage message) throws IOException {
+    ByteSequence bytes = jobs.marshal(message.join());
+    return Bytes.copyOf(bytes.getData(), bytes.getOffset(), bytes.getLength());
+  }
+
+  private static boolean isComplete(JmsMessage message) {
+    return message.headers().getMessageId() != null && message.headers().getDestination() != null;
+  }
+}

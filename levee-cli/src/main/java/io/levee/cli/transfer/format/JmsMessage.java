@@ -1,0 +1,29 @@
+package io.levee.cli.transfer.format;
+
+import io.levee.store.Bytes;
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.util.ByteSequence;
+
+/** A broker's message. Its content is held apart, so that it can be streamed. */
+public record JmsMessage(ActiveMQMessage headers, Optional<RawBody> content) {
+
+  /** Takes the content out of {@code message}. */
+  public static JmsMessage split(ActiveMQMessage message) {
+    Optional<RawBody> content =
+        Optional.ofNullable(message.getContent())
+            .map(
+                bytes ->
+                    RawBody.of(
+                        Bytes.copyOf(bytes.getData(), bytes.getOffset(), bytes.getLength())));
+    message.setContent(null);
+    return new JmsMessage(message, content);
+  }
+
+  /** Reads the content into the message. */
+  public ActiveMQMessage join() throws IOException {
+    headers.setContent(content.isPresent() ? new ByteSequence(content.get().readAll()) : null);
+    return headers;
+  }
+}

@@ -1,0 +1,142 @@
+package io.levee.cli.transfer.format;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.io.SerializedString;
+import io.levee.store.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Writes one JSON object per line, in a form that survives tools such as jq unchanged. */
+public final class RecordWriter {
+
+  /** JSON tools hold numbers as doubles, which round larger integers. */
+  private static final long EXACT_INTEGERS = 1L << 53;
+
+  private static final JsonFactory JSON =
+      new JsonFactoryBuilder()
+          .characterEscapes(new ControlEscapes())
+          .rootValueSeparator((String) null)
+          .build();
+
+  private final JsonGenerator json;
+  private long records;
+
+  public RecordWriter(OutputStream out) throws IOException {
+    json = JSON.createGenerator(out);
+  }
+
+  /** One record as a line of its own; {@link RecordReader#parse} reads it. */
+  public static Bytes toBytes(JsonObject record) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    RecordWriter writer = new RecordWriter(bytes);
+    writer.write(record);
+    writer.flush();
+    return Bytes.wrap(bytes.toByteArray());
+  }
+
+  public void write(JsonObject record) throws IOException {
+    value(record);
+    json.writeRaw('\n');
+    records++;
+  }
+
+  /** The number of records written so far. */
+  public long records() {
+    return records;
+  }
+
+  public void flush() throws IOException {
+    json.flush();
+  }
+
+  private void value(Object value) throws IOException {
+    if (value == null) {
+      json.writeNull();
+    } else if (value instanceof String text) {
+      text(text);
+    } else if (value instanceof Boolean flag) {
+      json.writeBoolean(flag);
+    } else if (value instanceof Number number) {
+      number(number);
+    } else if (value instanceof Enum<?> constant) {
+      json.writeString(Text.of(constant));
+    } else if (value instanceof byte[] bytes) {
+      json.writeBinary(bytes);
+    } else if (value instanceof Bytes bytes) {
+      Optional<String> text = Text.readable(bytes);
+      value(text.isPresent() ? text.get() : Map.of(Text.BASE64, bytes.toArray()));
+    } else if (value instanceof RawBody body) {
+      try (InputStream in = body.open()) {
+        json.writeBinary(in, -1);
+      }
+    } else if (value instanceof List<?> list) {
+      json.writeStartArray();
+      for (Object element : list) {
+        value(element);
+      }
+      json.writeEndArray();
+    } else {
+      object(value instanceof JsonObject object ? object.fields() : (Map<?, ?>) value);
+    }
+  }
+
+  private void object(Map<?, ?> fields) throws IOException {
+    json.writeStartObject();
+    for (Map.Entry<?, ?> field : fields.entrySet()) {
+      json.writeFieldName((String) field.getKey());
+      value(field.getValue());
+    }
+    json.writeEndObject();
+  }
+
+  private void text(String text) throws IOException {
+    if (Text.isUnicode(text)) {
+      json.writeString(text);
+    } else {
+      object(Map.of(Text.UTF16, Text.toUtf16(text)));
+    }
+  }
+
+  private void number(Number number) throws IOException {
+    String text = number.toString();
+    boolean safe =
+        number instanceof Float || number instanceof Double
+            ? Double.isFinite(number.doubleValue()) && !text.equals("-0.0")
+            : number.longValue() > -EXACT_INTEGERS && number.longValue() < EXACT_INTEGERS;
+    if (safe) {
+      json.writeNumber(text);
+    } else {
+      json.writeString(text);
+    }
+  }
+
+  /** Also escapes DEL, the C1 controls and the characters that break or reorder a line. */
+  private static final class ControlEscapes extends CharacterEscapes {
+
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public int[] getEscapeCodesForAscii() {
+      int[] codes = standardAsciiEscapesForJSON();
+      codes[0x7F] = ESCAPE_STANDARD;
+      return codes;
+    }
+
+    @Override
+    public SerializableString getEscapeSequence(int unit) {
+      boolean control =
+          unit <= 0x9F || (unit >= 0x2028 && unit <= 0x202E) || (unit >= 0x2066 && unit <= 0x2069);
+      return control ? new SerializedString("\\u" + HexFormat.of().toHexDigits((char) unit)) : null;
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Reads and writes the JSON Lines format that docs/export.md specifies. */
+@Internal
+package io.levee.cli.transfer.format;
+
+import io.levee.store.Internal;

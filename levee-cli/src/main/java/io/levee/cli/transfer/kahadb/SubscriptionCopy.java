@@ -1,0 +1,103 @@
+package io.levee.cli.transfer.kahadb;
+
+import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.cli.console.Plural;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.scan.SubscriptionScan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.SubscriptionInfo;
+import org.apache.activemq.store.TopicMessageStore;
+
+/**
+ * Recreates a topic's durable subscriptions while its messages are copied. Each starts just before
+ * its first pending message, and acknowledges the later ones that it had acknowledged.
+ */
+final class SubscriptionCopy {
+
+  private final Map<SubscriptionScan, SubscriptionInfo> all = new LinkedHashMap<>();
+  private final Set<SubscriptionScan> started = new HashSet<>();
+  private final List<SubscriptionInfo> acknowledging = new ArrayList<>();
+  private final TopicMessageStore to;
+  private final Totals totals;
+  private long unsubscribed;
+
+  SubscriptionCopy(List<SubscriptionScan> subscriptions, TopicMessageStore to, Totals totals)
+      throws IOException {
+    this.to = to;
+    this.totals = totals;
+    Set<String> keys = new HashSet<>();
+    for (SubscriptionScan scan : subscriptions) {
+      Optional<SubscriptionInfo> info = scan.toJms();
+      if (info.isEmpty()) {
+        totals.warn(
+            "KahaDB cannot hold subscription %s of %s, which a broker did not create: left out %s."
+                .formatted(
+                    scan.info().name().toUtf8(),
+                    scan.info().topic(),
+                    Plural.of(scan.info().pendingCount(), "pending message")));
+      } else if (keys.add(JmsSubscriptions.readable(scan.info().name()))) {
+        all.put(scan, info.get());
+      } else {
+        throw new IOException(
+            "KahaDB cannot tell two subscriptions of %s apart, because both are named '%s'. Remove one of them."
+                .formatted(scan.info().topic(), JmsSubscriptions.readable(scan.info().name())));
+      }
+    }
+  }
+
+  /** Call it for every message of the topic. Returns whether a subscription waits for it. */
+  boolean before(long sequence, long messagesLeft) throws IOException {
+    acknowledging.clear();
+    boolean needed = false;
+    for (Map.Entry<SubscriptionScan, SubscriptionInfo> each : all.entrySet()) {
+      if (each.getKey().isPending(sequence, messagesLeft)) {
+        needed = true;
+        start(each.getKey());
+      } else if (started.contains(each.getKey())) {
+        acknowledging.add(each.getValue());
+      }
+    }
+    unsubscribed += all.isEmpty() ? 1 : 0;
+    return needed;
+  }
+
+  /** Call it when the message is in KahaDB. */
+  void after(MessageId id) throws IOException {
+    for (SubscriptionInfo subscription : acknowledging) {
+      // After an "unmatched" acknowledgement KahaDB would deliver the message again.
+      MessageAck ack = new MessageAck();
+      ack.setAckType(MessageAck.INDIVIDUAL_ACK_TYPE);
+      ack.setMessageID(id);
+      ack.setDestination(to.getDestination());
+      to.acknowledge(null, subscription.getClientId(), subscription.getSubscriptionName(), id, ack);
+    }
+  }
+
+  /** Creates the subscriptions that have no pending message. */
+  void finish() throws IOException {
+    for (SubscriptionScan scan : all.keySet()) {
+      start(scan);
+    }
+    if (unsubscribed > 0) {
+      totals.warn(
+          "KahaDB cannot hold messages of %s without a durable subscription: left out %s."
+              .formatted(to.getDestination(), Plural.of(unsubscribed, "message")));
+    }
+  }
+
+  private void start(SubscriptionScan scan) throws IOException {
+    if (started.add(scan)) {
+      to.addSubscription(all.get(scan), false);
+      totals.add(Totals.Unit.SUBSCRIPTIONS);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package io.levee.cli.transfer.load;
+
+import io.levee.cli.admin.StorePlace;
+import io.levee.cli.console.ErrorLine;
+import io.levee.cli.console.Printable;
+import io.levee.cli.transfer.format.Layout;
+import io.levee.cli.transfer.format.RecordReader;
+import io.levee.cli.transfer.format.ToolCollections;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.load.RecordSequence.Line;
+import io.levee.leveldb.engine.directory.ImportMarker;
+import io.levee.store.Bytes;
+import io.levee.store.MessageStore;
+import io.levee.store.ProgressListener;
+import io.levee.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Runs an import: it either applies every line or leaves the store as it was. */
+public final class JsonImport {
+
+  private final Path directory;
+  private final Totals totals;
+  private final ProgressListener progress;
+
+  public JsonImport(Path directory, Totals totals, ProgressListener progress) {
+    this.directory = directory;
+    this.totals = totals;
+    this.progress = progress;
+  }
+
+  /** Removes what an interrupted import left. Returns whether there was one. */
+  public boolean undo() throws IOException {
+    StorePlace place = StorePlace.in(directory, totals::warn);
+    if (!Files.exists(place.path().resolve(ImportMarker.FILE))) {
+      place.openReadOnly().close(); // reports a directory without a store
+      return false;
+    }
+    try (ImportTarget target = new ImportTarget(place, ImportDirectory.isVacant(place.path()))) {
+      return target.undoInterrupted(progress);
+    }
+  }
+
+  /**
+   * Imports {@code input} and returns the directory of the store.
+   *
+   * @param layout that of a new store; empty for what the header says
+   * @param again whether to accept an input that the store has imported before
+   */
+  public Path run(ImportInput input, Optional<Layout> layout, boolean again) throws IOException {
+    try (ImportDirectory root = new ImportDirectory(directory);
+        RecordSequence records = new RecordSequence(new RecordReader(input, directory), totals)) {
+      Line first = records.next().orElseThrow(() -> new IOException("The input has no records."));
+      Path path = root.storePath(layout.orElse(records.layout()));
+      try (ImportTarget target =
+          new ImportTarget(new StorePlace(path, totals::warn), ImportDirectory.isVacant(path))) {
+        if (target.undoInterrupted(progress)) {
+          totals.warn("Removed what an interrupted import had written.");
+        }
+        try {
+          load(target, first, records, input, again);
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
+          throw abandon(target, e);
+        }
+      }
+      return path;
+    }
+  }
+
+  private void load(
+      ImportTarget target, Line first, RecordSequence records, ImportInput input, boolean again)
+      throws IOException {
+    MessageStore store = target.store();
+    boolean check = !again && store.collections().find(ToolCollections.IMPORTS).isPresent();
+    Optional<Bytes> ahead = check ? input.digestAhead() : Optional.empty();
+    if (ahead.isPresent()) {
+      requireFirstTime(store, ahead.get());
+    }
+    target.begin();
+    RecordLoader loader = new RecordLoader(target, totals);
+    for (Optional<Line> line = Optional.of(first); line.isPresent(); line = records.next()) {
+      loader.load(line.get());
+    }
+    Bytes digest = input.digest();
+    if (check) {
+      requireFirstTime(store, digest);
+    }
+    loader.finish(digest);
+    target.complete();
+  }
+
+  private static void requireFirstTime(MessageStore store, Bytes digest) throws IOException {
+    Optional<Bytes> time = store.collections().get(ToolCollections.IMPORTS, digest);
+    if (time.isPresent()) {
+      throw new IOException(
+          "The store imported the same input at "
+              + time.get().toUtf8()
+              + ". To import it once more, add --again.");
+    }
+  }
+
+  private IOException abandon(ImportTarget target, Throwable failure) {
+    IOException result;
+    try {
+      target.abandon(progress);
+      result = new IOException(describe(failure) + " Nothing was imported.");
+    } catch (IOException | RuntimeException e) {
+      result =
+          new IOException(
+              "%s The partial import could not be removed (%s). The store stays closed until you run 'levee import --undo %s'."
+                  .formatted(describe(failure), ErrorLine.of(e), directory));
+      result.addSuppressed(e);
+    }
+    result.addSuppressed(failure);
+    return result;
+  }
+
+  private String describe(Throwable failure) {
+    if (failure instanceof OutOfMemoryError) {
+      return "Out of memory. Raise the heap limit, for example LEVEE_JAVA_OPTS=-Xmx1g.";
+    }
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof StoreException e
+          && (e.code() == StoreException.Code.DISK_RESERVE
+              || e.code() == StoreException.Code.DISK_FULL)) {
+        return "The disk of %s is full: an import leaves %d MiB free. Free some space."
+            .formatted(directory, ImportTarget.RESERVE_BYTES >> 20);
+      }
+    }
+    String line = Printable.of(ErrorLine.of(failure));
+    return line.endsWith(".") ? line : line + ".";
+  }
+}

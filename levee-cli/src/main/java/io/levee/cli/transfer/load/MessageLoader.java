@@ -1,0 +1,195 @@
+package io.levee.cli.transfer.load;
+
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.cursor.PriorityBand;
+import io.levee.cli.transfer.format.Address;
+import io.levee.cli.transfer.format.Address.Kind;
+import io.levee.cli.transfer.format.Fields;
+import io.levee.cli.transfer.format.JmsCodec;
+import io.levee.cli.transfer.format.JmsMessage;
+import io.levee.cli.transfer.format.RawBody;
+import io.levee.cli.transfer.format.Totals.Unit;
+import io.levee.store.Bytes;
+import io.levee.store.Content;
+import io.levee.store.ContentWriter;
+import io.levee.store.Destination;
+import io.levee.store.DestinationOptions;
+import io.levee.store.Message;
+import io.levee.store.MessageIdentity;
+import io.levee.store.MessageStore;
+import io.levee.store.Position;
+import io.levee.store.Receipt;
+import io.levee.store.StoreTransaction.OnDuplicate;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.activemq.command.ActiveMQMessage;
+
+/** Stores the messages of queues, JMS topics and dead-letter channels. */
+final class MessageLoader {
+
+  private static final int MAX_REDELIVERIES = 1_000_000;
+  private static final int OPERATION_BYTES = 128;
+
+  private final LoadContext context;
+  private final MessageStore store;
+  private final ImportBatch batch;
+  private final DestinationLoader destinations;
+  private final SubscriptionLoader subscriptions;
+
+  MessageLoader(
+      LoadContext context, DestinationLoader destinations, SubscriptionLoader subscriptions) {
+    this.context = context;
+    this.store = context.store();
+    this.batch = context.batch();
+    this.destinations = destinations;
+    this.subscriptions = subscriptions;
+  }
+
+  void message(Fields in) throws IOException {
+    Destination destination = in.address(Kind.QUEUE, Kind.TOPIC).toDestination();
+    destinations.openJms(destination);
+    JmsMessage jms = context.jms().read(in, JmsCodec.toJms(destination));
+    ActiveMQMessage headers = jms.headers();
+    PriorityBand band =
+        in.flag("prioritized") ? PriorityBand.of(headers.getPriority()) : PriorityBand.DEFAULT;
+    Optional<Consumer<Position>> then = subscriptions.before(destination, in, true);
+    if (then.isPresent()) {
+      batch.at(0);
+      Message message =
+          new Message(
+              context.codec().header(jms),
+              body(jms.content().orElse(RawBody.of(Bytes.EMPTY))),
+              Optional.of(JmsMessages.identity(headers.getMessageId())),
+              Math.max(0, headers.getExpiration()),
+              destination.kind() == Destination.Kind.QUEUE ? band.lane() : 0);
+      enqueue(destination, message, then.get());
+    }
+  }
+
+  void entry(Fields in) throws IOException {
+    Destination destination = in.address(Kind.QUEUE, Kind.TOPIC).toDestination();
+    destinations.open(destination, DestinationOptions.DEFAULT);
+    Optional<Consumer<Position>> then = subscriptions.before(destination, in, false);
+    batch.at(in.time("storedAt"));
+    int redeliveries = in.integer("redeliveryCount", 0, MAX_REDELIVERIES);
+    Message message = read(in, body(in.body()));
+    if (then.isPresent()) {
+      enqueue(
+          destination,
+          message,
+          then.get().andThen(position -> countRedeliveries(position, redeliveries)));
+    }
+  }
+
+  /** The store makes a dead letter only from a message, so each one passes through its origin. */
+  void deadLetter(Fields in) throws IOException {
+    Destination channel = in.address(Kind.CHANNEL).toDestination();
+    Destination origin =
+        Address.parse(in.required("origin").text(), Kind.QUEUE, Kind.TOPIC).toDestination();
+    String reason = Objects.requireNonNullElse(in.text("reason"), "");
+    int redeliveries = in.integer("redeliveryCount", 0, MAX_REDELIVERIES);
+    destinations.open(channel, DestinationOptions.DEFAULT);
+    destinations.openOrigin(origin);
+    batch.commit();
+    batch.at(in.time("deadLetteredAt"));
+    Message letter = read(in, body(in.body()));
+    if (isStored(channel, letter)) {
+      context.totals().add(Unit.DUPLICATES);
+      return;
+    }
+    Optional<MessageIdentity> identity =
+        isStored(origin, letter) ? Optional.empty() : letter.identity();
+    enqueue(
+        origin,
+        new Message(letter.header(), letter.body(), identity, 0, 0),
+        position -> {
+          countRedeliveries(position, redeliveries);
+          batch.add(
+              OPERATION_BYTES,
+              transaction -> transaction.deadLetter(position, channel.name(), reason));
+        });
+    batch.commit();
+  }
+
+  private boolean isStored(Destination destination, Message message) {
+    return message.identity().flatMap(identity -> store.locate(destination, identity)).isPresent();
+  }
+
+  void retained(Fields in) throws IOException {
+    Destination destination = in.address(Kind.QUEUE, Kind.TOPIC, Kind.CHANNEL).toDestination();
+    destinations.open(destination, DestinationOptions.DEFAULT);
+    Message message = read(in, new Message.Inline(LoadContext.value(in.body())));
+    batch.commit();
+    Optional<Message> existing = store.retained(destination);
+    if (existing.isEmpty()) {
+      context.undo().beforeRetaining(destination);
+      batch.add(message.body().size(), transaction -> transaction.retain(destination, message));
+    } else if (!existing.get().equals(message)) {
+      throw new IllegalArgumentException(
+          destination + " has another retained message, and an import replaces nothing.");
+    }
+    context.totals().add(existing.isEmpty() ? Unit.MESSAGES : Unit.DUPLICATES);
+  }
+
+  private static Message read(Fields in, Message.Body body) {
+    Optional<MessageIdentity> identity =
+        in.optional("producer")
+            .map(
+                producer ->
+                    new MessageIdentity(producer.bytes(), in.required("producerSequence").count()));
+    return new Message(
+        in.bytes("header"),
+        body,
+        identity,
+        in.time("expiration"),
+        in.integer("lane", 0, DestinationOptions.MAX_LANES - 1));
+  }
+
+  private Message.Body body(RawBody body) throws IOException {
+    if (body.size() <= RawBody.INLINE_BYTES) {
+      return new Message.Inline(Bytes.wrap(body.readAll()));
+    }
+    batch.commit(); // a streamed body cannot be retried with a refused batch
+    try (InputStream in = body.open();
+        ContentWriter writer = store.newContent()) {
+      byte[] buffer = new byte[256 << 10];
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        writer.write(buffer, 0, count);
+      }
+      return writer.finish();
+    }
+  }
+
+  private void enqueue(Destination destination, Message message, Consumer<Position> then)
+      throws IOException {
+    batch.add(
+        message.header().size() + message.body().size(),
+        transaction -> transaction.enqueue(destination, message, OnDuplicate.KEEP_STORED),
+        outcome -> {
+          boolean stored = outcome.status() == Receipt.Status.APPLIED;
+          context.totals().add(stored ? Unit.MESSAGES : Unit.DUPLICATES);
+          if (stored) {
+            then.accept(outcome.position().orElseThrow());
+          }
+        });
+    if (message.body() instanceof Content) {
+      batch.commit();
+    }
+  }
+
+  private void countRedeliveries(Position position, int count) {
+    for (int left = count; left > 0; left -= 1_000) {
+      int times = Math.min(left, 1_000);
+      batch.add(
+          (long) OPERATION_BYTES * times,
+          transaction -> {
+            for (int i = 0; i < times; i++) {
+              transaction.recordRedelivery(position);
+            }
+          });
+    }
+  }
+}

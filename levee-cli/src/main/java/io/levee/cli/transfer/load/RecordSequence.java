@@ -1,0 +1,109 @@
+package io.levee.cli.transfer.load;
+
+import io.levee.cli.console.Plural;
+import io.levee.cli.transfer.format.Fields;
+import io.levee.cli.transfer.format.Layout;
+import io.levee.cli.transfer.format.RecordReader;
+import io.levee.cli.transfer.format.RecordType;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.cli.transfer.format.Value;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.util.Optional;
+
+/** Reads the records of an import and checks that every header has its end record. */
+final class RecordSequence implements Closeable {
+
+  /** A record with its type, which was taken from its fields. */
+  record Line(long number, RecordType type, Fields fields) {}
+
+  private final RecordReader reader;
+  private final Totals totals;
+  private Layout layout = Layout.BROKER;
+  private long headerLine;
+  private long records;
+
+  RecordSequence(RecordReader reader, Totals totals) {
+    this.reader = reader;
+    this.totals = totals;
+  }
+
+  /** The layout that the last header named. */
+  Layout layout() {
+    return layout;
+  }
+
+  Optional<Line> next() throws IOException {
+    try {
+      Optional<Fields> fields = reader.next();
+      if (fields.isEmpty()) {
+        requireEnded();
+        return Optional.empty();
+      }
+      RecordType type =
+          fields
+              .get()
+              .optional("type")
+              .map(value -> value.constant(RecordType.class))
+              .orElse(RecordType.MESSAGE);
+      switch (type) {
+        case HEADER -> header(fields.get());
+        case END -> end(fields.get());
+        default -> records++;
+      }
+      return Optional.of(new Line(reader.line(), type, fields.get()));
+    } catch (IllegalArgumentException e) {
+      throw new InvalidLine(reader.line(), e);
+    } catch (CharacterCodingException e) {
+      throw new IOException(
+          "The input starts as UTF-16 but is not valid UTF-16. Save it as UTF-8.", e);
+    }
+  }
+
+  private void header(Fields fields) {
+    requireEnded();
+    if (!RecordType.FORMAT.equals(fields.text("format"))) {
+      throw new IllegalArgumentException(
+          "The header's \"format\" must be \"" + RecordType.FORMAT + "\".");
+    }
+    long version = fields.required("version").count();
+    if (version != RecordType.VERSION) {
+      throw new IllegalArgumentException(
+          "The export has format version %d, but this release reads version %d. Use the release that wrote it."
+              .formatted(version, RecordType.VERSION));
+    }
+    fields.time("exportedAt");
+    layout =
+        fields.optional("layout").map(value -> value.constant(Layout.class)).orElse(Layout.BROKER);
+    fields.requireAllRead();
+    headerLine = reader.line();
+    records = 0;
+  }
+
+  private void end(Fields fields) {
+    long exported = fields.optional("records").map(Value::count).orElse(records);
+    fields.requireAllRead();
+    if (exported != records) {
+      totals.warn(
+          "The input was filtered or edited: it has %s, and the export had %d."
+              .formatted(Plural.of(records, "record"), exported));
+    }
+    headerLine = 0;
+    records = 0;
+  }
+
+  private void requireEnded() {
+    if (headerLine > 0) {
+      throw new IllegalArgumentException(
+          ("The export that starts on line %d is truncated: it has no end record. Export again,"
+                  + " or delete line %d to import only this part.")
+              .formatted(headerLine, headerLine));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    reader.close();
+  }
+}

@@ -1,0 +1,70 @@
+package io.levee.cli.transfer.scan;
+
+import io.levee.cli.console.Plural;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.BranchId;
+import io.levee.store.BranchInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.Page;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Completes the XA branches of a store in memory, as the operator chose. */
+final class BranchOutcomes {
+
+  private static final int PAGE = 1_000;
+
+  private BranchOutcomes() {}
+
+  static void assume(OverlayEngine overlay, InDoubt outcome, Totals totals) throws IOException {
+    StoreOptions options =
+        StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
+    try (MessageStore store = LevelDbMessageStore.open(overlay, options)) {
+      List<BranchInfo> all = branches(store);
+      List<BranchId> prepared =
+          all.stream()
+              .filter(branch -> branch.state() == BranchInfo.State.PREPARED)
+              .map(BranchInfo::id)
+              .toList();
+      if (prepared.size() < all.size()) {
+        totals.warn(
+            "The heuristic outcomes of %s are applied, but their records are not exported."
+                .formatted(Plural.of(all.size() - prepared.size(), "XA branch", "XA branches")));
+      }
+      if (prepared.isEmpty()) {
+        return;
+      }
+      String count = Plural.of(prepared.size(), "in-doubt XA branch", "in-doubt XA branches");
+      if (outcome == InDoubt.REFUSE) {
+        throw new IOException(
+            "The store has "
+                + count
+                + " (see 'levee xa list'). Let the transaction manager complete them,"
+                + " or choose their outcome for this export with --in-doubt commit or --in-doubt rollback.");
+      }
+      for (BranchId branch : prepared) {
+        if (outcome == InDoubt.COMMIT) {
+          store.dtx().commit(branch);
+        } else {
+          store.dtx().rollback(branch);
+        }
+      }
+      totals.warn(
+          "Exported %s as %s. The store itself is unchanged."
+              .formatted(count, outcome == InDoubt.COMMIT ? "committed" : "rolled back"));
+    }
+  }
+
+  private static List<BranchInfo> branches(MessageStore store) {
+    List<BranchInfo> all = new ArrayList<>();
+    Page<BranchInfo> page;
+    do {
+      page = store.dtx().list(all.isEmpty() ? 0 : all.get(all.size() - 1).number(), PAGE);
+      all.addAll(page.items());
+    } while (page.more());
+    return all;
+  }
+}

@@ -1,0 +1,202 @@
+package io.levee.cli.transfer.scan;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.cli.admin.StorePlace;
+import io.levee.cli.transfer.format.Address;
+import io.levee.cli.transfer.format.Address.Kind;
+import io.levee.cli.transfer.format.JmsCodec;
+import io.levee.cli.transfer.format.JmsMessage;
+import io.levee.cli.transfer.format.JmsNames;
+import io.levee.cli.transfer.format.ToolCollections;
+import io.levee.cli.transfer.format.Totals;
+import io.levee.engine.Engine;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.CollectionInfo;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.topic.TopicInfo;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.activemq.command.ActiveMQDestination;
+
+/** A stopped store, open read-only, and the part of it that is exported. */
+public final class ExportSource implements AutoCloseable {
+
+  private final Engine engine;
+  private final MessageStore store;
+  private final StoreGate gate;
+  private final List<String> names;
+  private final Totals totals;
+
+  private ExportSource(Engine engine, MessageStore store, List<String> names, Totals totals) {
+    this.engine = engine;
+    this.store = store;
+    this.gate = new StoreGate(store, failure -> {}); // the gate also throws each failure
+    this.names = names;
+    this.totals = totals;
+  }
+
+  /**
+   * Opens the store.
+   *
+   * @param names the addresses or bare names to export; empty for everything
+   */
+  public static ExportSource open(
+      StorePlace place, List<String> names, InDoubt inDoubt, Totals totals) throws IOException {
+    Engine engine = place.openEngineReadOnly();
+    ExportSource source =
+        new ExportSource(
+            engine, openOver(new OverlayEngine(engine), engine, inDoubt, totals), names, totals);
+    try {
+      if (StoreCopy.isIncomplete(source.store)) {
+        throw new IOException(
+            place.path()
+                + " holds an incomplete migration from KahaDB. The KahaDB directory still has every message.");
+      }
+      source.requireNamesExist();
+      return source;
+    } catch (IOException | RuntimeException e) {
+      source.close();
+      throw e;
+    }
+  }
+
+  private static MessageStore openOver(
+      OverlayEngine overlay, Engine engine, InDoubt inDoubt, Totals totals) throws IOException {
+    // With a running clock, retention could remove messages between two pages.
+    StoreOptions options = StoreOptions.DEFAULT.withClock(InstantSource.fixed(Instant.now()));
+    try {
+      MessageStore store = LevelDbMessageStore.openReadOnly(overlay, options);
+      if (store.dtx().list(0, 1).items().isEmpty()) {
+        return store;
+      }
+      store.close();
+      BranchOutcomes.assume(overlay, inDoubt, totals);
+      return LevelDbMessageStore.openReadOnly(overlay, options);
+    } catch (IOException | RuntimeException e) {
+      engine.close();
+      throw e;
+    }
+  }
+
+  private void requireNamesExist() throws IOException {
+    Set<Address> known = new HashSet<>();
+    store.destinations().forEach(info -> known.add(Address.of(info.destination())));
+    store.topics().list().forEach(info -> known.add(new Address(Kind.LOG, info.name())));
+    collections().forEach(info -> known.add(new Address(Kind.COLLECTION, info.name())));
+    List<String> missing = new ArrayList<>(names);
+    missing.removeIf(name -> known.stream().anyMatch(address -> matches(name, address)));
+    if (!missing.isEmpty()) { // a job's destination need not exist yet
+      forEachJob(
+          (scheduler, job, message) ->
+              message.ifPresent(jms -> missing.removeIf(name -> matches(name, jms))),
+          false);
+    }
+    if (!missing.isEmpty()) {
+      throw new IOException(
+          "The store has no destination "
+              + missing.get(0)
+              + ". 'levee stats' lists its destinations.");
+    }
+  }
+
+  /** A bare name matches every kind, and {@code topic://a} also matches the broker's log of it. */
+  private static boolean matches(String name, Address address) {
+    return name.equals(address.toString())
+        || name.equals(address.name())
+        || (address.kind() == Kind.LOG && address.name().equals("topic://" + name));
+  }
+
+  private static boolean matches(String name, JmsMessage message) {
+    ActiveMQDestination to = message.headers().getDestination();
+    return Stream.of(
+            to.isComposite() ? to.getCompositeDestinations() : new ActiveMQDestination[] {to})
+        .anyMatch(each -> name.equals(JmsNames.of(each)) || name.equals(each.getPhysicalName()));
+  }
+
+  private boolean includes(Address address) {
+    return names.isEmpty() || names.stream().anyMatch(name -> matches(name, address));
+  }
+
+  public MessageStore store() {
+    return store;
+  }
+
+  public JmsCodec newCodec() {
+    return new JmsCodec(gate);
+  }
+
+  public List<DestinationInfo> destinations() {
+    return store.destinations().stream()
+        .filter(info -> includes(Address.of(info.destination())))
+        .toList();
+  }
+
+  public List<TopicInfo> logTopics() {
+    return store.topics().list().stream()
+        .filter(info -> includes(new Address(Kind.LOG, info.name())))
+        .toList();
+  }
+
+  public List<CollectionInfo> collections() {
+    return store.collections().list().stream()
+        .filter(info -> !ToolCollections.contains(info.name()))
+        .filter(info -> includes(new Address(Kind.COLLECTION, info.name())))
+        .toList();
+  }
+
+  /** Receives a scheduled job, and its message unless the payload is something else. */
+  public interface JobVisitor {
+    void visit(String scheduler, OfflineJobs.Job job, Optional<JmsMessage> message)
+        throws IOException;
+  }
+
+  /** Visits the jobs that send to an exported destination. */
+  public void forEachJob(JobVisitor visitor) throws IOException {
+    forEachJob(visitor, true);
+  }
+
+  private void forEachJob(JobVisitor visitor, boolean warn) throws IOException {
+    JmsCodec codec = newCodec();
+    for (CollectionInfo collection : store.collections().list()) {
+      Optional<String> scheduler = OfflineJobs.schedulerOf(collection.name());
+      if (scheduler.isEmpty()) {
+        continue;
+      }
+      new OfflineJobs(gate, scheduler.get())
+          .forEach(
+              (job, sent) -> {
+                Optional<JmsMessage> message = codec.decodeJob(job.payload());
+                if (names.isEmpty()
+                    || message
+                        .filter(jms -> names.stream().anyMatch(name -> matches(name, jms)))
+                        .isPresent()) {
+                  if (sent && warn) {
+                    totals.warn(
+                        "The broker stopped while job "
+                            + job.id()
+                            + " was firing, so its message may be delivered twice.");
+                  }
+                  visitor.visit(scheduler.get(), job, message);
+                }
+              });
+    }
+  }
+
+  @Override
+  public void close() {
+    try (engine) {
+      store.close();
+    }
+  }
+}

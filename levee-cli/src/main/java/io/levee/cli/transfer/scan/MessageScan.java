@@ -1,0 +1,77 @@
+package io.levee.cli.transfer.scan;
+
+import io.levee.activemq.cursor.LaneScan;
+import io.levee.cli.transfer.format.RawBody;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads the messages of a destination in the order of their commits, across its lanes. */
+public final class MessageScan {
+
+  private final List<LaneScan> lanes = new ArrayList<>();
+  private final DestinationInfo destination;
+  private long read;
+
+  public MessageScan(MessageStore store, DestinationInfo destination) throws IOException {
+    this.destination = destination;
+    for (int lane = 0; lane < destination.options().lanes(); lane++) {
+      LaneScan scan =
+          new LaneScan(request -> store.browse(destination.destination(), request), lane, 0);
+      if (scan.advance(Integer.MAX_VALUE)) {
+        lanes.add(scan);
+      }
+    }
+  }
+
+  public boolean hasNext() throws IOException {
+    if (lanes.isEmpty() && read != destination.messageCount()) {
+      throw new IOException(
+          "%s should hold %d messages, but %d were found. Run 'levee check', and 'levee repair' if it reports damage."
+              .formatted(destination.destination(), destination.messageCount(), read));
+    }
+    return !lanes.isEmpty();
+  }
+
+  public StoredMessage next() throws IOException {
+    LaneScan oldest = lanes.get(0);
+    for (LaneScan lane : lanes) {
+      if (lane.current().position().sequence() < oldest.current().position().sequence()) {
+        oldest = lane;
+      }
+    }
+    StoredMessage message = oldest.current();
+    if (!oldest.advance(Integer.MAX_VALUE)) {
+      lanes.remove(oldest);
+    }
+    read++;
+    return message;
+  }
+
+  /** The body of {@code message}. A large one is read only when it is opened. */
+  public static RawBody body(MessageStore store, StoredMessage message) {
+    if (message.body().isPresent()) {
+      return RawBody.of(message.body().get());
+    }
+    return new RawBody() {
+      @Override
+      public long size() {
+        return message.bodySize();
+      }
+
+      @Override
+      public InputStream open() throws IOException {
+        return store
+            .openBody(message.position())
+            .orElseThrow(
+                () ->
+                    new IOException(
+                        "The body of the message at " + message.position() + " is missing."));
+      }
+    };
+  }
+}
