@@ -1,7 +1,9 @@
 package io.levee.cli.transfer.format;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /** Counts what an export or import transferred, and collects its warnings. */
 public final class Totals {
@@ -16,15 +18,15 @@ public final class Totals {
     DUPLICATES
   }
 
-  private final long[] counts = new long[Unit.values().length];
+  private final Map<Unit, Long> counts = new EnumMap<>(Unit.class);
   private final List<String> warnings = new ArrayList<>();
 
   public void add(Unit unit) {
-    counts[unit.ordinal()]++;
+    counts.merge(unit, 1L, Long::sum);
   }
 
   public long of(Unit unit) {
-    return counts[unit.ordinal()];
+    return counts.getOrDefault(unit, 0L);
   }
 
   public void warn(String warning) {

@@ -89,6 +89,8 @@ public final class KahaDbExport {
             progress.progress("Scheduled jobs", totals.of(Unit.JOBS), 0);
           });
       kahaDb.awaitWrites();
+    } catch (IOException e) {
+      throw KahaDbWriter.explain(e, directory);
     }
     source
         .logTopics()

@@ -2,6 +2,7 @@ package io.levee.cli.transfer.kahadb;
 
 import io.levee.activemq.scheduler.OfflineJobs;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.protobuf.Buffer;
@@ -19,6 +20,8 @@ final class KahaDbWriter implements AutoCloseable {
 
   /** Pages of 4 KiB; the defaults need more than a heap of 256 MiB. */
   private static final int INDEX_PAGES = 2_000;
+
+  private static final long FULL_BYTES = 1 << 20;
 
   private final KahaDBPersistenceAdapter adapter = new KahaDBPersistenceAdapter();
   private final JobSchedulerStoreImpl jobs = new JobSchedulerStoreImpl();
@@ -52,6 +55,17 @@ final class KahaDbWriter implements AutoCloseable {
     jobs.setEnableIndexRecoveryFile(false);
     jobs.setIndexCacheSize(INDEX_PAGES);
     adapter.start();
+  }
+
+  /** After a failed write, KahaDB only reports that its writer thread has stopped. */
+  static IOException explain(IOException failure, Path directory) throws IOException {
+    if (Files.getFileStore(directory).getUsableSpace() < FULL_BYTES) {
+      return new IOException("The disk is full. Free some space.", failure);
+    }
+    return String.valueOf(failure.getMessage()).contains("Writer Thread Shutdown")
+        ? new IOException(
+            "KahaDB cannot write its journal. Run with --verbose to see why.", failure)
+        : failure;
   }
 
   PersistenceAdapter adapter() {
