@@ -20,6 +20,8 @@ import io.levee.cli.edit.MoveCommand;
 import io.levee.cli.edit.PurgeCommand;
 import io.levee.cli.option.DecodedArguments;
 import io.levee.cli.repair.RepairCommand;
+import io.levee.cli.transfer.ExportCommand;
+import io.levee.cli.transfer.ImportCommand;
 import io.levee.cli.xa.XaCommand;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -54,6 +56,8 @@ import picocli.CommandLine.Spec;
       BackupCommand.class,
       RestoreCommand.class,
       RepairCommand.class,
+      ExportCommand.class,
+      ImportCommand.class,
       ConvertCommand.class,
       DeleteCommand.class,
       MoveCommand.class,
@@ -83,6 +87,7 @@ public final class Main implements Callable<Integer> {
   private static final List<String> SILENCED =
       List.of(
           "org.apache.activemq.broker.BrokerService",
+          "org.apache.activemq.store.kahadb",
           "org.apache.activemq.transport.failover.FailoverTransport");
 
   @Option(

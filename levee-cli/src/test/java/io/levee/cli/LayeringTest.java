@@ -23,6 +23,18 @@ final class LayeringTest {
   }
 
   @Test
+  void exportAndImportShareOnlyTheFormat() {
+    slices().matching("io.levee.cli.transfer.(*)").should().beFreeOfCycles().check(CLI);
+    noClasses()
+        .that()
+        .resideInAnyPackage("..transfer.load", "..transfer.format")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("..transfer", "..transfer.(scan|dump|kahadb)")
+        .check(CLI);
+  }
+
+  @Test
   void noSubpackageDependsOnTheRoot() {
     noClasses()
         .that()

@@ -1,0 +1,135 @@
+package io.levee.cli.transfer;
+
+import static io.levee.cli.transfer.Transfers.succeed;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.cli.transfer.format.RecordType;
+import jakarta.jms.MapMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the examples of docs/export.md. */
+final class ExportDocumentTest {
+
+  private static final Path PAGE =
+      Path.of(System.getProperty("basedir", "."), "..", "docs", "export.md");
+
+  @TempDir Path root;
+
+  static boolean hasJq() {
+    return Stream.of(System.getenv("PATH").split(java.io.File.pathSeparator))
+        .anyMatch(path -> Files.isExecutable(Path.of(path, "jq")));
+  }
+
+  static void shell(String command, Path directory) throws Exception {
+    Process process =
+        new ProcessBuilder("sh", "-c", command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+  }
+
+  private static List<String> blocks(String language) throws IOException {
+    return Pattern.compile("```" + language + "\\R(.*?)```", Pattern.DOTALL)
+        .matcher(Files.readString(PAGE))
+        .results()
+        .map(block -> block.group(1))
+        .toList();
+  }
+
+  /** Imports the page's records, then runs its blocks of commands that {@code chosen} accepts. */
+  private void run(Predicate<String> chosen) throws Exception {
+    succeed(
+        "import",
+        Files.writeString(root.resolve("hand.jsonl"), blocks("json").get(0)),
+        root.resolve("data/levee"));
+    for (String line :
+        blocks("sh").stream()
+            .filter(chosen)
+            .flatMap(block -> block.strip().lines())
+            .map(String::strip)
+            .toList()) {
+      if (line.startsWith("levee ")) {
+        succeed(
+            Stream.of(line.split(" "))
+                .skip(1)
+                .map(
+                    word ->
+                        word.startsWith("data/") || word.endsWith(".jsonl")
+                            ? root.resolve(word)
+                            : word)
+                .toArray());
+      } else {
+        shell(line, root);
+      }
+    }
+  }
+
+  @Test
+  void aBrokerConfiguredAsShownServesTheHandWrittenRecords() throws Exception {
+    run(block -> !block.contains("jq "));
+
+    try (TestBroker broker =
+        TestBroker.onKahaDb(configured("kahaDB directory"), configured("schedulerDirectory"))) {
+      List<jakarta.jms.Message> orders = broker.queue("orders");
+      assertThat(orders).hasSize(2);
+      assertThat(orders.get(0).getBody(String.class)).isEqualTo("first order");
+      assertThat(orders.get(0).getObjectProperty("total")).isEqualTo(1200L);
+      assertThat(orders.get(0).getJMSPriority()).isEqualTo(4);
+      assertThat(((MapMessage) orders.get(1)).getObject("count")).isEqualTo(3);
+      assertThat(
+              broker
+                  .service
+                  .getPersistenceAdapter()
+                  .createTopicMessageStore(new ActiveMQTopic("events"))
+                  .getMessageCount("billing", "all"))
+          .isEqualTo(1);
+      assertThat(broker.service.getJobSchedulerStore().getJobScheduler("JMS").getNextScheduleTime())
+          .isEqualTo(Instant.parse("2040-01-31T12:00:00Z").toEpochMilli());
+    }
+  }
+
+  private Path configured(String attribute) throws IOException {
+    Matcher value =
+        Pattern.compile(attribute + "=\"\\$\\{activemq.data}/([^\"]+)")
+            .matcher(blocks("xml").get(0));
+    assertThat(value.find()).isTrue();
+    return root.resolve("data").resolve(value.group(1));
+  }
+
+  @Test
+  void theFiltersSelectWhatTheySay() throws Exception {
+    org.junit.jupiter.api.Assumptions.assumeTrue(hasJq(), "jq is not installed");
+    run(block -> !block.contains("--kahadb"));
+
+    assertThat(Transfers.records(root.resolve("data/eu")))
+        .filteredOn(line -> line.contains("\"message\""))
+        .singleElement()
+        .asString()
+        .contains("first order");
+    assertThat(Transfers.records(root.resolve("data/copy"), "--destination", "replay")).hasSize(3);
+  }
+
+  @Test
+  void everyRecordTypeIsDocumented() throws IOException {
+    String page = Files.readString(PAGE);
+    for (RecordType type : RecordType.values()) {
+      assertThat(page)
+          .contains("\n| `" + type.name().toLowerCase(Locale.ROOT).replace('_', '-') + "` ");
+    }
+  }
+}

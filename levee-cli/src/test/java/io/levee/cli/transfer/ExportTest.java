@@ -1,0 +1,177 @@
+package io.levee.cli.transfer;
+
+import static io.levee.cli.transfer.Transfers.fail;
+import static io.levee.cli.transfer.Transfers.records;
+import static io.levee.cli.transfer.Transfers.succeed;
+import static io.levee.cli.transfer.Transfers.write;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.cli.Levee;
+import io.levee.cli.Levee.Result;
+import io.levee.cli.console.Exit;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.StoredMessage;
+import io.levee.testkit.ForkedJvm;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Targets, selection and large bodies. */
+final class ExportTest {
+
+  @TempDir Path root;
+  private Path store;
+
+  @BeforeEach
+  void createStore() throws IOException {
+    store = root.resolve("data");
+    succeed(
+        "import",
+        write(
+            root,
+            "{'destination':'a','body':'1'}",
+            "{'destination':'b','body':'2'}",
+            "{'type':'job','destination':'later','body':'3','delay':99999999}"),
+        store);
+  }
+
+  @Test
+  void selectsDestinationsWithTheirJobs() throws IOException {
+    assertThat(records(store, "--destination", "queue://a", "--destination", "later"))
+        .map(
+            line -> line.replaceAll("\\{\"type\":\"(\\w+)\",\"destination\":\"([^\"]+).*", "$1 $2"))
+        .containsExactly("destination queue://a", "message queue://a", "job queue://later");
+    assertThat(fail("export", store, root.resolve("x"), "--destination", "topic://a"))
+        .contains("no destination topic://a");
+  }
+
+  @Test
+  @SuppressWarnings("try") // the store is only held
+  void refusesABadSourceOrTargetAndChangesNothing() throws IOException {
+    Path used = Files.writeString(root.resolve("used"), "keep");
+    Files.createDirectory(root.resolve("left.partial"));
+    try (MessageStore open = LevelDbMessageStore.open(store.resolve("store"), Transfers.OPTIONS)) {
+      fail("export", store, root.resolve("x"));
+      fail("import", write(root, "{'destination':'a'}"), store);
+    }
+    List<String> before = Transfers.files(root);
+
+    assertThat(fail("export", root.resolve("missing"), root.resolve("x")))
+        .contains("no Levee store");
+    assertThat(fail("export", store, used)).contains("already exists");
+    assertThat(fail("export", store, store.resolve("store/x"))).contains("inside the store");
+    assertThat(fail("export", store, "--kahadb", root)).contains("is not empty");
+    assertThat(fail("export", store, "--kahadb", used)).contains("not a directory");
+    assertThat(fail("export", store, "--kahadb", root.resolve("left")))
+        .contains("another export is running or was interrupted");
+    assertThat(Levee.run("export", store, "x", "--kahadb", "y").status()).isEqualTo(Exit.USAGE);
+
+    assertThat(Transfers.files(root)).isEqualTo(before);
+  }
+
+  @Test
+  void aFailedKahaDbExportLeavesNoDirectory() throws IOException {
+    succeed(
+        "import",
+        write(
+            root,
+            "{'type':'subscription','destination':'t','clientId':'a:b','name':'c'}",
+            "{'type':'subscription','destination':'t','clientId':'a','name':'b:c'}"),
+        store);
+
+    assertThat(fail("export", store, "--kahadb", root.resolve("kahadb")))
+        .contains("both are named 'a:b:c'");
+    assertThat(root).isDirectoryNotContaining("glob:**/kahadb*");
+  }
+
+  @Test
+  void twoMessagesWithOneIdBothReachKahaDb() throws Exception {
+    try (MessageStore open = LevelDbMessageStore.open(store.resolve("store"), Transfers.OPTIONS)) {
+      StoredMessage first =
+          open.browse(Destination.queue("a"), PageRequest.first(1).inLane(1)).items().get(0);
+      io.levee.cli.BranchStore.put(
+          open,
+          Destination.queue("a"),
+          Message.of(first.header(), first.body().orElseThrow()).inLane(1));
+    }
+    succeed("export", store, "--kahadb", root.resolve("kahadb"));
+
+    try (TestBroker broker = TestBroker.onKahaDb(root.resolve("kahadb"))) {
+      List<jakarta.jms.Message> messages = broker.queue("a");
+      assertThat(messages).hasSize(2);
+      assertThat(messages.get(1).getJMSMessageID()).isEqualTo(messages.get(0).getJMSMessageID());
+    }
+  }
+
+  @Test
+  void standardOutputCarriesOnlyRecordsAndReportsAFailedWrite() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream real = System.out;
+    PrintStream captured = new PrintStream(bytes, false, UTF_8);
+    System.setOut(captured);
+    try {
+      Result result = succeed("export", store, "--json");
+      assertThat(result.out()).isEmpty();
+      assertThat(
+              new ObjectMapper().readTree(String.join("\n", result.err())).get("messages").asInt())
+          .isEqualTo(2);
+      captured.close();
+      assertThat(fail("export", store, "-")).contains("Cannot write to standard output");
+    } finally {
+      System.setOut(real);
+    }
+    assertThat(bytes.toString(UTF_8).lines())
+        .hasSize(7)
+        .last()
+        .isEqualTo("{\"type\":\"end\",\"records\":5}");
+  }
+
+  @Test
+  @Tag("slow")
+  void aBodyLargerThanTheHeapIsStreamed() throws Exception {
+    byte[] body = new byte[72 << 20];
+    new Random(28).nextBytes(body);
+    Path in = root.resolve("large.jsonl");
+    try (OutputStream out = Files.newOutputStream(in)) {
+      out.write("{\"rawBody\":\"".getBytes(UTF_8));
+      out.write(Base64.getEncoder().encode(body));
+      out.write("\",\"destination\":\"large\"}".getBytes(UTF_8));
+    }
+    Path file = root.resolve("out.jsonl");
+    inSmallHeap("import", in.toString(), store.toString());
+    inSmallHeap("export", store.toString(), file.toString(), "--destination", "large");
+
+    try (var json = new JsonFactory().createParser(file.toFile())) {
+      while (!"rawBody".equals(json.currentName())) {
+        assertThat(json.nextToken()).isNotNull();
+      }
+      json.nextToken();
+      assertThat(Arrays.equals(json.getBinaryValue(), body)).isTrue();
+    }
+  }
+
+  private static void inSmallHeap(String... args) throws IOException {
+    try (ForkedJvm child = ForkedJvm.start(List.of("-Xmx64m"), io.levee.cli.Main.class, args)) {
+      List<String> output = child.readAll();
+      assertThat(child.exitCode()).as("%s", output).isZero();
+    }
+  }
+}

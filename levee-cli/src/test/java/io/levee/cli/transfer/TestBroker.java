@@ -1,0 +1,156 @@
+package io.levee.cli.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQSession;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+
+/** A real broker on a loopback port, with one client connection. */
+final class TestBroker implements AutoCloseable {
+
+  static final String CLIENT = "client:1";
+  static final String PRIORITIZED = "urgent";
+  static final String LOGGED = "news";
+
+  final BrokerService service = new BrokerService();
+  final ActiveMQConnection connection;
+
+  private TestBroker(PersistenceAdapter adapter, Path data, Path scheduler) throws Exception {
+    service.setBrokerName("transfer");
+    service.setUseJmx(false);
+    service.setUseShutdownHook(false);
+    service.setAdvisorySupport(false);
+    service.setDataDirectoryFile(data.resolveSibling("broker-data").toFile());
+    service.setSchedulerSupport(true);
+    service.setSchedulerDirectoryFile(scheduler.toFile());
+    service.setPersistenceAdapter(adapter);
+    PolicyEntry prioritized = new PolicyEntry();
+    prioritized.setPrioritizedMessages(true);
+    PolicyMap policies = new PolicyMap();
+    policies.put(new ActiveMQQueue(PRIORITIZED), prioritized);
+    policies.put(new ActiveMQTopic(PRIORITIZED), prioritized);
+    service.setDestinationPolicy(policies);
+    if (adapter instanceof LeveePersistenceAdapter) {
+      io.levee.activemq.TopicLogPolicy logged = new io.levee.activemq.TopicLogPolicy();
+      logged.setTopic(LOGGED);
+      io.levee.activemq.TopicLogPlugin plugin = new io.levee.activemq.TopicLogPlugin();
+      plugin.setPolicies(List.of(logged));
+      service.setPlugins(new org.apache.activemq.broker.BrokerPlugin[] {plugin});
+    }
+    var connector = service.addConnector("tcp://127.0.0.1:0");
+    service.start();
+    ActiveMQConnectionFactory factory =
+        new ActiveMQConnectionFactory("tcp://127.0.0.1:" + connector.getConnectUri().getPort());
+    factory.setWatchTopicAdvisories(false);
+    connection = (ActiveMQConnection) factory.createConnection();
+    connection.setClientID(CLIENT);
+    connection.start();
+  }
+
+  static TestBroker onKahaDb(Path directory) throws Exception {
+    return onKahaDb(directory, directory.resolve("scheduler"));
+  }
+
+  static TestBroker onKahaDb(Path directory, Path scheduler) throws Exception {
+    return new TestBroker(kahaDb(directory), directory, scheduler);
+  }
+
+  static TestBroker onLevee(Path directory) throws Exception {
+    return new TestBroker(levee(directory), directory, directory.resolveSibling("no-scheduler"));
+  }
+
+  static TestBroker migrating(Path kahaDb, Path directory) throws Exception {
+    LeveePersistenceAdapter adapter = levee(directory);
+    adapter.setCopyFrom(kahaDb(kahaDb));
+    return new TestBroker(adapter, directory, kahaDb.resolve("scheduler"));
+  }
+
+  private static KahaDBPersistenceAdapter kahaDb(Path directory) {
+    KahaDBPersistenceAdapter adapter = new KahaDBPersistenceAdapter();
+    adapter.setDirectory(directory.toFile());
+    adapter.setJournalDiskSyncStrategy("never");
+    adapter.setCheckForCorruptJournalFiles(true);
+    adapter.setPreallocationScope("none");
+    return adapter;
+  }
+
+  private static LeveePersistenceAdapter levee(Path directory) {
+    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+    adapter.setDirectory(directory.toFile());
+    adapter.setDiskReserve("0");
+    return adapter;
+  }
+
+  Session session() throws JMSException {
+    return connection.createSession(false, ActiveMQSession.INDIVIDUAL_ACKNOWLEDGE);
+  }
+
+  /** Consumes all messages of a queue. */
+  List<Message> queue(String name) throws Exception {
+    ActiveMQQueue queue = new ActiveMQQueue(name);
+    try (Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
+      long count =
+          service.getDestination(queue).getDestinationStatistics().getMessages().getCount();
+      return receive(session.createConsumer(queue), (int) count);
+    }
+  }
+
+  /** Receives a subscription's backlog. A last message of the lowest priority marks its end. */
+  List<Message> subscription(String topic, String name, String selector) throws Exception {
+    try (Session session = session()) {
+      Message end = session.createMessage();
+      end.setStringProperty("end", name);
+      end.setIntProperty("n", 0);
+      session.createProducer(new ActiveMQTopic(topic)).send(end, DeliveryMode.PERSISTENT, 0, 0);
+      MessageConsumer consumer =
+          session.createDurableSubscriber(new ActiveMQTopic(topic), name, selector, false);
+      List<Message> messages = new ArrayList<>();
+      for (Message next = receive(consumer, 1).get(0);
+          !name.equals(next.getStringProperty("end"));
+          next = receive(consumer, 1).get(0)) {
+        if (!next.propertyExists("end")) {
+          messages.add(next);
+        }
+      }
+      return messages;
+    }
+  }
+
+  static List<Message> receive(MessageConsumer consumer, int count) throws JMSException {
+    List<Message> messages = new ArrayList<>();
+    while (messages.size() < count) {
+      Message message = consumer.receive(30_000);
+      assertThat(message).as("message %d of %d", messages.size() + 1, count).isNotNull();
+      messages.add(message);
+    }
+    return messages;
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      connection.close();
+      service.stop();
+    } catch (Exception e) {
+      throw new IOException(e);
+    }
+  }
+}
