@@ -152,7 +152,9 @@ final class StoreBackupTest extends BackupCase {
         OPTIONS,
         (phase, done, total) -> {
           assertThatThrownBy(() -> LevelDbMessageStore.open(restored, OPTIONS))
-              .hasMessageContaining("incomplete-copy");
+              .hasMessageContainingAll("incomplete-copy", "restore again");
+          assertThatThrownBy(() -> LevelDbMessageStore.openReadOnly(restored, OPTIONS))
+              .hasMessageContaining("restore again");
           tried.set(true);
         });
 

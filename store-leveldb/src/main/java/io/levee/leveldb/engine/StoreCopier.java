@@ -9,6 +9,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.backup.CopyTarget;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 @Internal
 public final class StoreCopier {
 
-  private static final String STAGING = "incomplete-copy";
+  private static final String STAGING = StoreDirectory.INCOMPLETE_COPY;
   private static final int BATCH_BYTES = 1 << 20;
 
   private StoreCopier() {}

@@ -37,6 +37,9 @@ public final class StoreDirectory {
   /** The file that records where the commit log ends. */
   public static final String TAIL = "levee.tail";
 
+  /** The subdirectory in which a restore or a copy builds the store. */
+  public static final String INCOMPLETE_COPY = "incomplete-copy";
+
   /** Format 1 does not know this name, so it refuses the directory before it changes anything. */
   private static final String FORMAT = "FORMAT-2";
 
@@ -69,7 +72,7 @@ public final class StoreDirectory {
   public static StoreDirectory at(Path path) throws IOException {
     refuseFile(path);
     Files.createDirectories(path);
-    return new StoreDirectory(path.toRealPath()).withoutRepair().withoutForeignFiles();
+    return new StoreDirectory(path.toRealPath()).withoutPendingWork().withoutForeignFiles();
   }
 
   /** The directory at {@code path} if a store is in it; neither is made, and nothing is changed. */
@@ -77,7 +80,7 @@ public final class StoreDirectory {
     refuseFile(path);
     StoreDirectory directory = Files.exists(path) ? new StoreDirectory(path.toRealPath()) : null;
     if (directory == null
-        || directory.withoutRepair().isUnfinished()
+        || directory.withoutPendingWork().isUnfinished()
         || directory.names(DATA).isEmpty()) {
       throw new EngineException(
           Code.DIRECTORY, "there is no Levee store in " + path + "; check the path");
@@ -213,13 +216,20 @@ public final class StoreDirectory {
     return false;
   }
 
-  private StoreDirectory withoutRepair() {
+  private StoreDirectory withoutPendingWork() {
     if (Files.exists(path.resolve(REPAIRING))) {
       throw new EngineException(
           Code.DIRECTORY,
           "a broker was interrupted while repairing the store in "
               + path
               + "; start the broker again to finish the repair");
+    }
+    if (Files.exists(path.resolve(INCOMPLETE_COPY))) {
+      throw new EngineException(
+          Code.DIRECTORY,
+          ("%s holds %s: a restore or copy into it is running or was interrupted. If it was"
+                  + " interrupted, delete the whole target directory and restore again")
+              .formatted(path, INCOMPLETE_COPY));
     }
     return this;
   }
