@@ -14,7 +14,6 @@ import io.levee.leveldb.engine.backup.BackupReader;
 import io.levee.leveldb.engine.backup.CopyTarget;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,33 +47,39 @@ final class RestoreRun {
         write(reader, directory, given, progress);
         warnings.add("The restored store uses LevelDB instead of RocksDB: " + e.detail());
       }
+      brokerIn(directory, manifest)
+          .filter(name -> !name.isEmpty())
+          .ifPresent(name -> note(name, directory, warnings));
       return BackupRun.info(manifest, manifest.bytes(), warnings);
     }
   }
 
   private static void write(
       BackupReader reader, Path directory, EngineOptions options, ProgressListener progress) {
-    Optional<String> broker =
-        reader.manifest().broker().filter(name -> !BrokerLayout.isBrokersStore(directory));
+    Optional<String> broker = brokerIn(directory, reader.manifest());
     try {
       StoreCopier.write(
           broker.isPresent() ? directory.resolve(BrokerLayout.STORE) : directory,
           options,
-          entries -> {
-            reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry(entries));
-            broker.filter(name -> !name.isEmpty()).ifPresent(name -> note(name, directory));
-          });
+          entries ->
+              reader.forEachPiece("Restoring", progress, piece -> piece.forEachEntry(entries)));
     } catch (EngineException e) {
       throw e.code() == Code.DISK_FULL ? tooLarge(reader.manifest(), directory, options, e) : e;
     }
   }
 
-  private static void note(String broker, Path directory) {
+  /** Present if {@code directory} becomes a broker's, with the store in a subdirectory. */
+  private static Optional<String> brokerIn(Path directory, BackupManifest manifest) {
+    return manifest.broker().filter(name -> !BrokerLayout.isBrokersStore(directory));
+  }
+
+  /** The store is complete without the name, which the next broker writes if it is missing. */
+  private static void note(String broker, Path directory, List<String> warnings) {
+    Path file = directory.resolve(BrokerLayout.NAME_FILE);
     try {
-      Path file = directory.resolve(BrokerLayout.NAME_FILE);
       Files.writeString(file, broker + "\n", CREATE_NEW, WRITE, SYNC);
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      warnings.add("Cannot write the broker's name to " + file + ": " + e);
     }
   }
 

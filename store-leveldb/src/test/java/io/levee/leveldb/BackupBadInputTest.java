@@ -143,6 +143,22 @@ final class BackupBadInputTest extends BackupCase {
   }
 
   @Test
+  void aBrokersRestoreThatFailsAtItsLastStepLeavesNothing() throws IOException {
+    open(live.resolve("store"), 1).close();
+    Files.writeString(live.resolve("broker"), "main\n");
+    create();
+    ProgressListener obstacle =
+        (phase, done, total) -> restored.resolve("store/CURRENT/obstacle").toFile().mkdirs();
+
+    assertRefused(
+        DIRECTORY_UNUSABLE,
+        "CURRENT",
+        () -> StoreBackup.restore(backup, restored, OPTIONS, obstacle));
+
+    assertThat(restored).doesNotExist();
+  }
+
+  @Test
   void aRestoreOntoAFullDiskLeavesNothing() {
     open(live, 1).close();
     create();
