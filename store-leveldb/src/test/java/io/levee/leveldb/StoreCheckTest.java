@@ -6,8 +6,10 @@ import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.key.ChunkRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.KeyText;
+import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
@@ -104,6 +106,16 @@ class StoreCheckTest {
         .anyMatch(fault -> fault.matches("EXPIRY .* points to a missing message"))
         .anyMatch(fault -> fault.matches("REDELIVERY .* counts redeliveries of a missing message"))
         .anyMatch(fault -> fault.matches("the chunks of body .* belong to no message"));
+  }
+
+  @Test
+  void aChunkWithoutOwnerIsNoticedWhateverItsId() {
+    for (long id : new long[] {0, -1, 77}) {
+      byte[] key = Keys.chunk(id, 0);
+      replace(key, new ChunkRecord(Bytes.utf8("orphan")).toBytes(key));
+      assertThat(faults()).contains("the chunks of body " + id + " belong to no message");
+      replace(key, null);
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.levee.leveldb.check;
 
+import io.levee.engine.KeyRange;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HeadRecord;
@@ -22,6 +23,7 @@ final class BodyCheck {
   private final CheckFindings findings;
   private final HeadRecord head;
   private final Fingerprints sizes = new Fingerprints();
+  private boolean inContent;
   private long contentId;
   private long contentBytes;
 
@@ -40,15 +42,16 @@ final class BodyCheck {
 
   /** Notes a chunk. They must come in key order. */
   void noteChunk(byte[] key, byte[] value) {
-    if (Keys.contentOf(key) != contentId) {
+    if (!inContent || Keys.contentOf(key) != contentId) {
       endContent();
+      inContent = true;
       contentId = Keys.contentOf(key);
     }
     contentBytes += value.length - SEAL_BYTES;
   }
 
   private void endContent() {
-    if (contentId != 0) {
+    if (inContent) {
       sizes.subtract(contentId, Fingerprints.hash(contentId, contentBytes));
       if (contentId >= head.nextContentId()) {
         findings.add("body %d has an ID that has not been allocated".formatted(contentId));
@@ -67,15 +70,15 @@ final class BodyCheck {
   /** A stream owns as many bytes as it has written. */
   private boolean noteUnfinished(byte[] key, byte[] value) {
     long id = Keys.contentOf(key);
-    chunkBytes(id, id, any -> true)
+    chunkBytes(Keys.chunks(id, id), any -> true)
         .forEach((found, bytes) -> sizes.add(id, Fingerprints.hash(id, bytes)));
     return true;
   }
 
-  private Map<Long, Long> chunkBytes(long from, long through, LongPredicate wanted) {
+  private Map<Long, Long> chunkBytes(KeyRange chunks, LongPredicate wanted) {
     Map<Long, Long> bytes = new TreeMap<>();
     records.scan(
-        Keys.chunks(from, through),
+        chunks,
         (key, value) -> {
           if (wanted.test(Keys.contentOf(key))) {
             bytes.merge(Keys.contentOf(key), (long) value.length - SEAL_BYTES, Long::sum);
@@ -107,7 +110,7 @@ final class BodyCheck {
 
     Round(LongPredicate suspect) {
       this.suspect = suspect;
-      this.found = chunkBytes(0, Long.MAX_VALUE - 1, suspect);
+      this.found = chunkBytes(Keys.family(KeyFamily.CHUNK), suspect);
     }
 
     void check(Object place, EntryRecord entry) {
