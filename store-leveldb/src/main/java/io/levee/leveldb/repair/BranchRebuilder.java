@@ -99,13 +99,10 @@ final class BranchRebuilder {
       copy(KeyFamily.PREPARED, PreparedRecord::fromBytes, this::copyPrepared);
       copy(KeyFamily.HOLD, HoldRecord::fromBytes, this::copyHold);
       copy(KeyFamily.PROMISE, PromiseRecord::fromBytes, this::copyPromise);
-      // An operation that was a no-op at prepare has no key, so a shortfall alone proves nothing.
+      // An operation that was a no-op at prepare has no key, so their number proves nothing.
       boolean exact =
           old.filter(record -> !source.isUncertain(Keys.branch(number)))
-                  .filter(
-                      record ->
-                          record.state() != State.PREPARED
-                              || losses.saved() + lost == record.operations())
+                  .filter(record -> record.state() != State.PREPARED)
                   .isPresent()
               || OPERATIONS.stream()
                   .noneMatch(family -> source.isUncertain(KeyShapes.ofBranch(family, number)));
@@ -150,7 +147,7 @@ final class BranchRebuilder {
 
     private void keep(byte[] key) {
       operations = Math.max(operations, Keys.ordinalOfOperation(key) + 1);
-      losses.add(1, source.isUncertain(key) && source.isUncertain(Keys.branch(number)));
+      losses.add(1, source.isUncertain(key));
     }
 
     private void lose(byte[] key, String why) {

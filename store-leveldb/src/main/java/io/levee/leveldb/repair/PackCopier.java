@@ -35,6 +35,7 @@ final class PackCopier {
   private boolean deriveRepetitions;
   private boolean identitiesIndexed;
   private long previous;
+  private long eraseFrom;
   private long bytesThrough;
   private long oldest;
   private long heldBytes;
@@ -50,6 +51,7 @@ final class PackCopier {
     this.producers = producers;
     this.old = layout.old;
     this.id = layout.id;
+    this.eraseFrom = old.eraseFrom();
     this.keepsCompaction =
         layout.isIntact() && isWhole(KeyFamily.REMOVAL, RemovalRecord::fromBytes);
   }
@@ -85,7 +87,7 @@ final class PackCopier {
         last,
         bytesEver - heldBytes,
         bytesEver,
-        old.eraseFrom(),
+        eraseFrom,
         Math.max(lastAppendedAtMillis, old.lastAppendedAtMillis()),
         compacted());
   }
@@ -165,6 +167,7 @@ final class PackCopier {
       long position = from - 1;
       for (PackedMessages part : repack(messages, split)) {
         position += part.count();
+        eraseFrom = Math.min(eraseFrom, position); // a split pack may begin before the watermark
         byte[] partKey = Keys.pack(id, position);
         target.put(partKey, part.toBytes(partKey, pack.appendedAtMillis(), bytesThrough));
         bytesThrough += part.bytes();

@@ -34,7 +34,7 @@ final class PackLayout {
   private long keepFrom;
   private long sparseThrough;
   private long previous;
-  private long highestDamaged;
+  private boolean damaged;
   private long bytes;
 
   private PackLayout(int id, Optional<TopicRecord> record, Rebuild rebuild) {
@@ -107,9 +107,8 @@ final class PackLayout {
   }
 
   private void addDamaged(byte[] key) {
-    irregular = true;
-    highestDamaged = Keys.lastOfPack(key);
-    if (highestDamaged >= old.first() && current && !source.isUncertain(key)) {
+    damaged = true;
+    if (Keys.lastOfPack(key) >= old.first() && current && !source.isUncertain(key)) {
       losses.addUnreadable();
     }
   }
@@ -150,13 +149,7 @@ final class PackLayout {
 
   /** Decides where the topic ends, after all positions were seen. */
   void finish() {
-    boolean endsWithLastPack =
-        previous > 0
-            && previous == last
-            && previous > sparseThrough
-            && highestDamaged < previous
-            && !source.isUncertain(Keys.packs(id, previous, Long.MAX_VALUE));
-    if (!current && !endsWithLastPack) {
+    if (!current) { // even the last pack proves nothing: compaction may have removed later ones
       last += POSITION_SKIP;
       losses.note("Its last position is uncertain. New messages start at position %d.", last + 1);
     }
@@ -172,7 +165,7 @@ final class PackLayout {
 
   /** Whether all keys of packs were seen, and all could be read. */
   boolean isComplete() {
-    return highestDamaged == 0 && !source.isUncertain(packs());
+    return !damaged && !source.isUncertain(packs());
   }
 
   /** Whether record and packs are exactly as the store left them. */

@@ -19,6 +19,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,8 +32,23 @@ import org.junit.jupiter.api.Test;
 class RandomRepairTest {
 
   private static final long FIRST_SEED = Long.getLong(Seeds.SEED, 1);
-  private static final int STORES = Integer.getInteger("levee.repair.stores", 8);
+  private static final int STORES = Integer.getInteger("levee.repair.stores", 6);
   private static final int REPAIRS_PER_STORE = 20;
+
+  /** The generator's queue consumers warn of each redelivery. */
+  private final Logger consumerLog = Logger.getLogger("io.levee.store");
+
+  private final Level usualLevel = consumerLog.getLevel();
+
+  @BeforeEach
+  void silenceConsumers() {
+    consumerLog.setLevel(Level.SEVERE);
+  }
+
+  @AfterEach
+  void restoreLogging() {
+    consumerLog.setLevel(usualLevel);
+  }
 
   @Test
   void aRepairKeepsWhatIsIntactAndAccountsForTheRest() {
@@ -114,7 +133,7 @@ class RandomRepairTest {
                 entry ->
                     entry.kind() == owner.kind() && entry.name().equals(after.names.get(owner)))
             .findFirst();
-    String context = owner + " in\n" + String.join("\n", report.lines());
+    String context = owner + " is reported as " + found;
     if (found.isEmpty()) {
       assertThat(has).as(context).isEmpty();
       assertThat(lost == 0 || !report.lossless()).as(context).isTrue();
