@@ -41,8 +41,8 @@ public final class StoreRepair {
 
   /**
    * Repairs the store in {@code source}, of any storage format, into {@code target}. The new store
-   * has the same kind of index. After a failure the target is as it was, and after a crash it does
-   * not open.
+   * has the same kind of index, unless {@code options} choose one. After a failure the target is as
+   * it was, and after a crash it does not open.
    *
    * @param source the store's own directory; for a broker, the subdirectory {@code store}
    * @param target a missing or empty directory outside the source
@@ -80,7 +80,10 @@ public final class StoreRepair {
       NameResolver names,
       ProgressListener progress) {
     EngineOptions engineOptions =
-        options.engineOptions().withToleratesDamage(false).withIndex(target.index());
+        options
+            .engineOptions()
+            .withToleratesDamage(false)
+            .withIndex(options.index().orElse(target.index()));
     byte[] firstKey = Keys.store(FormatRecord.NAME);
     try (Salvage salvage =
             Salvage.open(source, target.scratch(), Seal::isIntact, firstKey, progress);

@@ -93,6 +93,16 @@ class StoreRepairTest {
   }
 
   @Test
+  void aPartialImportStaysMarked() throws IOException {
+    Files.createFile(source.resolve("IMPORT-INCOMPLETE"));
+
+    repair(target, OPTIONS, ProgressListener.NONE);
+
+    assertThatThrownBy(() -> LevelDbMessageStore.open(target, OPTIONS))
+        .hasMessageContaining("An import into");
+  }
+
+  @Test
   void aTargetThatIsNotEmptyIsLeftAlone() throws IOException {
     Path file = Files.writeString(Files.createDirectories(target).resolve("notes.txt"), "mine");
 

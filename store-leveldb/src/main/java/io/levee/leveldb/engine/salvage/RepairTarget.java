@@ -7,6 +7,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.ImportMarker;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,15 +28,16 @@ public final class RepairTarget implements AutoCloseable {
   /** Where a broker repairs its store at start; a store ignores that name. */
   private static final String IN_PLACE = "levee.repair";
 
+  private final Path source;
   private final Path directory;
   private final Path staging;
-  private final IndexType index;
+
   private final List<Path> created = new ArrayList<>();
 
-  private RepairTarget(Path directory, IndexType index) {
+  private RepairTarget(Path source, Path directory) {
+    this.source = source;
     this.directory = directory;
     this.staging = directory.resolve(STAGING);
-    this.index = index;
   }
 
   /**
@@ -53,7 +55,7 @@ public final class RepairTarget implements AutoCloseable {
               .formatted(target, source));
     }
     requireEmpty(directory);
-    RepairTarget prepared = new RepairTarget(directory, StoreDirectory.recordedIndex(store));
+    RepairTarget prepared = new RepairTarget(store, directory);
     try {
       prepared.createDirectory(prepared.scratch());
       DurableFiles.force(directory);
@@ -104,7 +106,7 @@ public final class RepairTarget implements AutoCloseable {
 
   /** The kind of index that the source has. */
   public IndexType index() {
-    return index;
+    return StoreDirectory.recordedIndex(source);
   }
 
   /** An empty directory for temporary files. */
@@ -119,6 +121,9 @@ public final class RepairTarget implements AutoCloseable {
 
   /** Durably moves the closed store into place. */
   public void publish() throws IOException {
+    if (Files.exists(source.resolve(ImportMarker.FILE))) { // the copy holds the same partial import
+      Files.createFile(store().resolve(ImportMarker.FILE));
+    }
     for (Path file : list(store())) {
       created.add(Files.move(file, directory.resolve(file.getFileName()), ATOMIC_MOVE));
     }
