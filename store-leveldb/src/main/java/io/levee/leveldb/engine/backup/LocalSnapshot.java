@@ -34,6 +34,7 @@ public record LocalSnapshot(
 
   @Override
   public void read(Set<String> known, Receiver receiver) {
+    long usableAtStart = usableBytes.getAsLong();
     receiver.begin(expectedBytes.getAsLong());
     PieceCutter cutter =
         new PieceCutter(
@@ -44,13 +45,16 @@ public record LocalSnapshot(
                 receiver.changed(piece);
               }
             });
-    forEachEntry(cutter::add);
+    forEachEntry(cutter::add, usableAtStart);
     cutter.cut();
   }
 
   /** Takes the snapshot and reports each key and its value, in key order. */
   public void forEachEntry(BiConsumer<byte[], byte[]> visitor) {
-    long usableAtStart = usableBytes.getAsLong();
+    forEachEntry(visitor, usableBytes.getAsLong());
+  }
+
+  private void forEachEntry(BiConsumer<byte[], byte[]> visitor, long usableAtStart) {
     long[] unchecked = {0};
     scan.accept(
         (key, value) -> {

@@ -78,7 +78,8 @@ record Spool(Path directory, String id) {
   }
 
   /** Opening a directory makes an NFS client drop the names that it has cached. */
-  static void refresh(Path directory) throws IOException {
+  @SuppressWarnings("StreamResourceLeak") // closed at once
+  private static void refresh(Path directory) throws IOException {
     Files.newDirectoryStream(directory).close();
   }
 
