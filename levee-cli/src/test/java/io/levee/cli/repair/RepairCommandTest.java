@@ -119,6 +119,17 @@ final class RepairCommandTest {
     assertThat(Levee.run("repair", data).status()).isEqualTo(Exit.USAGE);
   }
 
+  @Test
+  void anUnfinishedRepairOrRestoreIsNotTakenForADamagedStore() throws IOException {
+    Path staging = Files.createDirectory(store.resolve("REPAIR-INCOMPLETE"));
+    assertRefused(data, repaired, "repair the damaged store again");
+    assertThat(Levee.run("stats", data).err().toString()).contains("a repair into it");
+
+    Files.move(staging, store.resolve("incomplete-copy"));
+    assertRefused(data, repaired, "restore again");
+    assertThat(repaired).doesNotExist();
+  }
+
   private static void assertRefused(Path source, Path target, String words) {
     Levee.Result result = Levee.run("repair", source, "--to", target);
     assertThat(result.status()).as("%s", result).isEqualTo(Exit.FAILED);

@@ -40,6 +40,9 @@ public final class StoreDirectory {
   /** The subdirectory in which a restore or a copy builds the store. */
   public static final String INCOMPLETE_COPY = "incomplete-copy";
 
+  /** The subdirectory in which a repair builds the store. */
+  public static final String INCOMPLETE_REPAIR = "REPAIR-INCOMPLETE";
+
   /** Format 1 does not know this name, so it refuses the directory before it changes anything. */
   private static final String FORMAT = "FORMAT-2";
 
@@ -230,6 +233,13 @@ public final class StoreDirectory {
           ("%s holds %s: a restore or copy into it is running or was interrupted. If it was"
                   + " interrupted, delete the whole target directory and restore again")
               .formatted(path, INCOMPLETE_COPY));
+    }
+    if (Files.exists(path.resolve(INCOMPLETE_REPAIR))) {
+      throw new EngineException(
+          Code.DIRECTORY,
+          ("%s holds %s: a repair into it is running or was interrupted. If it was interrupted,"
+                  + " delete the whole target directory and repair the damaged store again")
+              .formatted(path, INCOMPLETE_REPAIR));
     }
     return this;
   }

@@ -29,8 +29,10 @@ record DamagedDirectory(Path path, boolean isFormat1) {
       }
     }
     if (names.stream().anyMatch(LATER_FORMAT.asMatchPredicate())
-        || names.contains(RepairSwap.IN_PROGRESS)) {
-      StoreDirectory.existing(path); // refuses both, and says what to do
+        || names.contains(RepairSwap.IN_PROGRESS)
+        || names.contains(StoreDirectory.INCOMPLETE_COPY)
+        || names.contains(StoreDirectory.INCOMPLETE_REPAIR)) {
+      StoreDirectory.existing(path); // refuses each, and says what to do
     }
     if (names.stream().noneMatch(DATA.asMatchPredicate())) {
       throw new EngineException(

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public final class RepairTarget implements AutoCloseable {
 
-  private static final String STAGING = "REPAIR-INCOMPLETE";
+  private static final String STAGING = StoreDirectory.INCOMPLETE_REPAIR;
 
   /** Where a broker repairs its store at start; a store ignores that name. */
   private static final String IN_PLACE = "levee.repair";
