@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.antlr.v4.runtime.CommonTokenFactory;
 import org.antlr.v4.runtime.Token;
-import org.antlr.v4.runtime.UnbufferedCharStream;
 
 /**
  * Splits a script into its statements while it comes in, so that one without an end can be run. It
@@ -51,7 +50,7 @@ final class StatementSource {
 
   private List<Token> readStatement() {
     if (lexer == null && !ended) {
-      lexer = new ShellLexer(new UnbufferedCharStream(script)); // reads the first character
+      lexer = new ShellLexer(new AsciiLookahead(script)); // reads the first character
       lexer.setTokenFactory(new CommonTokenFactory(true)); // copies them, for they are not kept
     }
     List<Token> statement = new ArrayList<>();
