@@ -121,7 +121,7 @@ final class StoreBackupTest extends BackupCase {
         (phase, done, total) -> {
           closing.set(CompletableFuture.runAsync(store::close));
           while (isOpen(store)) {
-            Thread.yield();
+            Thread.onSpinWait();
           }
         };
 
