@@ -86,7 +86,10 @@ public final class RecordReader implements Closeable {
       message =
           "The line ends in the middle of a record. Write each record on one line, as 'jq -c' does.";
     } else {
-      message = "Invalid JSON: " + problem.replaceFirst(" \\((?:for|start marker) .*", "") + ".";
+      message =
+          "Invalid JSON: "
+              + problem.replaceFirst("(?: \\((?:for|start marker|not recognized) |: enable ).*", "")
+              + ".";
     }
     return new IllegalArgumentException(message, cause);
   }
