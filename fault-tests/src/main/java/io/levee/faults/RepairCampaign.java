@@ -27,6 +27,7 @@ import java.util.SplittableRandom;
 final class RepairCampaign implements Campaign {
 
   private static final int FULL_MESSAGES = 100_000;
+  private static final List<Shape> SHAPES = List.of(Shape.values());
 
   /** A thousandth of the full store. A smaller store has as many messages in a block. */
   private static final int MAX_LOST = 100;
@@ -62,7 +63,7 @@ final class RepairCampaign implements Campaign {
 
   @Override
   public int variants() {
-    return 2 * Shape.values().length;
+    return 2 * SHAPES.size();
   }
 
   @Override
@@ -78,7 +79,7 @@ final class RepairCampaign implements Campaign {
             .withWriteBufferBytes(
                 StoreOptions.DEFAULT.writeBufferBytes() * messages / FULL_MESSAGES);
     Path directory = testbed.newDirectory();
-    Shape shape = Shape.values()[number / 2 % Shape.values().length];
+    Shape shape = SHAPES.get(number / 2 % SHAPES.size());
     boolean killed = number % 2 == 1;
     try {
       RepairSample sample =
