@@ -3,6 +3,7 @@ package io.levee.shell;
 import io.levee.shell.grammar.ShellLexer;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.antlr.v4.runtime.Token;
 
 /**
@@ -19,6 +20,8 @@ final class Quoting {
           ShellLexer.OTHER,
           ShellLexer.SIZE_UNIT);
 
+  private static final Pattern STATEMENT_END = Pattern.compile(";[ \\t\\r]*+\\n");
+
   private Quoting() {}
 
   /** Whether the quotes may be the reason why {@code statement} has a syntax error. */
@@ -31,6 +34,16 @@ final class Quoting {
       }
     }
     return false;
+  }
+
+  /**
+   * Whether a string contains a line that ends like a statement. If its closing quote is missing,
+   * the next string's opening quote takes that place, and the statement may still be valid.
+   */
+  static boolean mayHaveSwallowedStatement(List<Token> statement) {
+    return statement.stream()
+        .filter(token -> token.getType() == ShellLexer.STRING)
+        .anyMatch(token -> STATEMENT_END.matcher(token.getText()).find());
   }
 
   /** As in {@code 'it's'} and {@code 'the boys' toys'}. */

@@ -4,6 +4,7 @@ import io.levee.shell.grammar.ShellLexer;
 import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
+import org.antlr.v4.runtime.CharStream;
 import org.antlr.v4.runtime.CommonTokenFactory;
 import org.antlr.v4.runtime.Token;
 
@@ -70,6 +71,25 @@ final class StatementSource {
         lineEnded = false;
       }
     }
+    if (isComplete(statement) && Quoting.mayHaveSwallowedStatement(statement) && !isAtLineEnd()) {
+      throw new ShellException(
+          Refusal.SYNTAX_ERROR,
+          "A string in this statement has a line that ends with a semicolon, so a quote may be"
+              + " missing. If not, start the next statement on a new line."
+              + " Nothing after it was run.",
+          statement.get(0).getLine());
+    }
     return statement;
+  }
+
+  /** Whether only blanks or a comment are left on this line. */
+  private boolean isAtLineEnd() {
+    CharStream rest = lexer.getInputStream();
+    int next = 1;
+    while (rest.LA(next) == ' ' || rest.LA(next) == '\t' || rest.LA(next) == '\r') {
+      next++;
+    }
+    int c = rest.LA(next);
+    return c == '\n' || c == CharStream.EOF || (c == '-' && rest.LA(next + 1) == '-');
   }
 }

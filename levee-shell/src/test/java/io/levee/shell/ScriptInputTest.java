@@ -67,6 +67,13 @@ final class ScriptInputTest extends ShellCase {
   }
 
   @Test
+  void aStringThatLooksLikeStatementsMayBeFollowedByACommentOrTheEnd() {
+    assertThat(run("CREATE t = 'a;\nb'; -- one\nCREATE t = 'a;\nb'; \r\nCREATE t = 'a;\nb';"))
+        .isTrue();
+    assertThat(reads("READ FROM t;")).isEqualTo("1 2 3");
+  }
+
+  @Test
   void anUnclosedQuoteIsReportedWhereItOpens() {
     run("CREATE t =\n'open;\n\n");
     assertThat(errors.toString()).startsWith("line 3: SyntaxError: The quote ' is never closed.");
