@@ -17,6 +17,8 @@ import org.antlr.v4.runtime.tree.TerminalNode;
 /** The names, numbers and durations of a statement. */
 final class Words {
 
+  private static final int MAX_NUMBER_CHARACTERS = 100;
+
   private Words() {}
 
   static String text(FieldContext field) {
@@ -59,6 +61,7 @@ final class Words {
     if (size.unit == null) {
       return whole(size.getText(), what, 1, most);
     }
+    requireShort(size.getText(), what);
     long bytes;
     try {
       bytes = ByteSizes.parse(size.getText());
@@ -77,6 +80,7 @@ final class Words {
   }
 
   private static long whole(String digits, String what, long least, long most) {
+    requireShort(digits, what);
     try {
       long value = new BigDecimal(digits).longValueExact();
       if (value >= least && value <= most) {
@@ -87,6 +91,15 @@ final class Words {
     }
     throw Refusal.WRONG_OPTION.because(
         "%s must be an integer between %d and %d, but is %s.".formatted(what, least, most, digits));
+  }
+
+  /** The time to parse a number grows with the square of its length. */
+  private static void requireShort(String number, String what) {
+    if (number.length() > MAX_NUMBER_CHARACTERS) {
+      throw Refusal.WRONG_OPTION.because(
+          "%s must have at most %d characters, but is %s"
+              .formatted(what, MAX_NUMBER_CHARACTERS, ErrorText.abbreviated(number)));
+    }
   }
 
   static long millis(DurationContext duration, String what, long leastMillis) {
