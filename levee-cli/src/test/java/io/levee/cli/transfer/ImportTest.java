@@ -173,6 +173,18 @@ final class ImportTest {
   }
 
   @Test
+  void aNewSubscriptionDoesNotLoseItsMessagesAsDuplicates() throws IOException {
+    String subscription = "{'type':'subscription','destination':'t','clientId':'c','name':'%s'}";
+    String message = "{'destination':'topic://t','id':'ID:h-1:1:1:1','body':'for both'}";
+    succeed("import", write(root, subscription.formatted("old"), message), store());
+    List<String> before = records(store());
+
+    assertThat(fail("import", write(root, subscription.formatted("new"), message), store()))
+        .contains("already holds this message", "Nothing was imported");
+    assertThat(records(store())).isEqualTo(before);
+  }
+
+  @Test
   void anExistingSubscriptionGetsOnlyWhatWasPendingForIt() throws IOException {
     String subscription =
         "{'type':'subscription','destination':'t','clientId':'c','name':'s','number':1,'firstPending':2}";

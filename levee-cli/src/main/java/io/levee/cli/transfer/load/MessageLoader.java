@@ -55,14 +55,15 @@ final class MessageLoader {
     ActiveMQMessage headers = jms.headers();
     PriorityBand band =
         in.flag("prioritized") ? PriorityBand.of(headers.getPriority()) : PriorityBand.DEFAULT;
-    Optional<Consumer<Position>> then = subscriptions.before(destination, in, true);
+    Optional<MessageIdentity> identity = Optional.of(JmsMessages.identity(headers.getMessageId()));
+    Optional<Consumer<Position>> then = subscriptions.before(destination, in, identity, true);
     if (then.isPresent()) {
       batch.at(0);
       Message message =
           new Message(
               context.codec().header(jms),
               body(jms.content().orElse(RawBody.of(Bytes.EMPTY))),
-              Optional.of(JmsMessages.identity(headers.getMessageId())),
+              identity,
               Math.max(0, headers.getExpiration()),
               destination.kind() == Destination.Kind.QUEUE ? band.lane() : 0);
       enqueue(destination, message, then.get());
@@ -72,10 +73,11 @@ final class MessageLoader {
   void entry(Fields in) throws IOException {
     Destination destination = in.address(Kind.QUEUE, Kind.TOPIC).toDestination();
     destinations.open(destination, DestinationOptions.DEFAULT);
-    Optional<Consumer<Position>> then = subscriptions.before(destination, in, false);
     batch.at(in.time("storedAt"));
     int redeliveries = in.integer("redeliveryCount", 0, MAX_REDELIVERIES);
     Message message = read(in, body(in.body()));
+    Optional<Consumer<Position>> then =
+        subscriptions.before(destination, in, message.identity(), false);
     if (then.isPresent()) {
       enqueue(
           destination,

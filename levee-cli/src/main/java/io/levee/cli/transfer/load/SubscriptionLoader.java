@@ -9,7 +9,9 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Value;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
+import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.SubscriptionInfo;
 import io.levee.store.Subscriptions;
@@ -40,6 +42,9 @@ final class SubscriptionLoader {
     final long number;
     final long firstPending;
     boolean exists;
+
+    /** If it is new, the last sequence of the topic when it was declared; otherwise 0. */
+    long missedThrough;
 
     Subscriber(Bytes name, Bytes data, long number, long firstPending) {
       this.name = name;
@@ -91,7 +96,9 @@ final class SubscriptionLoader {
               .formatted(topic));
     }
     context.batch().commit();
-    if (!isSubscribed(topic) && context.store().find(topic).orElseThrow().messageCount() > 0) {
+    DestinationInfo held = context.store().find(topic).orElseThrow();
+    subscriber.missedThrough = subscriber.exists ? 0 : held.lastSequence();
+    if (!isSubscribed(topic) && held.messageCount() > 0) {
       throw new IllegalArgumentException(
           "%s holds messages for its first subscription. Put subscriptions before the messages of their topic."
               .formatted(topic));
@@ -133,7 +140,11 @@ final class SubscriptionLoader {
    * @param needsSubscription whether a topic without any subscription is an error
    * @return what to do once it is stored; empty if no subscription waits for it
    */
-  Optional<Consumer<Position>> before(Destination destination, Fields in, boolean needsSubscription)
+  Optional<Consumer<Position>> before(
+      Destination destination,
+      Fields in,
+      Optional<MessageIdentity> identity,
+      boolean needsSubscription)
       throws IOException {
     long sequence = in.optional("sequence").map(Value::count).orElse(Long.MAX_VALUE);
     if (destination.kind() != Destination.Kind.TOPIC) {
@@ -149,6 +160,7 @@ final class SubscriptionLoader {
           sequence >= subscriber.firstPending && !acknowledgedBy.contains(subscriber.number);
       if (pending) {
         create(destination, subscriber);
+        identity.ifPresent(id -> requireReceivable(destination, subscriber, id));
       } else if (subscriber.exists) {
         settling.add(subscriber.name);
       }
@@ -163,6 +175,21 @@ final class SubscriptionLoader {
               .formatted(destination));
     }
     return Optional.of(position -> settle(destination, settling, position));
+  }
+
+  /** A duplicate is skipped, and a new subscription does not receive the stored message either. */
+  private void requireReceivable(Destination topic, Subscriber subscriber, MessageIdentity id) {
+    if (subscriber.missedThrough > 0
+        && context
+            .store()
+            .locate(topic, id)
+            .filter(stored -> stored.sequence() <= subscriber.missedThrough)
+            .isPresent()) {
+      throw new IllegalArgumentException(
+          ("%s already holds this message, so a subscription that the import creates would not receive it."
+                  + " Import into another store or topic, or remove that subscription from the input.")
+              .formatted(topic));
+    }
   }
 
   private void settle(Destination topic, List<Bytes> names, Position position) {
