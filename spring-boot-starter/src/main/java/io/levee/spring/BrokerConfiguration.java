@@ -48,7 +48,7 @@ final class BrokerConfiguration {
     BrokerService broker = new BrokerService();
     broker.setBrokerName(properties.name());
     if (store.getDirectory() != null) {
-      broker.setDataDirectoryFile(new File(store.getDirectory(), "broker"));
+      broker.setDataDirectoryFile(new File(store.getDirectory(), "broker-data"));
     }
     broker.setPersistenceAdapter(store);
     broker.setSchedulerSupport(properties.scheduler());

@@ -6,6 +6,7 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.micrometer.StoreMeters;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
@@ -82,6 +83,8 @@ final class LeveeAutoConfigurationTest {
               assertThat(broker.getBrokerName()).isEqualTo("shop");
               assertThat(broker.isSchedulerSupport()).isTrue();
               assertThat(broker.isAdvisorySupport()).isFalse();
+              assertThat(Files.createDirectories(broker.getTmpDataDirectory().toPath()))
+                  .isDirectory();
             });
   }
 

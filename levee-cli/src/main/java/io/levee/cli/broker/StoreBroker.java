@@ -58,7 +58,8 @@ final class StoreBroker {
     broker.setUseShutdownHook(false);
     broker.setUseJmx(settings.jmx());
     broker.getManagementContext().setCreateConnector(false);
-    broker.setDataDirectoryFile(settings.directory().resolve("broker").toFile());
+    // Not "broker", which is the file in which the adapter keeps the broker's name.
+    broker.setDataDirectoryFile(settings.directory().resolve("broker-data").toFile());
     broker.setPersistenceAdapter(adapter(whenLocked));
     connector = broker.addConnector("tcp://" + settings.host() + ":" + settings.port());
   }
