@@ -14,7 +14,7 @@ import org.antlr.v4.runtime.Token;
  */
 final class StatementSource {
 
-  static final int MAX_TOKENS = 400_000;
+  static final int MAX_TOKENS = 200_000;
 
   private final ScriptReader script;
   private ShellLexer lexer;

@@ -206,7 +206,7 @@ final class ScriptInputTest extends ShellCase {
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '#',
-      value = {"CREATE t = '|x|8,000,000 characters", "CREATE t = [|1,|400,000 words"})
+      value = {"CREATE t = '|x|8,000,000 characters", "CREATE t = [|1,|200,000 words"})
   void anEndlessStatementIsRefusedWithItsLine(String start, String repeated, String limit) {
     String prefix = USE + "BEGIN; CREATE t = 1;\n\n" + start + "\n";
     Reader endless =
