@@ -198,7 +198,9 @@ public final class SendCommand implements Callable<Integer> {
       producer.setDeliveryMode(
           nonPersistent ? DeliveryMode.NON_PERSISTENT : DeliveryMode.PERSISTENT);
       int unconfirmed = 0;
-      for (Optional<Message> next; (next = bodies.next(session)).isPresent(); ) {
+      for (Optional<Message> next = bodies.next(session);
+          next.isPresent();
+          next = bodies.next(session)) {
         producer.send(next.get());
         unconfirmed++;
         if (transacted == null || unconfirmed == transacted) {
