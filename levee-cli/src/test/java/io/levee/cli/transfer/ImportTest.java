@@ -157,6 +157,16 @@ final class ImportTest {
   }
 
   @Test
+  void anImportCanFollowOneThatFailedToCreateItsStore() throws IOException {
+    Files.createDirectories(store().resolve("store/levee.epoch.1"));
+    Files.createFile(store().resolve("store/levee.lock"));
+
+    succeed("import", write(root, MESSAGE), store());
+
+    assertThat(records(store())).hasSize(2);
+  }
+
+  @Test
   void aRepeatedImportIsRefusedAndKnownIdsAreSkipped() throws IOException {
     Path file = write(root, MESSAGE, "{'destination':'q','body':'no id'}");
     succeed("import", file, store());

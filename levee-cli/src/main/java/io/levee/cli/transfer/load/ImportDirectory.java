@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,10 @@ final class ImportDirectory implements Closeable {
 
   /** What a broker creates beside its store. */
   private static final Set<String> BROKER_FILES = Set.of("lock", "broker");
+
+  /** What remains if the creation of a store fails or is killed before it writes any data. */
+  private static final Pattern LEFTOVERS =
+      Pattern.compile("levee\\.(?:lock|native|epoch\\.\\d+)|" + ImportMarker.FILE);
 
   private final Path directory;
   private final Deque<Path> created = new ArrayDeque<>();
@@ -59,9 +64,9 @@ final class ImportDirectory implements Closeable {
     return broker ? ofBroker : directory;
   }
 
-  /** Whether there is no store yet. A crash can leave a marker without one. */
+  /** Whether there is no store yet. */
   static boolean isVacant(Path path) throws IOException {
-    return names(path).stream().allMatch(ImportMarker.FILE::equals);
+    return names(path).stream().allMatch(LEFTOVERS.asMatchPredicate());
   }
 
   static boolean isIgnored(String name) {

@@ -54,8 +54,11 @@ public final class JsonImport {
         RecordSequence records = new RecordSequence(new RecordReader(input, directory), totals)) {
       Line first = records.next().orElseThrow(() -> new IOException("The input has no records."));
       Path path = root.storePath(layout.orElse(records.layout()));
-      try (ImportTarget target =
-          new ImportTarget(new StorePlace(path, totals::warn), ImportDirectory.isVacant(path))) {
+      boolean create = ImportDirectory.isVacant(path);
+      if (create && Files.getFileStore(path).getUsableSpace() < ImportTarget.RESERVE_BYTES) {
+        throw new IOException(diskFull() + " Nothing was imported.");
+      }
+      try (ImportTarget target = new ImportTarget(new StorePlace(path, totals::warn), create)) {
         if (target.undoInterrupted(progress)) {
           totals.warn("Removed what an interrupted import had written.");
         }
@@ -125,11 +128,15 @@ public final class JsonImport {
       if (each instanceof StoreException e
           && (e.code() == StoreException.Code.DISK_RESERVE
               || e.code() == StoreException.Code.DISK_FULL)) {
-        return "The disk of %s is full: an import leaves %d MiB free. Free some space."
-            .formatted(directory, ImportTarget.RESERVE_BYTES >> 20);
+        return diskFull();
       }
     }
     String line = Printable.of(ErrorLine.of(failure));
     return line.endsWith(".") ? line : line + ".";
+  }
+
+  private String diskFull() {
+    return "The disk of %s is full: an import leaves %d MiB free. Free some space."
+        .formatted(directory, ImportTarget.RESERVE_BYTES >> 20);
   }
 }
