@@ -110,7 +110,7 @@ public final class RecordWriter {
   private void number(Number number) throws IOException {
     String text = number.toString();
     boolean safe =
-        number instanceof Float || number instanceof Double
+        (number instanceof Float || number instanceof Double)
             ? Double.isFinite(number.doubleValue()) && !text.equals("-0.0")
             : number.longValue() > -EXACT_INTEGERS && number.longValue() < EXACT_INTEGERS;
     if (safe) {
