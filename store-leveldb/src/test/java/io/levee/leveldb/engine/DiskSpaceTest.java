@@ -29,6 +29,7 @@ final class DiskSpaceTest {
   @Test
   void noStoreIsMadeOnADiskBelowItsFloor() {
     assertRefused(Code.DISK_FULL, "free some space", () -> open(ABOVE_ALL, 0));
+    assertRefused(Code.DISK_FULL, ABOVE_ALL + " are needed", () -> open(ABOVE_ALL, 0));
     assertThat(store.resolve("CURRENT")).doesNotExist();
   }
 

@@ -80,9 +80,7 @@ public final class DiskSpace {
 
   /** Refuses an open that needs {@code bytes}; the floor is for writers, not for readers. */
   public void requireToOpen(long bytes) {
-    if (usableBytes() < Math.min(floorBytes, bytes)) {
-      throw refusal(bytes);
-    }
+    requireFree(Math.min(floorBytes, bytes));
   }
 
   /**
