@@ -3,7 +3,10 @@ package io.levee.activemq.scheduler;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 
-/** Has scheduled jobs fired from when the broker has started: before, it takes no message. */
+/**
+ * Fires scheduled jobs only while the broker runs. Before its start and during its stop, the broker
+ * can fail to send a job's message, and only logs that.
+ */
 public final class JobsAfterStart extends BrokerFilter {
 
   public JobsAfterStart(Broker next) {
@@ -14,6 +17,7 @@ public final class JobsAfterStart extends BrokerFilter {
   public void brokerServiceStarted() {
     super.brokerServiceStarted();
     if (getBrokerService().getJobSchedulerStore() instanceof StoredJobSchedulers jobs) {
+      getBrokerService().addPreShutdownHook(jobs::brokerStopping);
       jobs.brokerStarted();
     }
   }

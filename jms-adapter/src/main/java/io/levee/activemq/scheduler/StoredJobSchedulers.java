@@ -46,6 +46,21 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
     brokerStarted.complete(null);
   }
 
+  /** Stops firing jobs. Those that fall due from now on are fired after the next start. */
+  void brokerStopping() {
+    List<StoredJobScheduler> all;
+    synchronized (this) {
+      all = List.copyOf(schedulers.values());
+    }
+    try {
+      for (StoredJobScheduler each : all) {
+        each.stopDispatching();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // stop() follows, and ends the remaining dispatchers
+    }
+  }
+
   /** Whether a collection of the store is one of scheduled jobs and holds any. */
   public static boolean holdsJobs(CollectionInfo collection) {
     return isOfJobs(collection) && collection.count() > 1; // beside what numbers start from
