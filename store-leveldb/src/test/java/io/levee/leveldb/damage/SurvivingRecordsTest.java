@@ -35,6 +35,6 @@ final class SurvivingRecordsTest {
               (before, behind, reason) -> gaps.add(reason));
     }
 
-    assertThat(gaps).containsExactly("bad block");
+    assertThat(gaps).containsExactly("bad block; run 'levee repair' or restore a backup");
   }
 }
