@@ -51,7 +51,7 @@ final class SpringConfigurationTest {
   void aSizeThatIsNoneIsRefusedWithTheNameOfTheProperty() {
     assertThatThrownBy(() -> context("<property name=\"diskReserve\" value=\"plenty\"/>"))
         .isInstanceOf(BeanCreationException.class)
-        .hasStackTraceContaining("diskReserve must be a number of bytes");
+        .hasStackTraceContaining("diskReserve: 'plenty' is not a size such as");
   }
 
   @Test
