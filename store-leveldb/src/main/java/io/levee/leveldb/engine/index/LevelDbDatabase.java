@@ -33,6 +33,12 @@ final class LevelDbDatabase implements Database {
 
   private static final int LEVELS = 7;
 
+  // leveldbjni looks up the fields of each option class at its first use, without a lock and
+  // through
+  // a local reference in a global variable. Two first uses at once can crash the JVM.
+  private static final FirstCall FIRST_OPEN = new FirstCall();
+  private static final FirstCall FIRST_WRITE = new FirstCall();
+
   private final NativeReadOptions reads = new NativeReadOptions().verifyChecksums(true);
   private final NativeCache cache;
   private final NativeDB db;
@@ -62,6 +68,18 @@ final class LevelDbDatabase implements Database {
     @Override
     public Database open(File directory, DatabaseSettings settings, boolean create)
         throws IOException {
+      return FIRST_OPEN.call(
+          first -> {
+            LevelDbDatabase database = openNow(directory, settings, create);
+            if (first) {
+              database.useEachReadClass();
+            }
+            return database;
+          });
+    }
+
+    private static LevelDbDatabase openNow(
+        File directory, DatabaseSettings settings, boolean create) throws IOException {
       NativeCache cache = new NativeCache(settings.blockCacheBytes());
       try {
         return new LevelDbDatabase(
@@ -110,7 +128,11 @@ final class LevelDbDatabase implements Database {
     NativeWriteBatch updates = new NativeWriteBatch();
     try {
       copy(batch, updates);
-      db.write(new NativeWriteOptions().sync(true), updates);
+      FIRST_WRITE.call(
+          first -> {
+            db.write(new NativeWriteOptions().sync(true), updates);
+            return updates;
+          });
     } finally {
       updates.delete();
     }
@@ -135,6 +157,16 @@ final class LevelDbDatabase implements Database {
   public void close() {
     db.delete();
     cache.delete();
+  }
+
+  /** Passes read options, a slice and a range to the library, without reading a data block. */
+  private void useEachReadClass() {
+    byte[] key = {0};
+    db.iterator(reads).delete();
+    NativeWriteBatch unwritten = new NativeWriteBatch();
+    unwritten.delete(key);
+    unwritten.delete();
+    db.getApproximateSizes(new NativeRange(key, key));
   }
 
   private static void copy(Batch batch, NativeWriteBatch updates) {
