@@ -37,7 +37,7 @@ final class InternalApiTest {
             .collect(toSet());
 
     assertThat(LIBRARIES)
-        .filteredOn(type -> isInternal(type) == documented.contains(type.getPackageName()))
+        .filteredOn(type -> isInInternalPackage(type) == documented.contains(type.getPackageName()))
         .extracting(JavaClass::getPackageName)
         .isEmpty();
   }
@@ -59,6 +59,12 @@ final class InternalApiTest {
   }
 
   private static boolean isInternal(JavaClass type) {
+    return isInInternalPackage(type)
+        || type.isAnnotatedWith(Internal.class)
+        || type.getEnclosingClass().filter(InternalApiTest::isInternal).isPresent();
+  }
+
+  private static boolean isInInternalPackage(JavaClass type) {
     return type.getPackage().isAnnotatedWith(Internal.class);
   }
 

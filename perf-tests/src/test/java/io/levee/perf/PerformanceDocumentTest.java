@@ -69,7 +69,7 @@ class PerformanceDocumentTest {
   @Test
   void theTestingPageNamesExactlyTheScripts() throws IOException {
     try (Stream<Path> scripts = Files.list(ROOT.resolve("scripts"))) {
-      assertThat(matches("scripts/([a-z-]+)", text("testing.md")))
+      assertThat(matches("scripts/([a-z0-9-]+)", text("testing.md")))
           .hasSameElementsAs(scripts.map(script -> script.getFileName().toString()).toList());
     }
   }
