@@ -49,7 +49,7 @@ final class Transfers {
     return lines.subList(1, lines.size() - 1);
   }
 
-  /** The records without the sequence numbers, which an import assigns anew. */
+  /** The records without the sequence numbers, which an import reassigns. */
   static List<String> renumbered(List<String> records) {
     return records.stream()
         .map(line -> line.replaceAll(",\"(sequence|firstPending)\":\\d+", ""))

@@ -72,7 +72,7 @@ final class KahaDbWriter implements AutoCloseable {
     return adapter;
   }
 
-  /** KahaDB's {@code JobScheduler} would start the delay anew, and sync every job. */
+  /** KahaDB's {@code JobScheduler} would restart the delay, and sync every job. */
   void schedule(String scheduler, OfflineJobs.Job job) throws IOException {
     try {
       jobs.start();

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * The files in a store's directory through which one process sends a snapshot to another. They
- * replace a socket: whoever may change the store's files may back it up.
+ * replace a socket: any user who can write the store's files can back it up.
  *
  * <pre>
  *   levee.backup        empty; tells the server to look for requests
