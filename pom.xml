@@ -26,6 +26,7 @@
     <module>store-rocksdb</module>
     <module>store-testkit</module>
     <module>store-leveldb</module>
+    <module>store-ratis</module>
     <module>dtx</module>
     <module>narayana</module>
     <module>micrometer</module>
@@ -96,6 +97,7 @@
     <postgresql.version>42.7.13</postgresql.version>
     <qpid-broker.version>9.2.0</qpid-broker.version>
     <qpid-jms.version>2.7.0</qpid-jms.version>
+    <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>10.2.1</rocksdb.version>
     <slf4j.version>2.0.18</slf4j.version>
     <spotbugs-annotations.version>4.9.8</spotbugs-annotations.version>
@@ -132,6 +134,11 @@
       </dependency>
       <dependency>
         <groupId>io.levee</groupId>
+        <artifactId>levee-store-ratis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.levee</groupId>
         <artifactId>levee-dtx</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -158,6 +165,21 @@
       </dependency>
 
       <!-- Used by the product -->
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-server</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-grpc</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-default</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
@@ -648,9 +670,11 @@
             <!-- The API packages of docs/compatibility.md. All others are internal. -->
             <sourceFileIncludes>
               <include>io/levee/store/*.java</include>
+              <include>io/levee/store/cluster/*.java</include>
               <include>io/levee/store/topic/*.java</include>
               <include>io/levee/engine/*.java</include>
               <include>io/levee/leveldb/*.java</include>
+              <include>io/levee/leveldb/cluster/*.java</include>
               <include>io/levee/leveldb/engine/*.java</include>
               <include>io/levee/dtx/*.java</include>
               <include>io/levee/dtx/narayana/*.java</include>

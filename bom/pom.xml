@@ -44,6 +44,11 @@
       </dependency>
       <dependency>
         <groupId>io.levee</groupId>
+        <artifactId>levee-store-ratis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.levee</groupId>
         <artifactId>levee-store-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

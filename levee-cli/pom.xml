@@ -39,6 +39,11 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
+      <artifactId>levee-store-ratis</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
       <artifactId>levee-dtx</artifactId>
     </dependency>
     <dependency>

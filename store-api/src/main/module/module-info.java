@@ -1,5 +1,6 @@
 module io.levee.store {
   exports io.levee.store;
+  exports io.levee.store.cluster;
   exports io.levee.store.topic;
   exports io.levee.store.worker to
       io.levee.leveldb;

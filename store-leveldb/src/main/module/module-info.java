@@ -5,7 +5,9 @@ module io.levee.leveldb {
   requires org.slf4j;
 
   exports io.levee.leveldb;
+  exports io.levee.leveldb.cluster;
   exports io.levee.leveldb.engine;
 
   uses io.levee.engine.spi.DatabaseProvider;
+  uses io.levee.leveldb.cluster.ReplicationProvider;
 }

@@ -123,14 +123,19 @@ public final class StoreException extends RuntimeException {
     /** This or an earlier write failed with an unknown outcome. Close and reopen the store. */
     STORE_FAILED(Category.FATAL),
     /**
-     * Another process took over the store while this one was paused or had lost its lock. Commits
-     * that did not return may have taken effect. Close the store.
+     * Another process took over the store while this one was paused or had lost its lock, or this
+     * node no longer leads its cluster. Commits that did not return may have taken effect. Close
+     * the store.
      */
     TAKEN_OVER(Category.FATAL),
     /** The calling thread was interrupted while waiting. The commit may still complete. */
     INTERRUPTED(Category.UNKNOWN),
     /** The store was opened read-only; nothing was written. */
-    READ_ONLY(Category.REFUSED);
+    READ_ONLY(Category.REFUSED),
+    /** The settings of a replicated store do not fit its directory or its cluster. */
+    CLUSTER_CONFIGURATION(Category.REFUSED),
+    /** The nodes that an admin request needs did not answer in time. It may still take effect. */
+    CLUSTER_UNAVAILABLE(Category.UNKNOWN);
 
     private final Category category;
 

@@ -9,9 +9,11 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenReport;
 import io.levee.leveldb.engine.OpenedEngine;
+import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.recovery.Recovery;
+import io.levee.store.StoreException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -57,9 +59,24 @@ final class StoreOpener {
   /** Loads the image before the engine changes any file, so that a refusal changes nothing. */
   private static StoreComponents open(Path directory, StoreOptions options, EngineOpener how) {
     AtomicReference<Optional<Image>> loaded = new AtomicReference<>(Optional.empty());
-    Consumer<Engine> load = view -> loaded.set(load(view, options));
+    Consumer<Engine> load =
+        view -> {
+          refuseReplica(view, directory);
+          loaded.set(load(view, options));
+        };
     Engine engine = openEngine(directory, () -> how.open(directory, options.engineOptions(), load));
     return start(engine, options, loaded.get(), false);
+  }
+
+  private static void refuseReplica(Engine view, Path directory) {
+    if (view.get(ReplicaKey.bytes()).isPresent()) {
+      throw new StoreException(
+          StoreException.Code.DIRECTORY_UNUSABLE,
+          ("The store in %s belongs to a node of a cluster, and a write outside the cluster would"
+                  + " make it differ from the other nodes. Start it with its node id and peers, or"
+                  + " run 'levee cluster detach' to make it a single store.")
+              .formatted(directory));
+    }
   }
 
   /** Empty if nothing was ever written. */

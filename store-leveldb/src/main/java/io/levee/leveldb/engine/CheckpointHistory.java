@@ -27,9 +27,9 @@ public final class CheckpointHistory {
   private final NavigableMap<Long, byte[]> positionsBySequence = new TreeMap<>();
   private final Map<Long, IndexEntry> segments = new HashMap<>();
 
-  /** Whether {@code key} belongs to the engine. */
+  /** Whether {@code key} belongs to the engine or to replication, and not to the store. */
   public static boolean isReserved(byte[] key) {
-    return Checkpoint.isReserved(key);
+    return Checkpoint.isReserved(key) || ReplicaKey.is(key);
   }
 
   /** What a pointer adds to the live bytes of its segment. */

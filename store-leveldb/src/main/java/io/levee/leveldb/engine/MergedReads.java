@@ -75,6 +75,7 @@ final class MergedReads {
           inActive ? copy(active.stored()) : inFrozen ? copy(frozen.stored()) : indexed.value();
       if (stored != null
           && !Checkpoint.isReserved(key)
+          && !ReplicaKey.is(key)
           && !visitor.visit(key.clone(), value(key, stored, values))) {
         return false;
       }

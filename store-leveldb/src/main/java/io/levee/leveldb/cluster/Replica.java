@@ -1,0 +1,56 @@
+package io.levee.leveldb.cluster;
+
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.StoreException;
+import io.levee.store.cluster.ReplicaOptions;
+import io.levee.store.cluster.ReplicaStatus;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * One node of a replicated store. It keeps a full copy and takes part in elections. Only the leader
+ * can read and write, through a {@link Leadership}. Thread-safe.
+ *
+ * <p>A commit returns when a majority of the nodes has synced it, whether it asks for {@code SYNC}
+ * or {@code BUFFERED}.
+ */
+public interface Replica extends AutoCloseable {
+
+  /**
+   * Starts a node in {@code directory} and returns once it listens. The store is in the
+   * subdirectory {@code store}.
+   *
+   * <p>A new cluster forms when all nodes in the peer list are running. If one of them has a single
+   * store in {@code store}, the others copy it. A node with an empty directory whose peers already
+   * form a cluster copies their store, and waits until it is added.
+   *
+   * @throws StoreException {@code CLUSTER_CONFIGURATION} if the settings do not fit the directory
+   *     or the running peers, or a code of {@code LevelDbMessageStore.open}; no data was changed. A
+   *     mismatch that shows only when a peer starts is thrown by {@link #awaitLeadership}.
+   */
+  static Replica start(Path directory, ReplicaOptions replica, StoreOptions store) {
+    return Cluster.provider().start(directory, replica, store);
+  }
+
+  /**
+   * Waits until this node is the leader and has applied all earlier commits, and opens the store.
+   * Call it again after closing the result. A leader on which nobody calls this method passes the
+   * role to a node where a caller waits.
+   *
+   * @return empty if this node did not become the leader within {@code timeout}
+   * @throws StoreException if the node has failed, or with {@code STORE_CLOSED} if it is closed
+   * @throws IllegalStateException if the previous result is not closed yet
+   */
+  Optional<Leadership> awaitLeadership(Duration timeout) throws InterruptedException;
+
+  /** Returns this node's status without asking the others, also after a failure or the close. */
+  ReplicaStatus status();
+
+  /**
+   * Closes an open {@link Leadership}, hands the leader's role to another node if this one has it,
+   * and stops. Closing again does nothing.
+   */
+  @Override
+  void close();
+}
