@@ -107,7 +107,7 @@ public final class ExportCommand implements Callable<Integer> {
     }
     Totals totals = new Totals();
     StorePlace place = StorePlace.in(directory, output::warn);
-    boolean piped = kahaDb == null && (file == null || file.toString().equals("-"));
+    boolean piped = kahaDb == null && (file == null || StandardOutput.isNamedBy(file));
     Path target;
     try (ExportSource source = ExportSource.open(place, destinations, inDoubt, totals);
         ProgressBar progress = output.progressBar()) {

@@ -32,6 +32,8 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Targets, selection and large bodies. */
@@ -142,6 +144,26 @@ final class ExportTest {
         .hasSize(7)
         .last()
         .isEqualTo("{\"type\":\"end\",\"records\":5}");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theDeviceOfStandardOutputCarriesOnlyRecordsToo() throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    PrintStream real = System.out;
+    System.setOut(new PrintStream(bytes, false, UTF_8));
+    try {
+      for (String name : List.of("/dev/stdout", "/dev/fd/1")) {
+        bytes.reset();
+        Result result = succeed("export", store, name);
+
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).singleElement().asString().startsWith("Exported ");
+        assertThat(bytes.toString(UTF_8).lines()).hasSize(7);
+      }
+    } finally {
+      System.setOut(real);
+    }
   }
 
   @Test
