@@ -2,6 +2,7 @@ package io.levee.cli.option;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.levee.cli.console.Printable;
 import java.io.File;
@@ -48,7 +49,24 @@ public final class DecodedArguments implements IParameterPreprocessor {
       throw new TypeConversionException(
           cannotDecode("the working directory '" + Printable.of(working) + "'"));
     }
-    return path;
+    return withoutMissingDetours(path);
+  }
+
+  /**
+   * Drops {@code new/..} where {@code new} does not exist. Java would create the directory that
+   * such a path means, and then fail to find it. An existing name stays: it may be a link.
+   */
+  private static Path withoutMissingDetours(Path path) {
+    Path result = path.getRoot() == null ? Path.of("") : path.getRoot();
+    for (Path name : path) {
+      boolean missing = Files.notExists(result, NOFOLLOW_LINKS);
+      if (missing && name.toString().equals("..")) {
+        result = result.getParent() == null ? Path.of(".") : result.getParent();
+      } else if (!missing || !name.toString().equals(".")) {
+        result = result.resolve(name);
+      }
+    }
+    return result;
   }
 
   /** A name may contain the replacement character itself. Only Linux shows the original bytes. */

@@ -112,6 +112,18 @@ final class BackupCommandTest {
     assertThat(root.resolve("restored")).doesNotExist();
   }
 
+  @Test
+  void aPathThroughAMissingDirectoryMeansWhatItSpells() throws IOException {
+    Path data = unzip("format-2/library-closed");
+    Files.createSymbolicLink(root.resolve("link"), Files.createDirectories(root.resolve("x/y")));
+
+    json("backup", data, root.resolve("new/./../link/../backup"), "--json");
+    json("restore", root.resolve("x/backup"), root.resolve("new/../restored"), "--json");
+
+    assertThat(Levee.run("check", root.resolve("restored")).status()).isEqualTo(Exit.DONE);
+    assertThat(root.resolve("new")).doesNotExist();
+  }
+
   private static void assertFails(int status, String words, Object... args) {
     Levee.Result result = Levee.run(args);
     assertThat(result.err()).singleElement().asString().contains(words);
