@@ -6,7 +6,9 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
+import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +33,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   private static final long LOOKING_BYTES = 48L << 20;
 
   private static final String BALLAST = "levee.ballast";
+  private static final String NODE_FILE = "replica.properties";
 
   /**
    * The store in {@code directory}, which is that of a broker's adapter or of the store itself.
@@ -51,6 +54,28 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     return reported(LevelDbEngine.openReadOnly(path, StoreOptions.DEFAULT.engineOptions()));
   }
 
+  /**
+   * Refuses the store of a cluster's node, running or not. Every opening for writing does so too;
+   * call this to fail before a question or other work.
+   */
+  public void requireSingleStore() throws IOException {
+    Path real = Files.exists(path) ? path.toRealPath() : path;
+    if (Files.exists(real.resolve(NODE_FILE))
+        || (path.endsWith("store") && Files.exists(path.resolveSibling(NODE_FILE)))
+        || (real.endsWith("store") && Files.exists(real.resolveSibling(NODE_FILE)))) {
+      throw replicaRefused();
+    }
+  }
+
+  private StoreException replicaRefused() {
+    return new StoreException(
+        StoreException.Code.DIRECTORY_UNUSABLE,
+        ("Cannot change %s: it belongs to a node of a cluster, and would differ from the other"
+                + " nodes. Make the change through the active broker, or run 'levee cluster"
+                + " detach' to make it a single store.")
+            .formatted(path));
+  }
+
   /** Opens the store. Nothing in it expires or is tidied up meanwhile. */
   public MessageStore open() throws IOException {
     StoreOptions options =
@@ -64,6 +89,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
    * declares to expire does so meanwhile.
    */
   public MessageStore openOrMake() throws IOException {
+    requireSingleStore();
     boolean toMake = !Files.isDirectory(path) || isEmpty(path);
     return Ownership.of(path)
         .open(
@@ -89,6 +115,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   }
 
   private Engine openExisting() throws IOException {
+    requireSingleStore();
     if (Files.exists(path)) {
       requireRoom(Files.getFileStore(path).getUsableSpace());
     }
@@ -96,7 +123,14 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     long ballastBytes = Files.exists(ballast) ? Files.size(ballast) : 0;
     EngineOptions options =
         StoreOptions.DEFAULT.engineOptions().withDiskReserve(OPENING_FLOOR_BYTES, ballastBytes);
-    return reported(LevelDbEngine.openExisting(path, options));
+    return reported(LevelDbEngine.openExisting(path, options, this::refuseReplica));
+  }
+
+  /** Catches a store that was moved or copied out of its node's directory. */
+  private void refuseReplica(Engine view) {
+    if (view.get(ReplicaKey.bytes()).isPresent()) {
+      throw replicaRefused();
+    }
   }
 
   private Engine reported(OpenedEngine opened) {

@@ -100,6 +100,9 @@ abstract class EditCommand implements Callable<Integer> {
           "Cannot ask for confirmation without a terminal. Pass --yes, or --dry-run");
     }
     StorePlace place = StorePlace.in(directory, output::warn);
+    if (!dryRun) {
+      place.requireSingleStore();
+    }
     Engine engine = place.openEngineReadOnly();
     try (MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT)) {
       inspect(engine);

@@ -50,6 +50,7 @@ public final class JsonImport {
    * @param again whether to accept an input that the store has imported before
    */
   public Path run(ImportInput input, Optional<Layout> layout, boolean again) throws IOException {
+    StorePlace.in(directory, totals::warn).requireSingleStore();
     try (ImportDirectory root = new ImportDirectory(directory);
         RecordSequence records = new RecordSequence(new RecordReader(input, directory), totals)) {
       Line first = records.next().orElseThrow(() -> new IOException("The input has no records."));
