@@ -9,6 +9,7 @@ import io.levee.cli.broker.BrokerCommand;
 import io.levee.cli.browse.BrowseCommand;
 import io.levee.cli.client.ReceiveCommand;
 import io.levee.cli.client.SendCommand;
+import io.levee.cli.cluster.ClusterCommand;
 import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
@@ -64,6 +65,7 @@ import picocli.CommandLine.Spec;
       PurgeCommand.class,
       DlqCommand.class,
       XaCommand.class,
+      ClusterCommand.class,
       ShellCommand.class,
       DemoCommand.class,
       BrokerCommand.class,

@@ -2,6 +2,7 @@ package io.levee.cli.console;
 
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -11,6 +12,7 @@ public final class TextTable {
 
   private final List<String> headings;
   private final List<List<Object>> rows = new ArrayList<>();
+  private final BitSet numeric = new BitSet();
 
   public TextTable(String... headings) {
     this.headings = List.of(headings);
@@ -19,6 +21,11 @@ public final class TextTable {
   /** Adds a row with one cell per heading. */
   public void add(Object... cells) {
     rows.add(List.of(cells));
+    for (int column = 0; column < cells.length; column++) {
+      if (cells[column] instanceof Number) {
+        numeric.set(column);
+      }
+    }
   }
 
   /** Prints a blank line and the table, or nothing if it has no rows. */
@@ -43,7 +50,7 @@ public final class TextTable {
     for (int column = 0; column < widths.length; column++) {
       String text = text(cells.get(column));
       String padding = " ".repeat(widths[column] - text.length());
-      padded.add(rows.get(0).get(column) instanceof Number ? padding + text : text + padding);
+      padded.add(numeric.get(column) ? padding + text : text + padding);
     }
     return String.join(GAP, padded).stripTrailing();
   }

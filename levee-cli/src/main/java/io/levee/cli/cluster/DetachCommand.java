@@ -1,0 +1,64 @@
+package io.levee.cli.cluster;
+
+import io.levee.cli.admin.Ownership;
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Plural;
+import io.levee.cli.console.Printable;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.cluster.Cluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code levee cluster detach}. */
+@Command(
+    name = "detach",
+    description = {
+      "Turns the directory of a stopped node into a single store.",
+      "It applies the rest of the node's Raft log and deletes the Raft files. This cannot be"
+          + " undone. Use the last leader, because another node may lack confirmed commits, and"
+          + " do not start the other nodes again."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Example:",
+      "  levee cluster detach data/levee",
+      "",
+      "Exit status:",
+      "  0  the directory holds a single store",
+      "  2  invalid command line",
+      "  3  the command could not finish; it can be run again"
+    })
+final class DetachCommand implements Callable<Integer> {
+
+  record Report(String directory, long appliedEntries) {}
+
+  @Parameters(paramLabel = "DIR", description = "The node's directory, which contains 'store'.")
+  private Path directory;
+
+  @Mixin private Output output;
+
+  @Override
+  @SuppressWarnings("try") // the ownership is applied when it is closed
+  public Integer call() throws IOException {
+    long applied;
+    try (Ownership owner = Ownership.of(directory)) {
+      applied = Cluster.detach(directory, StoreOptions.DEFAULT);
+    }
+    String text =
+        "Applied %s of the Raft log. %s now holds a single store."
+            .formatted(Plural.of(applied, "entry", "entries"), directory);
+    output.print(
+        new Report(directory.toString(), applied),
+        out -> {
+          out.println(Printable.of(text));
+          out.println("Remove nodeId and peers from the configuration before you start it.");
+        });
+    return Exit.DONE;
+  }
+}

@@ -1,0 +1,79 @@
+package io.levee.cli.cluster;
+
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.Output;
+import io.levee.cli.console.Stopwatch;
+import io.levee.cli.option.Counts;
+import io.levee.store.StoreException;
+import io.levee.store.cluster.ClusterAdmin;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code levee cluster status}. */
+@Command(
+    name = "status",
+    description = {
+      "Shows the role, term and lag of every node.",
+      "The cluster is healthy if it has a leader, and every other member follows that leader"
+          + " and is at most "
+          + StatusReport.MAX_LAG
+          + " log entries behind."
+    },
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee cluster status --peers a=mq1:61700,b=mq2:61700",
+      "  levee cluster status --timeout 300 && echo safe to restart a node",
+      "",
+      "Exit status:",
+      "  0  the cluster is healthy",
+      "  1  there is no leader, or a member is down, failed or catching up",
+      "  2  invalid command line",
+      "  3  no node answered, or the command could not run"
+    })
+final class StatusCommand implements Callable<Integer> {
+
+  private static final long POLL_MILLIS = 250;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "SECONDS",
+      converter = Counts.OrNone.class,
+      description = "Wait this long for the cluster to become healthy (default: ask once).")
+  private int timeoutSeconds;
+
+  @Mixin private Connection connection;
+  @Mixin private Output output;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    StatusReport report;
+    try (ClusterAdmin admin = connection.open()) {
+      report = awaitHealth(admin);
+    }
+    output.print(report, report::print);
+    return report.healthy() ? Exit.DONE : Exit.BAD;
+  }
+
+  private StatusReport awaitHealth(ClusterAdmin admin) throws InterruptedException {
+    Stopwatch waited = new Stopwatch();
+    while (true) {
+      try {
+        StatusReport report = StatusReport.of(admin.status());
+        if (report.healthy() || waited.seconds() >= timeoutSeconds) {
+          return report;
+        }
+      } catch (StoreException e) {
+        if (e.code() != StoreException.Code.CLUSTER_UNAVAILABLE
+            || waited.seconds() >= timeoutSeconds) {
+          throw e;
+        }
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+}
