@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -14,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** A running child process and the events it has printed. */
 final class ChildProcess implements AutoCloseable {
@@ -124,32 +121,8 @@ final class ChildProcess implements AutoCloseable {
     process.getOutputStream().close();
   }
 
-  /** Sends SIGSTOP and waits until every thread has left its system call and stopped. */
   void suspend() throws IOException, InterruptedException {
-    Commands.run("sh", "-c", "kill -STOP " + process.pid());
-    while (process.isAlive() && !isSuspended()) {
-      Thread.sleep(1);
-    }
-  }
-
-  private boolean isSuspended() throws IOException {
-    List<Path> threads;
-    try (Stream<Path> tasks = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
-      threads = tasks.toList();
-    }
-    for (Path thread : threads) {
-      try {
-        if (!Files.readString(thread.resolve("status")).contains("State:\tT")) {
-          return false;
-        }
-      } catch (IOException e) {
-        if (Files.exists(thread)) {
-          throw e;
-        }
-        return false; // the thread has just ended, so the list is out of date
-      }
-    }
-    return true;
+    Signals.suspend(process.toHandle());
   }
 
   /** Sends SIGKILL and reads the remaining output. */

@@ -1,0 +1,179 @@
+package io.levee.faults.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.levee.faults.Signals;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** One node of a {@link BrokerCluster}. It can be killed and started again. Thread-safe. */
+public final class BrokerProcess {
+
+  static final String ADAPTER_DIRECTORY = "levee";
+
+  private static final AtomicLong ACTIVATIONS = new AtomicLong();
+
+  private final String id;
+  private final String url;
+  private final Path directory;
+  private final Path log;
+  private final List<String> command;
+
+  private Process process;
+  private CompletableFuture<Void> output;
+  private boolean paused;
+  private volatile long activation;
+
+  BrokerProcess(String id, String url, Path directory, Path log, List<String> command) {
+    this.id = id;
+    this.url = url;
+    this.directory = directory;
+    this.log = log;
+    this.command = List.copyOf(command);
+  }
+
+  /** Returns the node id. */
+  public String id() {
+    return id;
+  }
+
+  /** Returns the {@code tcp://} URL for clients. It is the same after a restart. */
+  public String url() {
+    return url;
+  }
+
+  /** Returns the adapter's directory. */
+  public Path directory() {
+    return directory.resolve(ADAPTER_DIRECTORY);
+  }
+
+  /** Returns the log of all starts of this node, with the faults that were injected. */
+  public Path log() {
+    return log;
+  }
+
+  /** Starts the process and returns at once. */
+  public synchronized void start() throws IOException {
+    if (process != null) {
+      throw new IllegalStateException("Node " + id + " is started already. Kill or stop it first.");
+    }
+    note("start");
+    Process started =
+        new ProcessBuilder(command)
+            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .start();
+    process = started;
+    output = CompletableFuture.runAsync(() -> readStates(started), this::startReader);
+  }
+
+  private void startReader(Runnable task) {
+    Thread reader = new Thread(task, "broker-output-" + id);
+    reader.setDaemon(true);
+    reader.start();
+  }
+
+  private void readStates(Process started) {
+    try (BufferedReader lines = started.inputReader(UTF_8)) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.equals(BrokerMain.ACTIVE)) {
+          activation = ACTIVATIONS.incrementAndGet();
+        } else if (line.equals(BrokerMain.INACTIVE)) {
+          activation = 0;
+        }
+        note(line);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot read the output of node " + id, e);
+    } finally {
+      activation = 0;
+    }
+  }
+
+  /** Returns the running process. */
+  public synchronized ProcessHandle handle() {
+    if (process == null) {
+      throw new IllegalStateException("Node " + id + " is not started");
+    }
+    return process.toHandle();
+  }
+
+  /** Returns whether the broker serves clients, as far as it knows, and is not paused. */
+  public boolean isActive() {
+    return activation() > 0;
+  }
+
+  /** Is higher for a broker that became active later, and 0 if this one is not active. */
+  synchronized long activation() {
+    return paused ? 0 : activation;
+  }
+
+  /** Returns whether the process has ended without {@link #kill} or {@link #stop}. */
+  public synchronized boolean hasCrashed() {
+    return process != null && !process.isAlive();
+  }
+
+  /** Sends SIGSTOP and waits until all threads have stopped. */
+  public synchronized void pause() throws IOException, InterruptedException {
+    Signals.suspend(handle());
+    paused = true;
+    note("SIGSTOP");
+  }
+
+  /** Sends SIGCONT. */
+  public synchronized void resume() throws IOException {
+    note("SIGCONT");
+    Signals.resume(handle());
+    paused = false;
+  }
+
+  /** Sends SIGKILL and waits for the end. Does nothing if the node is not started. */
+  public synchronized void kill() {
+    if (process != null) {
+      handle().destroyForcibly();
+      awaitEnd();
+      note("SIGKILL");
+    }
+  }
+
+  /** Sends SIGTERM and waits for the end. */
+  public synchronized void stop() throws InterruptedException {
+    note("SIGTERM");
+    handle().destroy();
+    if (!process.waitFor(BrokerCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      throw new CampaignFailure("Node " + id + " did not stop after SIGTERM. See " + log);
+    }
+    awaitEnd();
+  }
+
+  private void awaitEnd() {
+    process.onExit().join();
+    output.join();
+    process = null;
+    paused = false;
+  }
+
+  /** Appends a line to the node's log. */
+  public void note(String text) {
+    String line = LocalTime.now(ZoneId.systemDefault()) + " [campaign] " + text + "\n";
+    try {
+      Files.writeString(log, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot write " + log, e);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return id;
+  }
+}

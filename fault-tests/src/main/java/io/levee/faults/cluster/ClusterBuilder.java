@@ -1,0 +1,136 @@
+package io.levee.faults.cluster;
+
+import io.levee.store.cluster.Peer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** The settings of a {@link BrokerCluster}. By default it has three nodes on loopback. */
+public final class ClusterBuilder {
+
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xmx512m",
+          "-XX:+ExitOnOutOfMemoryError",
+          "-XX:-UsePerfData",
+          "-XX:-CreateCoredumpOnCrash",
+          "-Dorg.slf4j.simpleLogger.showDateTime=true",
+          "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
+          "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=warn");
+
+  private final Path directory;
+  private final Map<String, String> adapter = new LinkedHashMap<>(Map.of("diskReserve", "0"));
+  private final List<String> jvmOptions = new ArrayList<>();
+  private List<String> ids = List.of("a", "b", "c");
+  private boolean replicated = true;
+  private boolean quickStart = true;
+  private String brokerName = "levee";
+  private Function<String, String> hosts = id -> "127.0.0.1";
+  private Function<String, List<String>> wrappers = id -> List.of();
+  private Function<String, Path> directories;
+
+  ClusterBuilder(Path directory) {
+    this.directory = directory.toAbsolutePath();
+    this.directories = this.directory::resolve;
+  }
+
+  /** Runs one broker on a single store instead, as a baseline. */
+  public ClusterBuilder unreplicated() {
+    ids = List.of("a");
+    replicated = false;
+    return this;
+  }
+
+  /** Sets the name that all brokers of the cluster have. */
+  public ClusterBuilder brokerName(String name) {
+    brokerName = name;
+    return this;
+  }
+
+  /** Sets a bean property of the adapter. An unknown property ends the broker's process. */
+  public ClusterBuilder adapter(String property, Object value) {
+    adapter.put(property, value.toString());
+    return this;
+  }
+
+  /** Adds JVM options, which override the defaults. */
+  public ClusterBuilder jvmOptions(String... options) {
+    jvmOptions.addAll(List.of(options));
+    return this;
+  }
+
+  /** Uses the JVM's default compiler and collector, for benchmarks, instead of a quick start. */
+  public ClusterBuilder defaultJvm() {
+    quickStart = false;
+    return this;
+  }
+
+  /** Has {@code type} change each broker before it starts. */
+  public ClusterBuilder customizer(Class<? extends BrokerCustomizer> type) {
+    return jvmOptions("-D" + BrokerMain.CUSTOMIZER_PROPERTY + "=" + type.getName());
+  }
+
+  /** Sets each node's address, by node id. */
+  ClusterBuilder hosts(Function<String, String> byId) {
+    hosts = byId;
+    return this;
+  }
+
+  /** Sets the words before each node's command. The wrapper must replace itself with the JVM. */
+  ClusterBuilder wrappers(Function<String, List<String>> byId) {
+    wrappers = byId;
+    return this;
+  }
+
+  /** Sets each node's data directory, by node id. */
+  ClusterBuilder directories(Function<String, Path> byId) {
+    directories = byId;
+    return this;
+  }
+
+  /** Chooses the ports. No process is started yet. */
+  public BrokerCluster build() throws IOException {
+    Files.createDirectories(directory);
+    List<Peer> peers = new ArrayList<>();
+    for (String id : ids) {
+      peers.add(new Peer(id, hosts.apply(id), Ports.free()));
+    }
+    List<BrokerProcess> nodes = new ArrayList<>();
+    for (Peer peer : peers) {
+      String id = peer.id();
+      String url = "tcp://" + peer.host() + ":" + Ports.free();
+      Path data = directories.apply(id);
+      List<String> command = java(id);
+      command.addAll(List.of(brokerName, data.toString(), url));
+      if (replicated) {
+        command.add("nodeId=" + id);
+        command.add("peers=" + peers.stream().map(Peer::toString).collect(Collectors.joining(",")));
+      }
+      adapter.forEach((property, value) -> command.add(property + "=" + value));
+      nodes.add(new BrokerProcess(id, url, data, directory.resolve(id + ".log"), command));
+    }
+    return new BrokerCluster(nodes, peers);
+  }
+
+  private List<String> java(String id) {
+    List<String> command = new ArrayList<>(wrappers.apply(id));
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(JVM_OPTIONS);
+    if (quickStart) {
+      command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    }
+    command.add("-XX:ErrorFile=" + directory.resolve("hs_err_%p.log"));
+    // A killed JVM leaves its temporary files behind.
+    command.add("-Djava.io.tmpdir=" + directory);
+    command.addAll(jvmOptions);
+    command.addAll(
+        List.of("-cp", System.getProperty("java.class.path"), BrokerMain.class.getName()));
+    return command;
+  }
+}

@@ -1,0 +1,28 @@
+package io.levee.faults.cluster.cli;
+
+import io.levee.faults.cluster.ClusterCampaign;
+import java.util.ArrayList;
+import java.util.List;
+
+/** All cluster campaigns. */
+final class Campaigns {
+
+  private Campaigns() {}
+
+  static ClusterCampaign named(String name) {
+    return all().stream()
+        .filter(campaign -> campaign.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalArgumentException("Unknown campaign " + name + ". Use " + names()));
+  }
+
+  static List<String> names() {
+    return all().stream().map(ClusterCampaign::name).toList();
+  }
+
+  private static List<ClusterCampaign> all() {
+    List<ClusterCampaign> all = new ArrayList<>();
+    return all;
+  }
+}

@@ -1,0 +1,2 @@
+/** The command line of {@code scripts/cluster-campaign}, and the list of its campaigns. */
+package io.levee.faults.cluster.cli;
