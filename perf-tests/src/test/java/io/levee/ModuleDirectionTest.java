@@ -157,6 +157,7 @@ class ModuleDirectionTest {
             "io.levee.activemq..",
             "io.levee.cli..",
             "io.levee.perf..",
+            "io.levee.faults.cluster..",
             "io.levee.faults.xa..",
             "io.levee.faults.restart..")
         .should()
