@@ -16,7 +16,7 @@ import org.apache.activemq.util.DefaultIOExceptionHandler;
  * What an operator sets of the {@link LeveePersistenceAdapter}, whose properties these are. Each is
  * checked when it is set, and counts from the next start on.
  */
-abstract class AdapterSettings extends KahaDbAttributes {
+abstract class AdapterSettings extends ReplicationSettings {
 
   private static final long MIN_TRANSACTION_BYTES = 8 << 20;
   private static final long MAX_TRANSACTION_BYTES = 512 << 20;
@@ -63,7 +63,9 @@ abstract class AdapterSettings extends KahaDbAttributes {
 
   /** The largest body that consumers may have before it is stored; negative for none. */
   final long earlyBodyBytes() {
-    return storeAndDispatch && !isOpenedAgainAfterFailures() ? maxMessageBytes : -1;
+    return storeAndDispatch && !replication().isSet() && !isOpenedAgainAfterFailures()
+        ? maxMessageBytes
+        : -1;
   }
 
   /**
@@ -184,7 +186,7 @@ abstract class AdapterSettings extends KahaDbAttributes {
   /**
    * Whether consumers of a queue may have a message while it is being stored: they may unless told
    * otherwise, as with KahaDB. One that is acknowledged before it was written is not written. Its
-   * producer is answered when the message is safe in either case.
+   * producer is answered when the message is safe in either case. Always off with replication.
    */
   public void setConcurrentStoreAndDispatchQueues(boolean concurrent) {
     storeAndDispatch = concurrent;

@@ -12,10 +12,14 @@ import io.levee.activemq.lifecycle.TemporaryStorageSetup;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.LazyTransactionStore;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.replication.LeaderLocker;
+import io.levee.activemq.replication.NodeSettings;
+import io.levee.activemq.replication.ReplicationRules;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.temporary.TemporaryLists;
 import io.levee.store.Destination;
 import io.levee.store.StoreMetrics;
+import io.levee.store.cluster.ReplicaStatus;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,7 +67,9 @@ import org.slf4j.LoggerFactory;
  * cut once the broker has answered. What was sent without waiting for an answer survives the death
  * of the broker's process.
  *
- * <p>A second broker on the same directory waits until the first one is gone, and takes over.
+ * <p>A second broker on the same directory waits until the first one is gone, and takes over. With
+ * {@code nodeId} and {@code peers}, brokers replicate the store instead of sharing it, and the Raft
+ * leader is the active one. An embedded broker then needs a {@link BrokerSupervisor}.
  *
  * <p>Scheduled messages are kept in the same store, and non-persistent messages that overflow
  * memory in a temporary one; the broker's {@code activemq-kahadb-store} library is not needed.
@@ -84,10 +90,13 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private final StoreLifecycle lifecycle =
       new StoreLifecycle(handle, () -> isStopping() || isStopped());
 
+  private final BrokerNode node = new BrokerNode();
+
   private String brokerName = "";
   private SystemUsage usage;
   private volatile File directory;
   private AdapterMBean mbean;
+  private Locker defaultLocker;
 
   /** An adapter with the defaults, to be changed before its start. */
   public LeveePersistenceAdapter() {
@@ -120,10 +129,24 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   @Override
   public void init() throws IOException {
+    if (replication().isSet()) {
+      startNode();
+      return;
+    }
+    ReplicationRules.checkSingle(place().getParent());
     StoreOpening.requireWritable(getDirectory().toPath().toAbsolutePath());
     if (isUseLock()) {
       getLocker().configure(this);
     }
+  }
+
+  private void startNode() throws IOException {
+    NodeSettings settings =
+        new NodeSettings(place().getParent().normalize(), replication().options(), options());
+    Locker locker = getLocker();
+    boolean customLocker = !locker.equals(defaultLocker) && !(locker instanceof LeaderLocker);
+    ReplicationRules.checkReplicated(startSettings(), customLocker, lifecycle.deletesAtStart());
+    setLocker(node.start(settings, brokerService, brokerName, otherBroker()));
   }
 
   @Override
@@ -131,6 +154,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     SharedFileLocker locker = new SharedFileLocker();
     locker.configure(this);
     locker.setLockAcquireSleepInterval(LOCK_ACQUIRE_MILLIS);
+    defaultLocker = locker;
     return locker;
   }
 
@@ -160,11 +184,16 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   private void openStores() throws Exception {
-    lifecycle.open(
-        startSettings(),
-        brokerService,
-        new FailureReporter(() -> brokerService, this::stopBroker),
-        newJobSchedulers());
+    if (replication().isSet()) {
+      LeaderLocker leader = node.locker();
+      lifecycle.openReplicated(startSettings(), leader.store(), leader::report);
+    } else {
+      lifecycle.open(
+          startSettings(),
+          brokerService,
+          new FailureReporter(() -> brokerService, this::stopBroker),
+          newJobSchedulers());
+    }
     TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
     registerMBean();
     LOG.info("The store in {} is open, {} bytes on disk", place(), lifecycle.diskBytes());
@@ -212,6 +241,11 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       mbean.unregister();
       mbean = null;
     }
+    node.unregisterMBean();
+  }
+
+  BrokerNode node() {
+    return node;
   }
 
   StoreHandle handle() {
@@ -235,7 +269,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   public TransactionStore createTransactionStore() throws IOException {
     if (brokerService != null) {
       // The broker calls this just before it installs its plug-ins, whether it has started or not.
-      AdapterFilters.install(brokerService, handle);
+      AdapterFilters.install(brokerService, handle, node::isDeposed);
     }
     Optional<BrokerStores> open = handle.current();
     return open.isPresent() ? open.get().transactions() : new LazyTransactionStore(handle);
@@ -307,7 +341,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   @Override
   public void checkpoint(boolean cleanup) throws IOException {
-    if (cleanup) {
+    if (cleanup && !replication().isSet()) {
       lifecycle.reopenIfAllowed(place());
     }
     handle.opened().flush();
@@ -329,6 +363,14 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   public Optional<StoreMetrics> metrics() {
     return handle.metrics();
+  }
+
+  /**
+   * The status of this broker's node, on a standby and after the stop too. Empty without
+   * replication, and before the first start.
+   */
+  public Optional<ReplicaStatus> replicaStatus() {
+    return node.status();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.limit.WholeTransactions;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.activemq.xa.NeededDestinations;
 import io.levee.activemq.xa.OverlappingAcks;
@@ -14,6 +15,7 @@ import io.levee.activemq.xa.XaOutcomes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
@@ -26,8 +28,12 @@ public final class AdapterFilters {
 
   private AdapterFilters() {}
 
-  /** Replaces an earlier installation. Takes effect when the broker builds its filter chain. */
-  public static void install(BrokerService broker, StoreHandle handle) {
+  /**
+   * Replaces an earlier installation. Takes effect when the broker builds its filter chain.
+   *
+   * @param deposed whether the broker has lost the leadership of a replicated store
+   */
+  public static void install(BrokerService broker, StoreHandle handle, BooleanSupplier deposed) {
     List<BrokerPlugin> all = new ArrayList<>();
     all.add((Own) next -> belowPlugins(next, handle));
     all.addAll(userPlugins(broker));
@@ -35,7 +41,7 @@ public final class AdapterFilters {
         (Own)
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
-              return abovePlugins(next);
+              return new LeaderFence(abovePlugins(next), deposed);
             });
     broker.setPlugins(all.toArray(BrokerPlugin[]::new));
   }

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
@@ -135,7 +136,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
       throws IOException {
     try {
       addByOrigin(context, message, also);
-    } catch (IOException e) {
+    } catch (IOException | SuppressReplyException e) {
       RefusalFilter.reportIfDeferred(context, message, e);
       throw e;
     }
@@ -151,9 +152,15 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
       }
     } else if (DeadLetterSends.isUnderWay()) {
       add(null, context, message, also.andThen(tx -> tx.join(StoreTransaction::useReserve)));
-    } else {
+    } else if (!addWithoutWaiting(context, message)) {
       add(message.getTransactionId(), context, message, also);
     }
+  }
+
+  /** Starts to store a client's message and returns true, or leaves that to the caller. */
+  protected boolean addWithoutWaiting(ConnectionContext context, Message message)
+      throws IOException {
+    return false;
   }
 
   /** Adds the message of a scheduled job, once however often the job is fired. */
@@ -224,7 +231,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
             });
   }
 
-  private void announce(ConnectionContext context, Message message, Receipt.Outcome outcome) {
+  /** Tells the broker where {@code message} was stored. Runs on the store's committing thread. */
+  public final void announce(ConnectionContext context, Message message, Receipt.Outcome outcome) {
     // A prepared branch leaves a duplicate out, and knows nothing of it at its commit.
     boolean duplicate = outcome.status() != Status.APPLIED;
     MessageId id = message.getMessageId();

@@ -20,6 +20,7 @@ import io.levee.activemq.xa.PreparedBranches;
  * @param limits the size limits of messages and transactions
  * @param earlyBodyBytes the largest body of a message that consumers may have while it is being
  *     stored; negative when all are stored first
+ * @param replicated whether every commit is a round trip to other nodes
  */
 public record StoreSession(
     StoreGate gate,
@@ -28,10 +29,15 @@ public record StoreSession(
     QueueCursors cursors,
     DiskRoom room,
     TransactionLimits limits,
-    long earlyBodyBytes) {
+    long earlyBodyBytes,
+    boolean replicated) {
 
   public static StoreSession over(
-      StoreGate gate, InDoubt inDoubt, TransactionLimits limits, long earlyBodyBytes) {
+      StoreGate gate,
+      InDoubt inDoubt,
+      TransactionLimits limits,
+      long earlyBodyBytes,
+      boolean replicated) {
     QueueCursors cursors = new QueueCursors();
     PreparedBranches prepared = new PreparedBranches(gate, cursors);
     TransactionStoreAdapter transactions =
@@ -43,6 +49,7 @@ public record StoreSession(
         cursors,
         new DiskRoom(gate),
         limits,
-        earlyBodyBytes);
+        earlyBodyBytes,
+        replicated);
   }
 }

@@ -26,6 +26,14 @@ public final class AdapterMBean {
     return new AdapterMBean(broker, name);
   }
 
+  /** Registers the view of a replicated store's node, which a standby has too. */
+  public static AdapterMBean registerReplication(BrokerService broker, Object view)
+      throws Exception {
+    ObjectName name = new ObjectName(broker.getBrokerObjectName() + ",service=Replication");
+    AnnotatedMBean.registerMBean(broker.getManagementContext(), view, name);
+    return new AdapterMBean(broker, name);
+  }
+
   public void unregister() throws JMException {
     broker.getManagementContext().unregisterMBean(name);
   }

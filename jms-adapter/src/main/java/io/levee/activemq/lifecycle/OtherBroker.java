@@ -22,7 +22,7 @@ public enum OtherBroker {
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   /** Refuses the broker {@code name}, which has the lock, if the store is another's. */
-  void admit(String name, Path directory) throws IOException {
+  public void admit(String name, Path directory) throws IOException {
     String before = lastIn(directory);
     if (this == REFUSE && !before.isEmpty() && !before.equals(name)) {
       throw new IOException(
@@ -32,7 +32,7 @@ public enum OtherBroker {
   }
 
   /** Notes that the broker {@code name} has opened the store, and warns if it was another's. */
-  static void noteOpened(String name, Path directory) throws IOException {
+  public static void noteOpened(String name, Path directory) throws IOException {
     String before = lastIn(directory);
     if (before.equals(name)) {
       return;

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.activemq.broker.BrokerService;
 
 /** Opens the adapter's store, reopens it after a failure, and closes it. */
@@ -73,6 +74,14 @@ public final class StoreLifecycle {
     }
   }
 
+  /** Uses the open store of a cluster's leader. {@code failures} hears of lasting failures. */
+  public void openReplicated(
+      StartSettings settings, MessageStore store, Consumer<IOException> failures) {
+    reportedSize = new ReportedSize(settings.place(), settings.usage());
+    StoreGate gate = new StoreGate(store, failures, settings.options().skipDamagedMessages());
+    handle.attach(BrokerStores.replicated(gate, settings.limits()));
+  }
+
   private BrokerStores openStores(StartSettings settings, FailureReporter failures)
       throws Exception {
     MessageStore store =
@@ -98,6 +107,11 @@ public final class StoreLifecycle {
     } else {
       wipeAtStart = true;
     }
+  }
+
+  /** Whether {@link #open} will delete the messages. */
+  public boolean deletesAtStart() {
+    return wipeAtStart;
   }
 
   /** Lets the next {@link #reopenIfAllowed} reopen a store that has failed. */

@@ -8,6 +8,7 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.Message;
@@ -57,12 +58,26 @@ public final class RefusalFilter extends BrokerFilter {
     if (SENDING.get()) {
       return;
     }
-    if (message.isResponseRequired()) {
+    if (isSuppressed(failure)) {
+      disconnect(context, failure);
+    } else if (message.isResponseRequired()) {
       disconnectIfMqtt(context, failure);
     } else if (report(context, failure)) {
       context
           .getConnection()
           .dispatchAsync(new ProducerAck(message.getProducerId(), message.getSize()));
+    }
+  }
+
+  private static boolean isSuppressed(Throwable failure) {
+    return failure != null
+        && (failure instanceof SuppressReplyException || isSuppressed(failure.getCause()));
+  }
+
+  /** The broker would answer a deferred send with the failure, although it may be stored. */
+  private static void disconnect(ConnectionContext context, Exception failure) {
+    if (context != null && context.getConnection() instanceof TransportConnection client) {
+      client.serviceException(new IOException(failure.getMessage(), failure));
     }
   }
 

@@ -96,7 +96,7 @@ final class EarlyAdditions {
   }
 
   /** It takes a message out of another place when this one has it, and must not be mistaken. */
-  private static boolean isOfBroker(ConnectionContext context) {
+  static boolean isOfBroker(ConnectionContext context) {
     return context.getSecurityContext() != null && context.getSecurityContext().isBrokerContext();
   }
 

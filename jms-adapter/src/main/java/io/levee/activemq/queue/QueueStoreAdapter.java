@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.Message;
@@ -45,6 +46,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   private final PendingAdditions pending = new PendingAdditions();
   private final DeliveredWatermark delivered = new DeliveredWatermark();
   private final EarlyAdditions early;
+  private final PipelinedSends pipelined;
   private final Set<MessageId> beingAdded = ConcurrentHashMap.newKeySet();
   private boolean otherBandsUsed = true;
 
@@ -53,6 +55,7 @@ public final class QueueStoreAdapter extends DestinationStore {
     super(queue, declared, session);
     cursor = session.cursors().of(declared.id());
     early = new EarlyAdditions(this, sends, pending, delivered);
+    pipelined = new PipelinedSends(this, sends);
   }
 
   @Override
@@ -137,6 +140,14 @@ public final class QueueStoreAdapter extends DestinationStore {
     }
     add(null, context, message, stored, tx -> {});
     return FUTURE;
+  }
+
+  @Override
+  protected boolean addWithoutWaiting(ConnectionContext context, Message message)
+      throws IOException {
+    return session().replicated()
+        && indexListener instanceof Queue queue
+        && pipelined.tryAdd(queue, context, message);
   }
 
   /**

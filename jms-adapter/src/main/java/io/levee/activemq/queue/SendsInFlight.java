@@ -16,6 +16,16 @@ public final class SendsInFlight {
   private final Map<ProducerId, Map<EarlyAddition, EarlyAdditions>> byProducer =
       new ConcurrentHashMap<>();
 
+  /** Commits complete in order, so the last one of a producer stands for all. */
+  private final Map<ProducerId, CompletableFuture<?>> lastPipelined = new ConcurrentHashMap<>();
+
+  /** Tracks a commit that the store has begun, until it completes. */
+  void add(ProducerId producer, CompletableFuture<?> commit) {
+    lastPipelined.put(producer, commit);
+    CompletableFuture<?> unused =
+        commit.whenComplete((done, failure) -> lastPipelined.remove(producer, commit));
+  }
+
   /** Tracks {@code send}, which {@code queue} has accepted, until it completes. */
   void add(ProducerId producer, EarlyAddition send, EarlyAdditions queue) {
     byProducer.compute(
@@ -45,5 +55,9 @@ public final class SendsInFlight {
         new HashMap<>(byProducer.getOrDefault(producer, Map.of()));
     sends.forEach((send, queue) -> queue.begin(send));
     sends.keySet().forEach(EarlyAddition::awaitAnswer);
+    CompletableFuture<?> commit = lastPipelined.get(producer);
+    if (commit != null) {
+      commit.exceptionally(reportedBySender -> null).join();
+    }
   }
 }

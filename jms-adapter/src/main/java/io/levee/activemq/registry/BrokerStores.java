@@ -53,7 +53,16 @@ public final class BrokerStores implements AutoCloseable {
 
   public BrokerStores(
       StoreGate gate, InDoubt inDoubt, TransactionLimits limits, long earlyBodyBytes) {
-    session = StoreSession.over(gate, inDoubt, limits, earlyBodyBytes);
+    this(StoreSession.over(gate, inDoubt, limits, earlyBodyBytes, false));
+  }
+
+  private BrokerStores(StoreSession session) {
+    this.session = session;
+  }
+
+  /** The stores of a cluster's leader, which dispatch a message only once it is stored. */
+  public static BrokerStores replicated(StoreGate gate, TransactionLimits limits) {
+    return new BrokerStores(StoreSession.over(gate, InDoubt.KEEP, limits, -1, true));
   }
 
   public synchronized QueueStoreAdapter queue(ActiveMQQueue queue) throws IOException {

@@ -1,0 +1,83 @@
+package io.levee.activemq;
+
+import io.levee.activemq.jmx.AdapterMBean;
+import io.levee.activemq.lifecycle.OtherBroker;
+import io.levee.activemq.replication.LeaderLocker;
+import io.levee.activemq.replication.NodeSettings;
+import io.levee.store.cluster.ReplicaStatus;
+import java.io.IOException;
+import java.util.Optional;
+import javax.management.JMException;
+import org.apache.activemq.broker.BrokerService;
+
+/** The adapter's node of a replicated store, over the adapter's starts and stops. */
+final class BrokerNode {
+
+  private volatile LeaderLocker locker;
+  private volatile AdapterMBean mbean;
+  private volatile Runnable whenStarted = () -> {};
+
+  /**
+   * Starts the node and its MBean, and returns the locker in which the broker waits. The broker's
+   * name is checked now, so that a standby does not find out at a failover.
+   *
+   * @param broker the adapter's broker, or null
+   */
+  LeaderLocker start(
+      NodeSettings settings, BrokerService broker, String brokerName, OtherBroker otherBroker)
+      throws IOException {
+    if (!brokerName.isEmpty()) {
+      otherBroker.admit(brokerName, settings.directory());
+    }
+    LeaderLocker started = new LeaderLocker(settings, broker);
+    locker = started;
+    try {
+      if (!brokerName.isEmpty()) {
+        OtherBroker.noteOpened(brokerName, settings.directory());
+      }
+      if (broker != null && broker.isUseJmx() && !broker.isStopping()) {
+        mbean = AdapterMBean.registerReplication(broker, new ReplicationView(started::status));
+      }
+    } catch (Exception e) {
+      started.cancelWait();
+      throw new IOException("Cannot start the node in " + settings.directory() + ": " + e, e);
+    }
+    whenStarted.run();
+    return started;
+  }
+
+  /** Runs {@code action} on the broker's starting thread, before it waits for the leadership. */
+  void whenStarted(Runnable action) {
+    whenStarted = action;
+  }
+
+  /** The locker of the last {@link #start}. */
+  LeaderLocker locker() {
+    return locker;
+  }
+
+  boolean isDeposed() {
+    LeaderLocker current = locker;
+    return current != null && current.isDeposed();
+  }
+
+  Optional<ReplicaStatus> status() {
+    return Optional.ofNullable(locker).map(LeaderLocker::status);
+  }
+
+  void cancelWait() {
+    Optional.ofNullable(locker).ifPresent(LeaderLocker::cancelWait);
+  }
+
+  void cancelRestart() {
+    Optional.ofNullable(locker).ifPresent(LeaderLocker::cancelRestart);
+  }
+
+  void unregisterMBean() throws JMException {
+    AdapterMBean registered = mbean;
+    mbean = null;
+    if (registered != null) {
+      registered.unregister();
+    }
+  }
+}

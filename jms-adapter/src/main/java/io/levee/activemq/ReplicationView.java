@@ -1,0 +1,78 @@
+package io.levee.activemq;
+
+import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaStatus;
+import java.util.function.Supplier;
+
+/** The management view of the broker's node. */
+final class ReplicationView implements ReplicationViewMBean {
+
+  private final Supplier<ReplicaStatus> status;
+
+  ReplicationView(Supplier<ReplicaStatus> status) {
+    this.status = status;
+  }
+
+  @Override
+  public String getNodeId() {
+    return status.get().nodeId();
+  }
+
+  @Override
+  public String getClusterId() {
+    return status.get().clusterId().orElse("");
+  }
+
+  @Override
+  public String getRole() {
+    return status.get().role().name();
+  }
+
+  @Override
+  public long getTerm() {
+    return status.get().term();
+  }
+
+  @Override
+  public String getLeader() {
+    return status.get().leaderId().orElse("");
+  }
+
+  @Override
+  public long getCommitIndex() {
+    return status.get().commitIndex();
+  }
+
+  @Override
+  public long getAppliedIndex() {
+    return status.get().appliedIndex();
+  }
+
+  @Override
+  public long getLag() {
+    return status.get().lag();
+  }
+
+  @Override
+  public String[] getFollowerLag() {
+    return status.get().followerLag().entrySet().stream()
+        .map(each -> each.getKey() + "=" + each.getValue())
+        .sorted()
+        .toArray(String[]::new);
+  }
+
+  @Override
+  public String[] getMembers() {
+    return status.get().members().stream().map(Peer::toString).sorted().toArray(String[]::new);
+  }
+
+  @Override
+  public long getLogBytes() {
+    return status.get().logBytes();
+  }
+
+  @Override
+  public String getDetail() {
+    return status.get().detail();
+  }
+}

@@ -1,0 +1,141 @@
+package io.levee.activemq.queue;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.limit.RefusalFilter;
+import io.levee.store.CommitDurability;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
+import io.levee.store.StoreTransaction.OnDuplicate;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.Message;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Commits a queue's asynchronous sends without blocking their connection, so that those of one
+ * producer share Raft round trips. The queue gets each message only after its commit.
+ */
+final class PipelinedSends {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  /** Beyond this a send waits for its commit. Flow control does not see what is in flight. */
+  private static final long WINDOW_BYTES = 2 << 20;
+
+  /** Below the size from which a body is streamed ahead and would need cleaning up. */
+  private static final int MAX_MESSAGE_BYTES = 256 << 10;
+
+  /**
+   * Moves the announced messages into the queue's cursor. The queue calls it only at the end of a
+   * send, which is too early for the last sends of a burst, and has no public way to it.
+   */
+  private static final Optional<Method> UPDATE_CURSOR = findCursorUpdate();
+
+  /** The update takes the queue's locks, for which the committing thread must not wait. */
+  private static final Executor UPDATERS =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "levee-cursor-update");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  private final DestinationStore store;
+  private final SendsInFlight sends;
+  private final AtomicLong bytesInFlight = new AtomicLong();
+  private final AtomicBoolean updateScheduled = new AtomicBoolean();
+
+  PipelinedSends(DestinationStore store, SendsInFlight sends) {
+    this.store = store;
+    this.sends = sends;
+  }
+
+  private static Optional<Method> findCursorUpdate() {
+    try {
+      Method method = Queue.class.getDeclaredMethod("doPendingCursorAdditions");
+      method.setAccessible(true);
+      return Optional.of(method);
+    } catch (NoSuchMethodException | RuntimeException e) {
+      LOG.warn("With this ActiveMQ, a replicated store commits asynchronous sends one by one", e);
+      return Optional.empty();
+    }
+  }
+
+  /** Starts the commit of {@code message}, or returns false if its sender has to wait for it. */
+  boolean tryAdd(Queue queue, ConnectionContext context, Message message) throws IOException {
+    if (!isAsyncSendOfClient(context, message) || !fits(message.getSize())) {
+      return false;
+    }
+    int bytes = message.getSize();
+    io.levee.store.Message stored = store.toStored(message);
+    store.beforeStoring();
+    StoreTransaction transaction = store.gate().ask(MessageStore::begin);
+    store.gate().tell(open -> transaction.enqueue(store.place(), stored, OnDuplicate.KEEP_STORED));
+    transaction.beforeVisible(
+        receipt -> store.announce(context, message, receipt.outcomes().get(0)));
+    bytesInFlight.addAndGet(bytes);
+    CompletableFuture<?> commit =
+        transaction
+            .commitAsync(CommitDurability.BUFFERED)
+            .whenComplete(
+                (receipt, failure) -> {
+                  bytesInFlight.addAndGet(-bytes);
+                  if (failure == null) {
+                    scheduleUpdate(queue);
+                  } else {
+                    UPDATERS.execute(() -> reportFailure(context, message, failure));
+                  }
+                });
+    sends.add(message.getMessageId().getProducerId(), commit);
+    return true;
+  }
+
+  /** A bridge, and the broker itself, remove the original once the send has returned. */
+  private static boolean isAsyncSendOfClient(ConnectionContext context, Message message) {
+    return !message.isResponseRequired()
+        && !message.isInTransaction()
+        && context != null
+        && context.getConnection() != null
+        && !context.isNetworkConnection()
+        && !EarlyAdditions.isOfBroker(context);
+  }
+
+  private boolean fits(int bytes) {
+    return UPDATE_CURSOR.isPresent()
+        && bytes <= MAX_MESSAGE_BYTES
+        && bytesInFlight.get() + bytes <= WINDOW_BYTES
+        && store.session().room().isThere();
+  }
+
+  private void scheduleUpdate(Queue queue) {
+    if (updateScheduled.compareAndSet(false, true)) {
+      UPDATERS.execute(() -> update(queue));
+    }
+  }
+
+  private void update(Queue queue) {
+    updateScheduled.set(false);
+    try {
+      UPDATE_CURSOR.orElseThrow().invoke(queue);
+    } catch (ReflectiveOperationException e) {
+      LOG.warn("Cannot add stored messages to the cursor of {}", store.place(), e);
+    }
+  }
+
+  /** The producer hears of a refusal. Any other failure ends the leadership, which is logged. */
+  private void reportFailure(ConnectionContext context, Message message, Throwable failure) {
+    if (!RefusalFilter.report(context, failure)) {
+      LOG.debug("{} may not have been stored", message.getMessageId(), failure);
+    }
+  }
+}

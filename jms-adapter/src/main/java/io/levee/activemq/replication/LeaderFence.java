@@ -1,0 +1,135 @@
+package io.levee.activemq.replication;
+
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.SuppressReplyException;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.DestinationInfo;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.ProducerInfo;
+import org.apache.activemq.command.RemoveSubscriptionInfo;
+import org.apache.activemq.command.TransactionId;
+
+/**
+ * Closes a client's connection without a reply if the broker was deposed before its request ended.
+ * A {@code failover:} client then repeats the request on the next leader.
+ *
+ * <p>It checks successes too, because the broker logs some store failures and carries on. It wraps
+ * others so deeply that a client would be told of a rollback although the commit may take effect.
+ */
+public final class LeaderFence extends BrokerFilter {
+
+  private interface Request {
+    void run() throws Exception;
+  }
+
+  private final BooleanSupplier deposed;
+
+  public LeaderFence(Broker next, BooleanSupplier deposed) {
+    super(next);
+    this.deposed = deposed;
+  }
+
+  private <T> T answer(Callable<T> request) throws Exception {
+    T result;
+    try {
+      result = request.call();
+    } catch (Exception e) {
+      throw deposed.getAsBoolean() ? noReply(e) : e;
+    }
+    if (deposed.getAsBoolean()) {
+      throw noReply(null);
+    }
+    return result;
+  }
+
+  private void confirm(Request request) throws Exception {
+    answer(
+        () -> {
+          request.run();
+          return null;
+        });
+  }
+
+  /** The cause suppresses the reply, and an {@link IOException} closes the connection. */
+  private static IOException noReply(Exception failure) {
+    return new IOException(
+        "This broker is no longer the leader.", new SuppressReplyException(failure));
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    confirm(() -> super.send(producer, message));
+  }
+
+  @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    confirm(() -> super.acknowledge(consumer, ack));
+  }
+
+  @Override
+  public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    confirm(() -> super.beginTransaction(context, id));
+  }
+
+  @Override
+  public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    return answer(() -> super.prepareTransaction(context, id));
+  }
+
+  @Override
+  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
+      throws Exception {
+    confirm(() -> super.commitTransaction(context, id, onePhase));
+  }
+
+  @Override
+  public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    confirm(() -> super.rollbackTransaction(context, id));
+  }
+
+  @Override
+  public void forgetTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    confirm(() -> super.forgetTransaction(context, id));
+  }
+
+  @Override
+  public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
+    return answer(() -> super.getPreparedTransactions(context));
+  }
+
+  @Override
+  public void addProducer(ConnectionContext context, ProducerInfo info) throws Exception {
+    confirm(() -> super.addProducer(context, info));
+  }
+
+  @Override
+  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    return answer(() -> super.addConsumer(context, info));
+  }
+
+  @Override
+  public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
+      throws Exception {
+    confirm(() -> super.removeSubscription(context, info));
+  }
+
+  @Override
+  public void addDestinationInfo(ConnectionContext context, DestinationInfo info) throws Exception {
+    confirm(() -> super.addDestinationInfo(context, info));
+  }
+
+  @Override
+  public void removeDestinationInfo(ConnectionContext context, DestinationInfo info)
+      throws Exception {
+    confirm(() -> super.removeDestinationInfo(context, info));
+  }
+}

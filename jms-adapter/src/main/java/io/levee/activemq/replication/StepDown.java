@@ -1,0 +1,121 @@
+package io.levee.activemq.replication;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.leveldb.cluster.Leadership;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.SuppressReplyException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops a broker whose leadership has ended or whose store has failed, and requests its restart.
+ * The broker's I/O exception handler is not asked, because it could keep the broker running.
+ */
+final class StepDown {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  private final BrokerService broker;
+  private final SharedNode node;
+  private final Leadership leadership;
+  private final AtomicBoolean begun = new AtomicBoolean();
+  private volatile boolean writeFailed;
+  private volatile boolean stopCalled;
+
+  private StepDown(BrokerService broker, SharedNode node, Leadership leadership) {
+    this.broker = broker;
+    this.node = node;
+    this.leadership = leadership;
+  }
+
+  static StepDown watch(BrokerService broker, SharedNode node, Leadership leadership) {
+    StepDown stepDown = new StepDown(broker, node, leadership);
+    broker.addPreShutdownHook(stepDown::beforeStop);
+    CompletionStage<Void> unused = leadership.ended().thenAccept(stepDown::begin);
+    return stepDown;
+  }
+
+  /** Whether a commit may have failed with an unknown outcome. */
+  boolean isDeposed() {
+    return writeFailed || !leadership.isValid();
+  }
+
+  /**
+   * Handles a lasting failure of the store. Damage on a node that still leads fails the node, so
+   * that a healthy one takes over.
+   *
+   * @throws SuppressReplyException unless the broker is stopping, when it sends no replies anyway
+   */
+  void report(IOException failure) {
+    StoreException cause = failure.getCause() instanceof StoreException e ? e : null;
+    if (cause != null && cause.code() != Code.CORRUPT) {
+      writeFailed = true;
+    }
+    if (cause != null && (cause.code() == Code.TAKEN_OVER || !leadership.isValid())) {
+      begin(cause.getMessage());
+    } else if (!begun.get()) {
+      IOException damage = damage(failure);
+      LOG.error("The store of {} has failed", node, damage);
+      node.fail(damage);
+      begin(damage.getMessage());
+    }
+    if (!broker.isStopping()) {
+      throw new SuppressReplyException("This broker is stepping down.", failure);
+    }
+  }
+
+  private static IOException damage(IOException failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    return new IOException(
+        "Its store has failed. If it is damaged, run 'levee cluster remove', empty the directory,"
+            + " start the node and run 'levee cluster add'. Cause: "
+            + cause.getMessage(),
+        failure);
+  }
+
+  /** Ignores the end of the leadership that the broker's own stop causes. */
+  void cancel() {
+    stopCalled = true;
+  }
+
+  /** A start that failed for the loss of the leadership is repeated too. */
+  private void beforeStop() {
+    stopCalled = true;
+    if (!broker.isStarted() && !leadership.isValid()) {
+      requestRestart();
+    }
+  }
+
+  private void begin(String reason) {
+    if (!stopCalled && begun.compareAndSet(false, true)) {
+      LOG.warn("Stopping the broker on {}: {}", node, reason);
+      Thread thread = new Thread(this::stopBroker, "levee-step-down");
+      thread.setDaemon(false);
+      thread.start();
+    }
+  }
+
+  private void stopBroker() {
+    broker.waitUntilStarted(); // a stop during the start could leave connectors open
+    if (stopCalled) {
+      return;
+    }
+    requestRestart();
+    try {
+      broker.stop();
+    } catch (Exception e) {
+      LOG.warn("The broker on {} did not stop cleanly", node, e);
+    }
+  }
+
+  private void requestRestart() {
+    if (broker.isRestartAllowed()) {
+      broker.requestRestart();
+    }
+  }
+}
