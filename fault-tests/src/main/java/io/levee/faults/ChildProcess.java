@@ -122,7 +122,7 @@ final class ChildProcess implements AutoCloseable {
   }
 
   void suspend() throws IOException, InterruptedException {
-    Signals.suspend(process.toHandle());
+    Signals.suspend(List.of(process.toHandle()));
   }
 
   /** Sends SIGKILL and reads the remaining output. */

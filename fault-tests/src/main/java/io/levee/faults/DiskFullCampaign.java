@@ -32,7 +32,7 @@ final class DiskFullCampaign implements Campaign {
 
   @Override
   public void checkPrerequisites() throws IOException {
-    ScratchFileSystem.checkPrerequisites("mkfs.ext4");
+    Commands.requireRoot("mkfs.ext4");
   }
 
   @Override

@@ -1,12 +1,7 @@
 package io.levee.faults;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
@@ -16,7 +11,6 @@ import java.util.SplittableRandom;
 final class PowerCutCampaign implements Campaign {
 
   private static final long IMAGE_BYTES = 512 << 20;
-  private static final byte[] CANARY = "not synced".repeat(10_000).getBytes(UTF_8);
 
   private final OpenWatcher recoveries = new OpenWatcher();
 
@@ -37,7 +31,7 @@ final class PowerCutCampaign implements Campaign {
 
   @Override
   public void checkPrerequisites() throws IOException {
-    ScratchFileSystem.checkPrerequisites("mkfs.ext4", "mkfs.xfs", "xfs_io");
+    Commands.requireRoot("mkfs.ext4", "mkfs.xfs", "xfs_io");
   }
 
   @Override
@@ -74,22 +68,14 @@ final class PowerCutCampaign implements Campaign {
         }
         store().finishHealthy();
       }
-      disk.unmount();
-      disk.mount();
-      Path canary = disk.resolve("canary");
-      if (Files.exists(canary) && Arrays.equals(Files.readAllBytes(canary), CANARY)) {
-        throw new IOException(type + " kept unsynced data, so its shutdown is no power cut");
-      }
-      Files.deleteIfExists(canary);
+      disk.restorePower();
       store().verify();
       return type + "-" + moment;
     }
 
     private void cut(ChildProcess child) throws IOException, InterruptedException {
-      // A sync in flight during the shutdown can report success, which no real power cut allows.
       child.suspend();
-      Files.write(disk.resolve("canary"), CANARY, StandardOpenOption.CREATE_NEW);
-      disk.shutDown();
+      disk.cutPower();
     }
 
     @Override

@@ -1,17 +1,22 @@
 package io.levee.faults;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** A tmpfs, or a file system on a loop device, mounted below a working directory. */
-final class ScratchFileSystem {
+public final class ScratchFileSystem {
 
   private static final int UNMOUNT_ATTEMPTS = 50;
+  private static final byte[] CANARY = "not synced".repeat(10_000).getBytes(UTF_8);
 
   private final Path mountPoint;
   private final List<String> mountArguments;
@@ -22,19 +27,9 @@ final class ScratchFileSystem {
     this.mountArguments = List.of(mountArguments);
   }
 
-  static void checkPrerequisites(String... programs) throws IOException {
-    if (!System.getProperty("user.name").equals("root")) {
-      throw new IOException("mounting needs root");
-    }
-    for (String program : programs) {
-      if (!Commands.exists(program)) {
-        throw new IOException(program + " is not installed");
-      }
-    }
-  }
-
   /** Creates and mounts a file system of {@code type} tmpfs, ext4 or xfs. */
-  static ScratchFileSystem create(String type, long bytes, Path directory) throws IOException {
+  public static ScratchFileSystem create(String type, long bytes, Path directory)
+      throws IOException {
     ScratchFileSystem fileSystem;
     if (type.equals("tmpfs")) {
       fileSystem = new ScratchFileSystem(directory, "-t", "tmpfs", "-o", "size=" + bytes, "tmpfs");
@@ -50,7 +45,8 @@ final class ScratchFileSystem {
     return fileSystem;
   }
 
-  Path resolve(String name) {
+  /** Returns a path on this file system. */
+  public Path resolve(String name) {
     return mountPoint.resolve(name);
   }
 
@@ -62,16 +58,33 @@ final class ScratchFileSystem {
     mounted = true;
   }
 
-  /** Stops all I/O without writing the page cache or the journal. Works for ext4 too. */
-  void shutDown() throws IOException {
+  /**
+   * Stops all I/O without writing the page cache or the journal. Suspend the writers first: a sync
+   * in flight can report success, which no real power cut allows.
+   */
+  public void cutPower() throws IOException {
     if (!mounted) {
       // xfs_io would shut down the file system that holds the mount point.
       throw new IllegalStateException(mountPoint + " is not mounted");
     }
+    Files.write(resolve("canary"), CANARY, StandardOpenOption.CREATE_NEW);
+    // This works for ext4 too.
     Commands.run("xfs_io", "-F", "-x", "-c", "shutdown", mountPoint.toString());
   }
 
-  void unmount() throws IOException {
+  /** Mounts the file system again, and checks that {@link #cutPower} has lost unsynced data. */
+  public void restorePower() throws IOException {
+    unmount();
+    mount();
+    Path canary = resolve("canary");
+    if (Files.exists(canary) && Arrays.equals(Files.readAllBytes(canary), CANARY)) {
+      throw new IOException(mountPoint + " kept unsynced data, so its shutdown is no power cut");
+    }
+    Files.deleteIfExists(canary);
+  }
+
+  /** Does nothing if the file system is not mounted. */
+  public void unmount() throws IOException {
     for (int attempt = 1; mounted; attempt++) {
       try {
         Commands.run("umount", mountPoint.toString());

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Suspends and resumes child processes. Needs Linux. */
@@ -12,10 +13,14 @@ public final class Signals {
   private Signals() {}
 
   /** Sends SIGSTOP and waits until every thread has left its system call and stopped. */
-  public static void suspend(ProcessHandle process) throws IOException, InterruptedException {
-    Commands.run("sh", "-c", "kill -STOP " + process.pid());
-    while (process.isAlive() && !isSuspended(process)) {
-      Thread.sleep(1);
+  public static void suspend(List<ProcessHandle> processes)
+      throws IOException, InterruptedException {
+    String pids = processes.stream().map(each -> " " + each.pid()).collect(Collectors.joining());
+    Commands.run("sh", "-c", "kill -STOP" + pids);
+    for (ProcessHandle process : processes) {
+      while (process.isAlive() && !isSuspended(process)) {
+        Thread.sleep(1);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.levee.faults.cluster;
 
+import io.levee.faults.Signals;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterAdmin;
@@ -76,6 +77,20 @@ public final class BrokerCluster implements AutoCloseable {
       node.start();
     }
     return awaitActive();
+  }
+
+  /** Sends SIGSTOP to all nodes at the same moment, and waits until they have stopped. */
+  public void pause() throws IOException, InterruptedException {
+    Signals.suspend(nodes.stream().map(BrokerProcess::handle).toList());
+    for (BrokerProcess node : nodes) {
+      node.pause();
+    }
+  }
+
+  /** Sends SIGKILL to all nodes at the same moment, and waits for their end. */
+  public void kill() {
+    nodes.stream().map(BrokerProcess::handle).forEach(ProcessHandle::destroyForcibly);
+    nodes.forEach(BrokerProcess::kill);
   }
 
   /** Waits for an active broker. If a deposed one has not noticed yet, returns its successor. */

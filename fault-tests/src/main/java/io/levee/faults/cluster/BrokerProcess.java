@@ -124,7 +124,7 @@ public final class BrokerProcess {
 
   /** Sends SIGSTOP and waits until all threads have stopped. */
   public synchronized void pause() throws IOException, InterruptedException {
-    Signals.suspend(handle());
+    Signals.suspend(List.of(handle()));
     paused = true;
     note("SIGSTOP");
   }

@@ -14,6 +14,9 @@ import java.util.stream.Collectors;
 /** The settings of a {@link BrokerCluster}. By default it has three nodes on loopback. */
 public final class ClusterBuilder {
 
+  /** The ids of the nodes. */
+  public static final List<String> NODE_IDS = List.of("a", "b", "c");
+
   private static final List<String> JVM_OPTIONS =
       List.of(
           "-Xmx512m",
@@ -27,7 +30,7 @@ public final class ClusterBuilder {
   private final Path directory;
   private final Map<String, String> adapter = new LinkedHashMap<>(Map.of("diskReserve", "0"));
   private final List<String> jvmOptions = new ArrayList<>();
-  private List<String> ids = List.of("a", "b", "c");
+  private List<String> ids = NODE_IDS;
   private boolean replicated = true;
   private boolean quickStart = true;
   private String brokerName = "levee";
@@ -77,19 +80,19 @@ public final class ClusterBuilder {
   }
 
   /** Sets each node's address, by node id. */
-  ClusterBuilder hosts(Function<String, String> byId) {
+  public ClusterBuilder hosts(Function<String, String> byId) {
     hosts = byId;
     return this;
   }
 
   /** Sets the words before each node's command. The wrapper must replace itself with the JVM. */
-  ClusterBuilder wrappers(Function<String, List<String>> byId) {
+  public ClusterBuilder wrappers(Function<String, List<String>> byId) {
     wrappers = byId;
     return this;
   }
 
   /** Sets each node's data directory, by node id. */
-  ClusterBuilder directories(Function<String, Path> byId) {
+  public ClusterBuilder directories(Function<String, Path> byId) {
     directories = byId;
     return this;
   }

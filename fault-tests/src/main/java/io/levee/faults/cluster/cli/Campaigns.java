@@ -1,6 +1,8 @@
 package io.levee.faults.cluster.cli;
 
 import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.cluster.fault.FaultCampaign;
+import io.levee.faults.cluster.fault.FsyncCount;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,7 +24,8 @@ final class Campaigns {
   }
 
   private static List<ClusterCampaign> all() {
-    List<ClusterCampaign> all = new ArrayList<>();
+    List<ClusterCampaign> all = new ArrayList<>(FaultCampaign.all());
+    all.add(new FsyncCount());
     return all;
   }
 }

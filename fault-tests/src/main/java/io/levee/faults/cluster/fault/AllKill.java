@@ -1,0 +1,16 @@
+package io.levee.faults.cluster.fault;
+
+import io.levee.faults.cluster.BrokerProcess;
+import java.io.IOException;
+
+/** Kills all nodes at the same moment. */
+final class AllKill implements Fault {
+
+  @Override
+  public String inject(Round round) throws IOException, InterruptedException {
+    round.burst();
+    BrokerProcess leader = round.cluster().awaitActive();
+    round.cluster().kill();
+    return round.restartAll(leader);
+  }
+}

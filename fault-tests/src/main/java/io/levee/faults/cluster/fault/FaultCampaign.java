@@ -1,0 +1,104 @@
+package io.levee.faults.cluster.fault;
+
+import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
+import io.levee.faults.cluster.load.Load;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Injects a fault again and again into one cluster under one {@link Load}. After each round all
+ * clients must make progress and all nodes must catch up.
+ */
+public final class FaultCampaign implements ClusterCampaign {
+
+  private final String name;
+  private final int fullRounds;
+  private final Supplier<Fault> faults;
+
+  FaultCampaign(String name, int fullRounds, Supplier<Fault> faults) {
+    this.name = name;
+    this.fullRounds = fullRounds;
+    this.faults = faults;
+  }
+
+  /** Returns a campaign for each fault. */
+  public static List<ClusterCampaign> all() {
+    return List.of(
+        new FaultCampaign("leader-kill", 100, LeaderKill::new),
+        new FaultCampaign("leader-pause", 30, LeaderPause::new),
+        new FaultCampaign("partition", 30, Partition::bothWays),
+        new FaultCampaign("one-way-partition", 30, Partition::oneWay),
+        new FaultCampaign("all-kill", 20, AllKill::new),
+        new FaultCampaign("power-cut", 20, PowerCut::new));
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public int fullRounds() {
+    return fullRounds;
+  }
+
+  @Override
+  public void checkPrerequisites() throws IOException {
+    try (Fault fault = faults.get()) {
+      fault.checkPrerequisites();
+    }
+  }
+
+  @Override
+  public String run(Run run) throws IOException, InterruptedException, JMSException {
+    ClusterBuilder builder =
+        BrokerCluster.in(run.directory())
+            .customizer(DuplicatesToDeadLetters.class)
+            // With a short log, the faults also meet snapshots and purges.
+            .adapter("raftLogRetention", "4mb");
+    try (Fault fault = faults.get()) {
+      fault.prepare(builder, run.directory());
+      try (BrokerCluster cluster = builder.build();
+          Load load = new Load(cluster)) {
+        cluster.start();
+        load.start(run.seed());
+        cluster.awaitCaughtUp();
+        Map<String, Integer> variants = runRounds(run, fault, cluster, load);
+        // The first comparison includes the backlogs.
+        long keys = cluster.verify().nodes().get(0).digest().orElseThrow().keys();
+        String counts = load.finish();
+        cluster.verify();
+        return "rounds=%d %s %s equal-keys=%d".formatted(run.rounds(), variants, counts, keys);
+      }
+    }
+  }
+
+  private static Map<String, Integer> runRounds(
+      Run run, Fault fault, BrokerCluster cluster, Load load)
+      throws IOException, InterruptedException, JMSException {
+    Map<String, Integer> variants = new TreeMap<>();
+    SplittableRandom random = new SplittableRandom(run.seed());
+    for (int number = 1; number <= run.rounds(); number++) {
+      long start = System.nanoTime();
+      String title = "round " + number;
+      cluster.nodes().forEach(node -> node.note(title));
+      String variant = fault.inject(new Round(number, cluster, load, random.split()));
+      cluster.awaitCaughtUp();
+      load.awaitProgress();
+      variants.merge(variant, 1, Integer::sum);
+      run.out()
+          .printf(
+              Locale.ROOT, "  %s: %s, %.1f s%n", title, variant, (System.nanoTime() - start) / 1e9);
+    }
+    return variants;
+  }
+}

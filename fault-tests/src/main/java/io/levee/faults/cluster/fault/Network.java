@@ -1,0 +1,105 @@
+package io.levee.faults.cluster.fault;
+
+import io.levee.faults.Commands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A network namespace for each node, joined by a bridge in this process's namespace. Each namespace
+ * belongs to a child process that ends with this one, so none outlives a crash.
+ */
+final class Network implements AutoCloseable {
+
+  /** Reserved for documentation by RFC 5737. */
+  private static final String SUBNET = "192.0.2.";
+
+  private static final String BRIDGE = "levee";
+  private static final String CHAIN = "inet levee input";
+
+  private final Map<String, Process> holders = new HashMap<>();
+  private final Map<String, String> hosts = new HashMap<>();
+
+  /** Throws unless this process has a network namespace of its own, with nothing configured. */
+  static void requireEmptyNamespace() throws IOException {
+    // A new namespace has no route, not even to loopback.
+    if (!Files.readAllLines(Path.of("/proc/self/net/fib_trie")).isEmpty()) {
+      throw new IOException(
+          "This campaign changes the network, so it runs only in a new network namespace."
+              + " Start it with scripts/cluster-campaign.");
+    }
+  }
+
+  void create(List<String> ids) throws IOException {
+    requireEmptyNamespace();
+    run(List.of(), "ip link set lo up");
+    run(List.of(), "ip link add name " + BRIDGE + " type bridge");
+    run(List.of(), "ip address add " + SUBNET + "254/24 dev " + BRIDGE);
+    run(List.of(), "ip link set dev " + BRIDGE + " up");
+    for (String id : ids) {
+      add(id);
+    }
+  }
+
+  private void add(String id) throws IOException {
+    Process holder =
+        new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat")
+            .redirectError(ProcessBuilder.Redirect.INHERIT)
+            .start();
+    if (holder.getInputStream().read() < 0) {
+      throw new IOException("Cannot create a network namespace for node " + id);
+    }
+    holders.put(id, holder);
+    hosts.put(id, SUBNET + holders.size());
+    String link = "node-" + id;
+    run(List.of(), "ip link add name " + link + " type veth peer name eth0 netns " + holder.pid());
+    run(List.of(), "ip link set dev " + link + " master " + BRIDGE + " up");
+    run(enter(id), "ip link set lo up");
+    run(enter(id), "ip address add " + host(id) + "/24 dev eth0");
+    run(enter(id), "ip link set eth0 up");
+    run(enter(id), "nft add table inet levee");
+    run(enter(id), "nft add chain " + CHAIN + " { type filter hook input priority 0 ; }");
+  }
+
+  String host(String id) {
+    return hosts.get(id);
+  }
+
+  /** The words that run a command in the namespace of node {@code id}. */
+  List<String> enter(String id) {
+    return List.of("nsenter", "--net", "--target", Long.toString(holders.get(id).pid()));
+  }
+
+  /** Drops the packets from one node to another, on arrival, so the sender sees no error. */
+  void drop(String from, String to) throws IOException {
+    run(enter(to), "nft add rule %s ip saddr %s drop".formatted(CHAIN, host(from)));
+  }
+
+  /** As {@link #drop(String, String)}, for one port. Replies on other connections get through. */
+  void drop(String from, String to, int port) throws IOException {
+    run(
+        enter(to),
+        "nft add rule %s ip saddr %s tcp dport %d drop".formatted(CHAIN, host(from), port));
+  }
+
+  void heal() throws IOException {
+    for (String id : holders.keySet()) {
+      run(enter(id), "nft flush chain " + CHAIN);
+    }
+  }
+
+  private static void run(List<String> wrapper, String command) throws IOException {
+    List<String> words = new ArrayList<>(wrapper);
+    words.addAll(List.of(command.split(" ", -1)));
+    Commands.run(words.toArray(String[]::new));
+  }
+
+  @Override
+  public void close() {
+    holders.values().forEach(Process::destroyForcibly);
+  }
+}
