@@ -2,6 +2,7 @@ package io.levee.engine;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -36,36 +37,42 @@ public final class Batch {
   private static final byte PUT = 'P';
   private static final byte DELETE = 'D';
 
-  private byte[] bytes = new byte[4096];
+  private byte[] bytes;
   private int length;
   private int operations;
 
   /** An empty batch. */
   public Batch() {
+    bytes = new byte[4096];
     clear();
+  }
+
+  private Batch(byte[] bytes, int length) {
+    this.bytes = bytes;
+    this.length = length;
   }
 
   /** The batch whose {@link #toBytes} gave {@code bytes}; refused when they are not a batch. */
   public static Batch fromBytes(byte[] bytes) {
-    if (bytes.length == 0 || bytes[0] != VERSION) {
-      throw new IllegalArgumentException(
-          "Invalid batch of " + bytes.length + " bytes: expected version " + VERSION);
-    }
-    Batch batch = new Batch();
-    batch.bytes = bytes.clone();
-    batch.length = bytes.length;
-    batch.forEach(
-        new Visitor() {
-          @Override
-          public void put(byte[] key, byte[] value) {
-            batch.operations++;
-          }
+    return fromParts(List.of(ByteBuffer.wrap(bytes)), 0);
+  }
 
-          @Override
-          public void delete(byte[] key) {
-            batch.operations++;
-          }
-        });
+  /**
+   * As {@link #fromBytes}, from the remaining bytes of consecutive {@code parts}. They are copied
+   * once, into a batch with room for {@code spareBytes} more.
+   */
+  public static Batch fromParts(List<ByteBuffer> parts, int spareBytes) {
+    int length = Math.toIntExact(parts.stream().mapToLong(ByteBuffer::remaining).sum());
+    ByteBuffer joined = ByteBuffer.allocate(Math.addExact(length, spareBytes));
+    parts.forEach(part -> joined.put(part.duplicate()));
+    if (length == 0 || joined.get(0) != VERSION) {
+      throw new IllegalArgumentException(
+          "Invalid batch of " + length + " bytes: expected version " + VERSION);
+    }
+    Batch batch = new Batch(joined.array(), length);
+    for (Cursor cursor = batch.cursor(); cursor.next(); ) {
+      batch.operations++;
+    }
     return batch;
   }
 
@@ -135,6 +142,11 @@ public final class Batch {
   /** The bytes of this batch, as drawn above; a copy. */
   public byte[] toBytes() {
     return Arrays.copyOf(bytes, length);
+  }
+
+  /** The bytes of this batch without a copy; valid until the batch changes. */
+  public ByteBuffer view() {
+    return ByteBuffer.wrap(bytes, 0, length).asReadOnlyBuffer();
   }
 
   /** Hands every operation to {@code visitor}, in order. */

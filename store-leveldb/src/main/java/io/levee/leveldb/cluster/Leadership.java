@@ -22,6 +22,15 @@ public interface Leadership extends AutoCloseable {
   boolean isValid();
 
   /**
+   * Asks a majority whether this node still leads, at the cost of a commit. Reads are local, so a
+   * leader that is cut off can return old data. If this call returns, the reads before it were
+   * current.
+   *
+   * @throws io.levee.store.StoreException {@code TAKEN_OVER} otherwise
+   */
+  void confirm();
+
+  /**
    * Completes with the reason when {@link #isValid} becomes false. Dependent actions run on a
    * thread of their own and may block.
    */

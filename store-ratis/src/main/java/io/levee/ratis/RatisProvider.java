@@ -1,0 +1,29 @@
+package io.levee.ratis;
+
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.cluster.Replica;
+import io.levee.leveldb.cluster.ReplicationProvider;
+import io.levee.ratis.node.RatisReplica;
+import io.levee.store.cluster.ClusterAdmin;
+import io.levee.store.cluster.ClusterOptions;
+import io.levee.store.cluster.ReplicaOptions;
+import java.nio.file.Path;
+
+/** The service that the store loads for replication. */
+public final class RatisProvider implements ReplicationProvider {
+
+  @Override
+  public Replica start(Path directory, ReplicaOptions replica, StoreOptions store) {
+    return RatisReplica.start(directory, replica, store);
+  }
+
+  @Override
+  public ClusterAdmin admin(ClusterOptions options) {
+    throw new UnsupportedOperationException("admin");
+  }
+
+  @Override
+  public long detach(Path directory, StoreOptions options) {
+    throw new UnsupportedOperationException("detach");
+  }
+}

@@ -1,0 +1,57 @@
+package io.levee.ratis.directory;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.levee.leveldb.engine.directory.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** File operations that survive a power cut. */
+public final class FileTrees {
+
+  private FileTrees() {}
+
+  /** Replaces {@code file} atomically. */
+  static void write(Path file, byte[] content) throws IOException {
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    Files.write(temporary, content);
+    DurableFiles.force(temporary);
+    move(temporary, file);
+  }
+
+  static void move(Path from, Path to) throws IOException {
+    Files.move(from, to, ATOMIC_MOVE);
+    DurableFiles.force(to.getParent());
+    if (!from.getParent().equals(to.getParent())) {
+      DurableFiles.force(from.getParent());
+    }
+  }
+
+  /** Deletes {@code root} with all that it contains, if it exists. */
+  public static void delete(Path root) throws IOException {
+    if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(root)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+    DurableFiles.force(root.getParent());
+  }
+
+  /** Empty if {@code directory} does not exist. */
+  static List<Path> list(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.levee.ratis.log;
+
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.ReplicaKey;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/**
+ * A node's copy of the store, and the only writer of its engine. Each batch is written together
+ * with the id of its log entry, and without an fsync: a crash loses only the newest batches, which
+ * the Raft log still has. Thread-safe.
+ */
+public final class ReplicaStore implements AutoCloseable {
+
+  private static final KeyRange ALL_KEYS =
+      KeyRange.closedOpen(new byte[0], HexFormat.of().parseHex("ff".repeat(256)));
+  private static final byte[] KEY = ReplicaKey.bytes();
+  private static final int RECORD_BYTES = Batch.putBytes(KEY.length, AppliedRecord.BYTES);
+
+  private final Engine engine;
+  private final ReentrantLock lock = new ReentrantLock(true);
+
+  // An unfinished batch. The applied id stays before it, so that a restart reads it again.
+  private final List<ByteBuffer> parts = new ArrayList<>();
+  private long partsTerm;
+  private int partsBytes;
+
+  private volatile EntryId applied;
+  private volatile EntryId snapshot;
+
+  private ReplicaStore(Engine engine, AppliedRecord record) {
+    this.engine = engine;
+    this.applied = record.applied();
+    this.snapshot = record.snapshot();
+  }
+
+  /** Takes over {@code engine}, unless it holds a single store or nothing. */
+  public static Optional<ReplicaStore> of(Engine engine) {
+    return engine.get(KEY).map(value -> new ReplicaStore(engine, AppliedRecord.parse(value)));
+  }
+
+  /** Durably makes the content of {@code engine} the state before the first log entry. */
+  public static void format(Engine engine) {
+    Batch batch = new Batch();
+    batch.put(KEY, AppliedRecord.at(EntryId.NONE).toBytes());
+    engine.write(batch, Durability.SYNC);
+  }
+
+  /** For reads and compactions. */
+  public Engine engine() {
+    return engine;
+  }
+
+  public EntryId applied() {
+    return applied;
+  }
+
+  /** The entry after which Ratis replays the log at a start. */
+  public EntryId snapshot() {
+    return snapshot;
+  }
+
+  /**
+   * Applies the next entry of the log.
+   *
+   * @param command empty for one of Ratis's own entries
+   * @return false if the store contains the entry already, or its command is from another term
+   */
+  public boolean apply(EntryId entry, Optional<Command> command) {
+    lock.lock();
+    try {
+      if (entry.index() <= applied.index()) {
+        return false;
+      }
+      Command valid = command.filter(each -> each.term() == entry.term()).orElse(null);
+      if (entry.term() != partsTerm || valid instanceof Command.Barrier) {
+        dropParts();
+        partsTerm = entry.term();
+      }
+      if (valid instanceof Command.Part part) {
+        add(entry, part);
+      }
+      if (parts.isEmpty()) {
+        applied = entry;
+      }
+      return valid != null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void add(EntryId entry, Command.Part part) {
+    if (part.offset() != partsBytes) {
+      throw new EngineException(
+          EngineException.Code.FAILED,
+          "Raft log entry %d continues a batch at byte %d, but %d bytes of it came before."
+              .formatted(entry.index(), part.offset(), partsBytes));
+    }
+    parts.add(part.bytes());
+    partsBytes = part.end();
+    if (partsBytes == part.totalBytes()) {
+      Batch batch = Batch.fromParts(parts, RECORD_BYTES);
+      dropParts();
+      batch.put(KEY, new AppliedRecord(entry, snapshot).toBytes());
+      engine.write(batch, Durability.BUFFERED);
+    }
+  }
+
+  private void dropParts() {
+    parts.clear();
+    partsBytes = 0;
+  }
+
+  /** Syncs the store, so that the log may be purged up to {@code entry}, which is applied. */
+  public void takeSnapshot(EntryId entry) {
+    lock.lock();
+    try {
+      Batch batch = new Batch();
+      batch.put(KEY, new AppliedRecord(applied, entry).toBytes());
+      engine.write(batch, Durability.SYNC);
+      snapshot = entry;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Visits all keys as of one log entry, while later entries are applied.
+   *
+   * @param start is told that entry before the first key; it holds up the log, so it must be quick
+   */
+  public boolean scanAll(Consumer<EntryId> start, ScanVisitor visitor) {
+    lock.lock();
+    try {
+      start.accept(applied);
+      return engine.scan(
+          ALL_KEYS,
+          (key, value) -> {
+            unlockIfHeld(); // the scan has its view now
+            return visitor.visit(key, value);
+          });
+    } finally {
+      unlockIfHeld();
+    }
+  }
+
+  private void unlockIfHeld() {
+    if (lock.isHeldByCurrentThread()) {
+      lock.unlock();
+    }
+  }
+
+  /** Waits for running scans. */
+  @Override
+  public void close() {
+    engine.close();
+  }
+}

@@ -1,0 +1,80 @@
+package io.levee.ratis.node;
+
+import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaRole;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The periodic checks of a running member, for states that Ratis would keep without a word. */
+final class HealthCheck {
+
+  private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
+
+  /** Longer than a broker's restart, so that a leader is not passed around during one. */
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private final NodeContext node;
+  private final Joining joining;
+  private final LeaderStores leaderStores;
+  private long healthyNanos = System.nanoTime();
+  private String reported = "";
+  private List<Peer> members = List.of();
+
+  HealthCheck(NodeContext node, Joining joining, LeaderStores leaderStores) {
+    this.node = node;
+    this.joining = joining;
+    this.leaderStores = leaderStores;
+  }
+
+  /** Throws if the peers show that this node must not run. */
+  void run(RaftNode raft) {
+    ReplicaRole role = raft.role();
+    boolean unusedLeader = role == ReplicaRole.LEADER && !leaderStores.isWanted();
+    checkMembers(raft.members());
+    if (role != ReplicaRole.CANDIDATE && !unusedLeader) {
+      healthyNanos = System.nanoTime();
+      report(
+          switch (role) {
+            case LEADER -> "leads term " + raft.term() + ".";
+            case JOINING -> "waits for 'levee cluster add " + node.self() + "'.";
+            default -> "follows node " + raft.leaderId().orElse("?") + ".";
+          });
+    } else if (System.nanoTime() - healthyNanos > GRACE_NANOS) {
+      if (unusedLeader) {
+        Handover.run(node, raft, true);
+      } else {
+        Admission admission = joining.ask();
+        admission.requireFit();
+        report("has no leader. " + admission.waitingFor());
+      }
+      healthyNanos = System.nanoTime();
+    }
+  }
+
+  private void checkMembers(List<Peer> current) {
+    if (current.equals(members)) {
+      return;
+    }
+    members = current;
+    current.forEach(node.security()::requireAllowed);
+    List<Peer> listed = node.options().cluster().peers();
+    if (current.contains(node.self()) && !Set.copyOf(current).equals(Set.copyOf(listed))) {
+      log.warn(
+          "Node {} uses the cluster's members {}, which differ from its peer list {}. Update the"
+              + " peer list.",
+          node.self().id(),
+          current,
+          listed);
+    }
+  }
+
+  private void report(String state) {
+    if (!state.equals(reported)) {
+      reported = state;
+      log.info("Node {} {}", node.self().id(), state);
+    }
+  }
+}

@@ -1,0 +1,195 @@
+package io.levee.ratis.node;
+
+import static io.levee.ratis.node.NodeErrors.refusal;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.ratis.control.ControlException;
+import io.levee.ratis.directory.Founding;
+import io.levee.ratis.directory.Identity;
+import io.levee.ratis.directory.ReplicaDirectory;
+import io.levee.ratis.log.ReplicaStore;
+import io.levee.store.cluster.Peer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a directory from its first start to a formatted node. Each step is recorded in the {@link
+ * Identity}, and is repeated after a crash. Used by one thread at a time, except for the getters.
+ */
+final class Joining {
+
+  private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
+
+  private final NodeContext node;
+  private final ReplicaDirectory directory;
+  private final SnapshotDownload download;
+  private final boolean hasSingleStore;
+  private volatile Identity identity;
+  private volatile String waitingFor = "";
+
+  /** Reads the directory and asks the running peers. Writes nothing if the node is refused. */
+  Joining(NodeContext node, SnapshotDownload download) throws IOException {
+    this.node = node;
+    this.directory = node.directory();
+    this.download = download;
+    Optional<Identity> stored = directory.readIdentity();
+    identity =
+        stored
+            .filter(known -> known.founding().isPresent() || known.node().equals(node.self()))
+            .orElseGet(() -> Identity.fresh(node.self()));
+    if (!identity.node().equals(node.self())) {
+      throw refusal(
+          ("The directory %s belongs to node %s of cluster %s, but this node is set up as %s."
+                  + " Correct the directory, the node id or the peer list. To move a node to"
+                  + " another address, remove it and add it with an empty directory.")
+              .formatted(
+                  directory.root(),
+                  identity.node(),
+                  identity.clusterId().orElseThrow(),
+                  node.self()));
+    }
+    hasSingleStore = identity.founding().isEmpty() && checkUnclaimed();
+    requireOwnAddress();
+    Admission admission = ask();
+    admission.requireFit();
+    if (identity.founding().isEmpty()) {
+      admission.findCluster(hasSingleStore); // for its refusals
+    }
+    if (!stored.equals(Optional.of(identity))) {
+      directory.writeIdentity(identity);
+    }
+    if (!identity.formatted()) {
+      directory.clearSetUp();
+    }
+  }
+
+  /** Returns whether the directory has a single store. */
+  private boolean checkUnclaimed() throws IOException {
+    boolean claimed = Files.exists(directory.raft());
+    boolean hasStore = directory.hasStore();
+    if (hasStore && !claimed) {
+      try (Engine store = LevelDbEngine.openReadOnly(directory.store(), engineOptions()).engine()) {
+        claimed = ReplicaStore.of(store).isPresent();
+      }
+    }
+    if (claimed) {
+      throw directory.damaged("it has a node's data but no " + ReplicaDirectory.IDENTITY, null);
+    }
+    return hasStore;
+  }
+
+  private void requireOwnAddress() {
+    node.ask(List.of(node.self()))
+        .reports()
+        .forEach(
+            (peer, report) -> {
+              throw refusal(
+                  ("Duplicate node id: this node is set up as %s, but node %s is already running at"
+                          + " that address. Give each node its own id from the peer list.")
+                      .formatted(peer, report.identity().node().id()));
+            });
+    RaftServers.requireBindable(node.options());
+  }
+
+  /** Asks the listed peers. */
+  Admission ask() {
+    List<Peer> peers = node.options().cluster().peers();
+    return new Admission(identity, peers, node.askOthers(peers));
+  }
+
+  /** Does what is possible now. The node is ready for Ratis when its identity is formatted. */
+  void advance() throws IOException {
+    Admission admission = ask();
+    admission.requireFit();
+    if (identity.founding().isEmpty()) {
+      Optional<Founding> cluster = admission.findCluster(hasSingleStore);
+      if (cluster.isEmpty()) {
+        waitFor(admission.waitingFor());
+        return;
+      }
+      record(identity.in(cluster.get()));
+      admission = new Admission(identity, admission.listed(), admission.others());
+    }
+    if (setUp(admission)) {
+      record(identity.asFormatted());
+      waitingFor = "";
+      log.info(
+          "Node {} is set up for cluster {}.",
+          node.self().id(),
+          identity.clusterId().orElseThrow());
+    }
+  }
+
+  private boolean setUp(Admission admission) throws IOException {
+    UUID cluster = identity.clusterId().orElseThrow();
+    Optional<Founding.Founder> founder = identity.asFounder();
+    if (founder.isPresent()
+        && (founder.get().seed() || !identity.founding().orElseThrow().isSeeded())) {
+      formatOwnStore(founder.get().seed());
+      directory.raftFiles(cluster).format();
+      return true;
+    }
+    // The log does not contain what the cluster was seeded with, so every other node needs a copy.
+    Optional<Peer> source = admission.snapshotSource();
+    if (source.isEmpty()) {
+      waitFor(admission.waitingFor());
+      return false;
+    }
+    try {
+      download.run(source.get(), cluster);
+    } catch (ControlException e) {
+      waitFor("Could not copy the store; trying again. " + e.getMessage());
+      return false;
+    }
+    directory.raftFiles(cluster).format();
+    directory.finishInstall(cluster);
+    return true;
+  }
+
+  private void formatOwnStore(boolean seed) throws IOException {
+    if (seed && !directory.hasStore()) {
+      throw refusal(
+          ("Node %s was to seed its cluster, but the store in %s is gone. Put it back, or start all"
+                  + " nodes on new directories.")
+              .formatted(node.self().id(), directory.store()));
+    }
+    try (Engine engine = LevelDbEngine.open(directory.store(), engineOptions()).engine()) {
+      ReplicaStore.format(engine);
+    }
+  }
+
+  private EngineOptions engineOptions() {
+    return node.storeOptions().engineOptions();
+  }
+
+  private void record(Identity next) throws IOException {
+    directory.writeIdentity(next);
+    identity = next;
+  }
+
+  private void waitFor(String what) {
+    if (!what.equals(waitingFor)) {
+      waitingFor = what;
+      log.info("Node {}: {}", node.self().id(), what);
+    }
+  }
+
+  Identity identity() {
+    return identity;
+  }
+
+  boolean hasSingleStore() {
+    return hasSingleStore && identity.founding().isEmpty();
+  }
+
+  String waitingFor() {
+    return waitingFor;
+  }
+}

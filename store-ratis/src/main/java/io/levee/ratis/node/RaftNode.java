@@ -1,0 +1,241 @@
+package io.levee.ratis.node;
+
+import io.levee.ratis.control.Control;
+import io.levee.ratis.control.ControlException;
+import io.levee.ratis.directory.Identity;
+import io.levee.ratis.log.Command;
+import io.levee.ratis.log.ReplicaStore;
+import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaRole;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/**
+ * This node in its Raft group. Requests go straight to the local server: Ratis's client would retry
+ * a batch on the next leader, whose store it was not planned for.
+ */
+final class RaftNode implements AutoCloseable {
+
+  private interface Request {
+    CompletableFuture<RaftClientReply> send() throws IOException;
+  }
+
+  private final RaftServer server;
+  private final RaftServer.Division division;
+  private final DivisionInfo info;
+  private final RaftGroupId group;
+  private final ClientId client = ClientId.randomId();
+  private final AtomicLong calls = new AtomicLong();
+
+  private RaftNode(RaftServer server, RaftGroupId group) throws IOException {
+    this.server = server;
+    this.group = group;
+    this.division = server.getDivision(group);
+    this.info = division.getInfo();
+  }
+
+  static RaftNode start(
+      NodeContext node,
+      Identity identity,
+      ReplicaStore store,
+      Control control,
+      StoreStateMachine.Listener listener)
+      throws IOException {
+    RaftGroupId group = RaftGroupId.valueOf(identity.clusterId().orElseThrow());
+    // These members count only until the log has its first entry.
+    List<Peer> first =
+        identity.asFounder().isPresent() ? identity.founding().orElseThrow().peers() : List.of();
+    long applied = store.applied().index();
+    RaftServer server =
+        RaftServers.start(
+            node,
+            control,
+            RaftGroup.valueOf(group, RaftServers.toRatis(first)),
+            new StoreStateMachine(store, listener));
+    try {
+      RaftNode raft = new RaftNode(server, group);
+      RaftLog log = raft.log();
+      long needed = store.snapshot().index() + 1;
+      if (log.getNextIndex() <= applied || log.getStartIndex() > needed) {
+        throw new IOException(
+            "the Raft log has entries %d to %d, but needs %d to %d"
+                .formatted(log.getStartIndex(), log.getNextIndex() - 1, needed, applied));
+      }
+      return raft;
+    } catch (IOException | RuntimeException e) {
+      try (server) {
+        throw e;
+      }
+    }
+  }
+
+  /** Completes with the command's log index when it is applied here. Fails if that is unknown. */
+  CompletableFuture<Long> submit(Command command) {
+    RaftClientRequest request =
+        RaftClientRequest.newBuilder()
+            .setClientId(client)
+            .setServerId(server.getId())
+            .setGroupId(group)
+            .setCallId(calls.incrementAndGet())
+            .setType(RaftClientRequest.writeRequestType())
+            .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command.toBytes())))
+            .build();
+    return send(() -> server.submitClientRequestAsync(request))
+        .thenApply(
+            reply -> {
+              if (!StoreStateMachine.tookEffect(reply.getMessage())) {
+                throw new ControlException("Term " + command.term() + " is over.");
+              }
+              return reply.getLogIndex();
+            });
+  }
+
+  void transfer(String nodeId, Duration timeout) {
+    TransferLeadershipRequest request =
+        new TransferLeadershipRequest(
+            client,
+            server.getId(),
+            group,
+            calls.incrementAndGet(),
+            RaftPeerId.valueOf(nodeId),
+            Math.max(1, timeout.toMillis()));
+    await(send(() -> server.transferLeadershipAsync(request)), timeout.plusSeconds(1));
+  }
+
+  void setMembers(List<Peer> expected, List<Peer> members, Duration timeout) {
+    SetConfigurationRequest request =
+        new SetConfigurationRequest(
+            client,
+            server.getId(),
+            group,
+            calls.incrementAndGet(),
+            SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(RaftServers.toRatis(expected))
+                .setServersInNewConf(RaftServers.toRatis(members))
+                .build());
+    await(send(() -> server.setConfigurationAsync(request)), timeout);
+  }
+
+  private static CompletableFuture<RaftClientReply> send(Request request) {
+    try {
+      return request
+          .send()
+          .thenCompose(
+              reply ->
+                  reply.isSuccess()
+                      ? CompletableFuture.completedFuture(reply)
+                      : CompletableFuture.failedFuture(reply.getException()));
+    } catch (IOException | RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  static <T> T await(CompletableFuture<T> result, Duration timeout) {
+    try {
+      return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw new ControlException(String.valueOf(e.getCause().getMessage()), e.getCause());
+    } catch (TimeoutException e) {
+      throw new ControlException("Not finished after " + timeout.toMillis() + " ms.", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ControlException("Interrupted.", e);
+    }
+  }
+
+  /** The term in which this node leads and has applied all earlier terms, if it does. */
+  OptionalLong readyTerm() {
+    long term = info.getCurrentTerm();
+    return info.isLeaderReady() && info.getCurrentTerm() == term
+        ? OptionalLong.of(term)
+        : OptionalLong.empty();
+  }
+
+  /** False once Ratis has shut this node down. */
+  boolean isAlive() {
+    return info.isAlive();
+  }
+
+  ReplicaRole role() {
+    if (info.isLeader()) {
+      return ReplicaRole.LEADER;
+    }
+    if (division.getRaftConf().getPeer(server.getId()) == null) {
+      return ReplicaRole.JOINING;
+    }
+    return info.isCandidate() || leaderId().isEmpty()
+        ? ReplicaRole.CANDIDATE
+        : ReplicaRole.FOLLOWER;
+  }
+
+  long term() {
+    return info.getCurrentTerm();
+  }
+
+  Optional<String> leaderId() {
+    return Optional.ofNullable(info.getLeaderId()).map(RaftPeerId::toString);
+  }
+
+  List<Peer> members() {
+    return division.getRaftConf().getCurrentPeers().stream()
+        .map(RaftServers::fromRatis)
+        .sorted(Comparator.comparing(Peer::id))
+        .toList();
+  }
+
+  RaftLog log() {
+    return division.getRaftLog();
+  }
+
+  /** Empty unless this node leads. */
+  Map<String, Long> followerLag() {
+    List<ServerRpcProto> followers = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+    long[] matched = info.getFollowerMatchIndices();
+    if (matched == null || matched.length != followers.size()) {
+      return Map.of();
+    }
+    // A new leader has no match index for a node that is down, but knows its last commit index.
+    Map<String, Long> known = new HashMap<>();
+    division
+        .getCommitInfos()
+        .forEach(each -> known.put(each.getServer().getId().toStringUtf8(), each.getCommitIndex()));
+    long committed = log().getLastCommittedIndex();
+    Map<String, Long> lag = new HashMap<>();
+    for (int i = 0; i < matched.length; i++) {
+      String id = followers.get(i).getId().getId().toStringUtf8();
+      lag.put(id, Math.max(0, committed - Math.max(matched[i], known.getOrDefault(id, -1L))));
+    }
+    return lag;
+  }
+
+  @Override
+  public void close() throws IOException {
+    server.close();
+  }
+}

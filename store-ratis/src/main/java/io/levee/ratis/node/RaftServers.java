@@ -1,0 +1,95 @@
+package io.levee.ratis.node;
+
+import io.levee.ratis.control.Control;
+import io.levee.ratis.control.ControlService;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.util.List;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.ExitUtils;
+
+/** Starts Ratis's server, with the control service on the same port. */
+final class RaftServers {
+
+  static {
+    // Ratis would end the JVM if it cannot bind its port, and on any thread's uncaught exception.
+    Thread.UncaughtExceptionHandler applications = Thread.getDefaultUncaughtExceptionHandler();
+    ExitUtils.disableSystemExit();
+    ExitUtils.setTerminateOnUncaughtException(false);
+    Thread.setDefaultUncaughtExceptionHandler(applications);
+  }
+
+  private RaftServers() {}
+
+  /** A server without a Raft group, for a node that only answers control calls so far. */
+  static RaftServer startForControl(NodeContext node, Control control) throws IOException {
+    return start(node, control, null, new BaseStateMachine());
+  }
+
+  static RaftServer start(
+      NodeContext node, Control control, RaftGroup group, StateMachine stateMachine)
+      throws IOException {
+    requireBindable(node.options());
+    Parameters parameters = new Parameters();
+    node.security().configure(parameters);
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters, (builder, types) -> builder.addService(ControlService.of(control)));
+    RaftServer server =
+        RaftServer.newBuilder()
+            .setServerId(RaftPeerId.valueOf(node.self().id()))
+            .setGroup(group)
+            .setOption(RaftStorage.StartupOption.RECOVER)
+            .setStateMachine(stateMachine)
+            .setProperties(RatisSettings.of(node.options(), node.directory().raft()))
+            .setParameters(parameters)
+            .build();
+    try {
+      server.start();
+      return server;
+    } catch (IOException | RuntimeException e) {
+      try (server) {
+        throw e;
+      }
+    }
+  }
+
+  static void requireBindable(ReplicaOptions options) {
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.bind(new InetSocketAddress(options.bindAddress(), options.self().port()));
+    } catch (IOException e) {
+      throw new StoreException(
+          Code.CLUSTER_CONFIGURATION,
+          ("Node %s cannot listen on %s, port %d: %s. Check that the node id is this machine's,"
+                  + " that no other process uses the port, and the bind address.")
+              .formatted(
+                  options.self().id(),
+                  options.bindAddress(),
+                  options.self().port(),
+                  e.getMessage()),
+          e);
+    }
+  }
+
+  static List<RaftPeer> toRatis(List<Peer> peers) {
+    return peers.stream()
+        .map(peer -> RaftPeer.newBuilder().setId(peer.id()).setAddress(peer.address()).build())
+        .toList();
+  }
+
+  static Peer fromRatis(RaftPeer peer) {
+    return Peer.parse(peer.getId() + "=" + peer.getAddress());
+  }
+}

@@ -1,0 +1,132 @@
+package io.levee.ratis.node;
+
+import io.levee.ratis.log.Command;
+import io.levee.ratis.log.EntryId;
+import io.levee.ratis.log.ReplicaStore;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+
+/**
+ * Applies Ratis's committed entries to the store, on the leader too. The store is its own snapshot:
+ * once it is synced, the log before that point is not needed.
+ */
+final class StoreStateMachine extends BaseStateMachine {
+
+  /** Called on Ratis's threads, partly under its locks. */
+  interface Listener {
+
+    /** An entry of {@code term} is about to be applied. */
+    void applying(long term);
+
+    /** The command was valid and not applied before. */
+    void applied(EntryId entry, Command command);
+
+    void leaderReady();
+
+    void notLeader();
+
+    /** The leader no longer has the entries that this node needs. */
+    CompletableFuture<TermIndex> snapshotNeeded(String leader);
+
+    void failed(String what, Throwable cause);
+  }
+
+  /** The reply to a command that took effect; the reply to a void one is empty. */
+  private static final Message APPLIED = Message.valueOf("applied");
+
+  private final ReplicaStore store;
+  private final Listener listener;
+
+  StoreStateMachine(ReplicaStore store, Listener listener) {
+    this.store = store;
+    this.listener = listener;
+    setLastAppliedTermIndex(toRatis(store.snapshot()));
+  }
+
+  static boolean tookEffect(Message reply) {
+    return !reply.getContent().isEmpty();
+  }
+
+  @Override
+  public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
+      throws IOException {
+    getLifeCycle().startAndTransition(() -> super.initialize(server, group, storage));
+  }
+
+  @Override
+  public SnapshotInfo getLatestSnapshot() {
+    EntryId snapshot = store.snapshot();
+    return snapshot.index() < 0 ? null : new FileListSnapshotInfo(List.of(), toRatis(snapshot));
+  }
+
+  /** Throws on an error, because Ratis would skip an entry whose future fails. */
+  @Override
+  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+    LogEntryProto log = transaction.getLogEntry();
+    EntryId entry = new EntryId(log.getTerm(), log.getIndex());
+    try {
+      Command command =
+          Command.parse(log.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+      if (!apply(entry, Optional.of(command))) {
+        return CompletableFuture.completedFuture(Message.EMPTY);
+      }
+      listener.applied(entry, command);
+      return CompletableFuture.completedFuture(APPLIED);
+    } catch (RuntimeException | Error e) {
+      listener.failed("cannot apply Raft log entry " + entry.index(), e);
+      throw e;
+    }
+  }
+
+  @Override
+  public void notifyTermIndexUpdated(long term, long index) {
+    apply(new EntryId(term, index), Optional.empty());
+  }
+
+  private boolean apply(EntryId entry, Optional<Command> command) {
+    listener.applying(entry.term());
+    boolean applied = store.apply(entry, command);
+    updateLastAppliedTermIndex(entry.term(), entry.index());
+    return applied;
+  }
+
+  @Override
+  public void notifyLeaderReady() {
+    listener.leaderReady();
+  }
+
+  @Override
+  public void notifyNotLeader(Collection<TransactionContext> pending) {
+    listener.notLeader();
+  }
+
+  @Override
+  public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
+    listener.failed("cannot write its Raft log", cause);
+  }
+
+  @Override
+  public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
+      RoleInfoProto role, TermIndex firstInLeadersLog) {
+    var leader = role.getFollowerInfo().getLeaderInfo().getId();
+    return listener.snapshotNeeded(leader.getId().toStringUtf8() + "=" + leader.getAddress());
+  }
+
+  private static TermIndex toRatis(EntryId entry) {
+    return TermIndex.valueOf(entry.term(), entry.index());
+  }
+}
