@@ -60,7 +60,7 @@ public final class ReplicaOptions {
   }
 
   /**
-   * A follower starts an election when it has not heard from the leader for between one and two
+   * A follower starts an election when it has not heard from the leader for between one and three
    * times {@code timeout}. Keep it above the longest GC pause, and the same on all nodes. From 100
    * ms to 1 minute; default: 1 second.
    */

@@ -17,7 +17,7 @@ public interface Leadership extends AutoCloseable {
 
   /**
    * Returns whether the store is open and this node still leads, as far as it knows. A leader that
-   * is cut off finds out within two election timeouts, and confirms no commit meanwhile.
+   * is cut off finds out within three election timeouts, and confirms no commit meanwhile.
    */
   boolean isValid();
 

@@ -14,10 +14,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens the store for the application whenever this node leads, and fences it afterwards. */
 final class LeaderStores {
 
+  private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long BETWEEN_CALLS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -70,6 +73,8 @@ final class LeaderStores {
     if (term.isEmpty()) {
       return Optional.empty();
     }
+    log.info(
+        "Node {} is the leader in term {}. Opening the store.", node.self().id(), term.getAsLong());
     Lease next = new Lease(member.raft(), node.self().id(), term.getAsLong());
     lease = next;
     try {

@@ -138,7 +138,8 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   }
 
   void purgeLog() throws IOException {
-    purger.run(raft.log(), snapshots.purgeLimit());
+    // After a start Ratis reads the log from the snapshot on, also what the store contains already.
+    purger.run(raft.log(), Math.min(raft.lastRead(), snapshots.purgeLimit()));
   }
 
   Optional<SnapshotRequest> takeSnapshotRequest() {

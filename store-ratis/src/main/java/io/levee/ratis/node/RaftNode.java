@@ -209,6 +209,11 @@ final class RaftNode implements AutoCloseable {
         .toList();
   }
 
+  /** The index of the last entry that Ratis has passed to the state machine. */
+  long lastRead() {
+    return info.getLastAppliedIndex();
+  }
+
   RaftLog log() {
     return division.getRaftLog();
   }

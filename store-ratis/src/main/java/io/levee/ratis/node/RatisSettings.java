@@ -33,7 +33,8 @@ final class RatisSettings {
   }
 
   private static void setTimeouts(RaftProperties properties, Duration election) {
-    Duration longest = election.multipliedBy(2);
+    // A follower notices silence only after a whole random timeout, so a wide range is slow.
+    Duration longest = election.plus(election.dividedBy(2));
     Rpc.setTimeoutMin(properties, time(election));
     Rpc.setTimeoutMax(properties, time(longest));
     // A pre-vote cannot disturb a running leader, so a node that has just started need not wait.
