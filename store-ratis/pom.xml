@@ -36,6 +36,13 @@
       <artifactId>ratis-metrics-default</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Ratis's gRPC classes carry these annotations, and javac warns if it cannot find them. -->
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <version>${errorprone.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>

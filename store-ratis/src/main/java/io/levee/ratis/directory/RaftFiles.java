@@ -70,6 +70,17 @@ public final class RaftFiles {
     return segments;
   }
 
+  /**
+   * Ratis takes all that it reads at a start as synced, which a killed process may not have done.
+   */
+  public void sync() throws IOException {
+    List<Segment> segments = segments();
+    if (!segments.isEmpty()) {
+      DurableFiles.force(segments.get(segments.size() - 1).file());
+    }
+    DurableFiles.force(current);
+  }
+
   /** The last applied entry that lists the members, as Ratis stores it; empty if there is none. */
   public byte[] readConfiguration() throws IOException {
     try {

@@ -2,7 +2,7 @@ package io.levee.ratis.node;
 
 import io.levee.engine.EngineException;
 import io.levee.ratis.log.Command;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +19,7 @@ final class Lease {
   private final String nodeId;
   private final long term;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
-  private final Set<CompletableFuture<Long>> pending = ConcurrentHashMap.newKeySet();
+  private final Map<Thread, CompletableFuture<Long>> pending = new ConcurrentHashMap<>();
 
   Lease(RaftNode raft, String nodeId, long term) {
     this.raft = raft;
@@ -35,7 +35,7 @@ final class Lease {
   void commit(Command command) {
     requireValid();
     CompletableFuture<Long> reply = raft.submit(command);
-    pending.add(reply);
+    pending.put(Thread.currentThread(), reply);
     try {
       requireValid(); // end() may have missed the reply
       reply.join();
@@ -43,14 +43,16 @@ final class Lease {
       end("it no longer leads the cluster");
       throw takenOver(e.getCause());
     } finally {
-      pending.remove(reply);
+      pending.remove(Thread.currentThread());
     }
   }
 
   /** Does not block, so Ratis's callbacks may call it. The first reason counts. */
   void end(String reason) {
     if (ended.complete("Node %s has ended term %d, because %s.".formatted(nodeId, term, reason))) {
-      pending.forEach(reply -> reply.completeExceptionally(new IllegalStateException(reason)));
+      pending
+          .values()
+          .forEach(reply -> reply.completeExceptionally(new IllegalStateException(reason)));
     }
   }
 

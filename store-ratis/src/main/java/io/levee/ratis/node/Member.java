@@ -16,10 +16,7 @@ import io.levee.store.cluster.Peer;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,9 +25,6 @@ import org.slf4j.LoggerFactory;
  * closes this and starts another, so an install takes the same path as a restart.
  */
 final class Member implements StoreStateMachine.Listener, AutoCloseable {
-
-  /** The leader's call for a snapshot. Ratis repeats it if {@code outcome} fails. */
-  record SnapshotRequest(Peer leader, CompletableFuture<TermIndex> outcome) {}
 
   private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
 
@@ -41,7 +35,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   private final FollowerCompactions compactions;
   private final SnapshotSource snapshots;
   private final LogPurger purger;
-  private final AtomicReference<SnapshotRequest> snapshotRequest = new AtomicReference<>();
+  private volatile Peer snapshotSource;
   private volatile RaftNode raft;
 
   private Member(
@@ -73,6 +67,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
       throw directory.damaged("its Raft log is missing", null);
     }
     directory.finishInstall(cluster);
+    files.sync();
     ReplicaStore store = openStore(node);
     Member member = new Member(node, store, files, leaderStores, onFailure);
     try {
@@ -142,8 +137,9 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     purger.run(raft.log(), Math.min(raft.lastRead(), snapshots.purgeLimit()));
   }
 
-  Optional<SnapshotRequest> takeSnapshotRequest() {
-    return Optional.ofNullable(snapshotRequest.getAndSet(null));
+  /** The leader, if it has told this node to install a snapshot. */
+  Optional<Peer> snapshotSource() {
+    return Optional.ofNullable(snapshotSource);
   }
 
   @Override
@@ -171,14 +167,8 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<TermIndex> snapshotNeeded(String leader) {
-    try {
-      SnapshotRequest request = new SnapshotRequest(Peer.parse(leader), new CompletableFuture<>());
-      snapshotRequest.set(request);
-      return request.outcome();
-    } catch (IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+  public void snapshotNeeded(Peer leader) {
+    snapshotSource = leader;
   }
 
   @Override

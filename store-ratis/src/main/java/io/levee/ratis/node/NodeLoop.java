@@ -4,6 +4,7 @@ import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
+import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
@@ -90,24 +91,27 @@ final class NodeLoop {
                   + " removed node again, start it on an empty directory.")
               .formatted(node.self().id()));
     }
-    Optional<Member.SnapshotRequest> request = member.takeSnapshotRequest();
-    if (request.isPresent()) {
-      install(request.get());
+    Optional<Peer> source = member.snapshotSource();
+    if (source.isPresent()) {
+      install(source.get());
     } else {
       member.purgeLog();
       healthCheck.run(member.raft());
     }
   }
 
-  private void install(Member.SnapshotRequest request) throws IOException {
+  /** Ratis is stopped meanwhile: it could commit nothing, and the leader would poll it nonstop. */
+  private void install(Peer leader) throws IOException {
+    stopRatis();
+    controlOnly = RaftServers.startForControl(node, control);
     try {
-      download.run(request.leader(), joining.identity().clusterId().orElseThrow());
+      download.run(leader, joining.identity().clusterId().orElseThrow());
     } catch (ControlException e) {
       log.warn("Node {} could not copy the store: {}", node.self().id(), e.getMessage());
-      request.outcome().completeExceptionally(e);
-      return;
     }
-    restartRatis();
+    if (stop.getCount() > 0) {
+      restartRatis(); // after a failure, the leader asks again
+    }
   }
 
   private void restartRatis() throws IOException {
@@ -121,8 +125,10 @@ final class NodeLoop {
 
   private void stopRatis() throws IOException {
     leaderStores.fence("it is stopping");
-    try (RaftServer server = controlOnly;
-        Member running = member) {
+    RaftServer server = controlOnly;
+    Member running = member;
+    try (server;
+        running) {
       controlOnly = null;
       member = null;
     }
@@ -209,7 +215,7 @@ final class NodeLoop {
         detail);
   }
 
-  /** A formatted node is without Ratis only while it swaps its store. */
+  /** A formatted node is without Ratis only while it installs a snapshot. */
   private ReplicaRole idleRole() {
     return joining.identity().formatted() ? ReplicaRole.INSTALLING : ReplicaRole.JOINING;
   }

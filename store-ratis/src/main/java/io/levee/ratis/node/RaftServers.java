@@ -9,6 +9,7 @@ import io.levee.store.cluster.ReplicaOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -34,7 +35,7 @@ final class RaftServers {
 
   private RaftServers() {}
 
-  /** A server without a Raft group, for a node that only answers control calls so far. */
+  /** A server without a Raft group, for a node that only answers control calls. */
   static RaftServer startForControl(NodeContext node, Control control) throws IOException {
     return start(node, control, null, new BaseStateMachine());
   }
@@ -43,6 +44,9 @@ final class RaftServers {
       NodeContext node, Control control, RaftGroup group, StateMachine stateMachine)
       throws IOException {
     requireBindable(node.options());
+    // Ratis starts every group that it finds in its storage directory.
+    Path raft = node.directory().raft();
+    Path storage = group == null ? raft.resolve("none") : raft;
     Parameters parameters = new Parameters();
     node.security().configure(parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
@@ -53,7 +57,7 @@ final class RaftServers {
             .setGroup(group)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachine(stateMachine)
-            .setProperties(RatisSettings.of(node.options(), node.directory().raft()))
+            .setProperties(RatisSettings.of(node.options(), storage))
             .setParameters(parameters)
             .build();
     try {

@@ -87,7 +87,8 @@ public final class RatisReplica implements Replica {
     closed = true;
     leaderStores.wake();
     boolean interrupted = Thread.interrupted();
-    try (ReplicaDirectory directory = node.directory()) {
+    ReplicaDirectory directory = node.directory();
+    try (directory) {
       try {
         leaderStores.closeStore();
         loop.member()

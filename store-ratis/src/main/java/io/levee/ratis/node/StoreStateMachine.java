@@ -3,6 +3,7 @@ package io.levee.ratis.node;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
+import io.levee.store.cluster.Peer;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -40,7 +41,7 @@ final class StoreStateMachine extends BaseStateMachine {
     void notLeader();
 
     /** The leader no longer has the entries that this node needs. */
-    CompletableFuture<TermIndex> snapshotNeeded(String leader);
+    void snapshotNeeded(Peer leader);
 
     void failed(String what, Throwable cause);
   }
@@ -123,7 +124,13 @@ final class StoreStateMachine extends BaseStateMachine {
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLeadersLog) {
     var leader = role.getFollowerInfo().getLeaderInfo().getId();
-    return listener.snapshotNeeded(leader.getId().toStringUtf8() + "=" + leader.getAddress());
+    try {
+      listener.snapshotNeeded(
+          Peer.parse(leader.getId().toStringUtf8() + "=" + leader.getAddress()));
+      return new CompletableFuture<>(); // the node restarts Ratis on the snapshot instead
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   private static TermIndex toRatis(EntryId entry) {
