@@ -80,5 +80,10 @@
       <artifactId>levee-store-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-ratis</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -1,7 +1,6 @@
 package io.levee.micrometer;
 
 import io.levee.store.Latency;
-import io.levee.store.StoreMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
@@ -19,27 +18,27 @@ import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * Registers meters that read one store. A registry refers to what a meter reads weakly, but to the
- * function that reads it strongly; these functions hold the store.
+ * Registers meters that read one store or node. A registry refers to what a meter reads weakly, but
+ * to the function that reads it strongly; these functions hold the store.
  */
-final class Binding {
+final class Binding<T> {
 
   private static final String PREFIX = "levee.";
 
   private final MeterRegistry registry;
-  private final Supplier<Optional<StoreMetrics>> source;
+  private final Supplier<Optional<T>> source;
   private final Tags common;
-  private volatile Optional<StoreMetrics> lastKnown = Optional.empty();
+  private volatile Optional<T> lastKnown = Optional.empty();
   private String description = "";
 
-  Binding(MeterRegistry registry, Supplier<Optional<StoreMetrics>> source, Tags common) {
+  Binding(MeterRegistry registry, Supplier<Optional<T>> source, Tags common) {
     this.registry = registry;
     this.source = source;
     this.common = common;
   }
 
   /** Describes the meters that follow. */
-  Binding about(String text) {
+  Binding<T> about(String text) {
     description = text;
     return this;
   }
@@ -54,7 +53,7 @@ final class Binding {
     return tags;
   }
 
-  Binding gauge(String name, ToDoubleFunction<StoreMetrics> value, String... tags) {
+  Binding<T> gauge(String name, ToDoubleFunction<T> value, String... tags) {
     Gauge.builder(PREFIX + name, this, any -> now(value))
         .description(description)
         .tags(ofNew(name, Tags.of(tags)))
@@ -62,7 +61,7 @@ final class Binding {
     return this;
   }
 
-  Binding byteGauge(String name, ToDoubleFunction<StoreMetrics> value) {
+  Binding<T> byteGauge(String name, ToDoubleFunction<T> value) {
     Gauge.builder(PREFIX + name, this, any -> now(value))
         .description(description)
         .tags(ofNew(name, Tags.empty()))
@@ -71,16 +70,15 @@ final class Binding {
     return this;
   }
 
-  Binding counter(String name, ToDoubleFunction<StoreMetrics> value, String... tags) {
+  Binding<T> counter(String name, ToDoubleFunction<T> value, String... tags) {
     return count(name, null, value, tags);
   }
 
-  Binding byteCounter(String name, ToDoubleFunction<StoreMetrics> value, String... tags) {
+  Binding<T> byteCounter(String name, ToDoubleFunction<T> value, String... tags) {
     return count(name, BaseUnits.BYTES, value, tags);
   }
 
-  private Binding count(
-      String name, String unit, ToDoubleFunction<StoreMetrics> value, String... tags) {
+  private Binding<T> count(String name, String unit, ToDoubleFunction<T> value, String... tags) {
     FunctionCounter.builder(PREFIX + name, this, any -> known(value))
         .description(description)
         .tags(ofNew(name, Tags.of(tags)))
@@ -89,11 +87,8 @@ final class Binding {
     return this;
   }
 
-  Binding timer(
-      String name,
-      ToLongFunction<StoreMetrics> count,
-      ToDoubleFunction<StoreMetrics> totalNanos,
-      String... tags) {
+  Binding<T> timer(
+      String name, ToLongFunction<T> count, ToDoubleFunction<T> totalNanos, String... tags) {
     FunctionTimer.builder(
             PREFIX + name,
             this,
@@ -107,7 +102,7 @@ final class Binding {
   }
 
   /** A timer, with the longest and the percentiles of the last minutes beside it. */
-  Binding latency(String name, Function<StoreMetrics, Latency> latency) {
+  Binding<T> latency(String name, Function<T, Latency> latency) {
     timer(name, m -> latency.apply(m).count(), m -> latency.apply(m).totalNanos());
     nanos(name + ".max", m -> latency.apply(m).maxNanos());
     nanos(name + ".percentile", m -> latency.apply(m).p50Nanos(), Tag.of("phi", "0.5"));
@@ -116,19 +111,19 @@ final class Binding {
     return this;
   }
 
-  private void nanos(String name, ToDoubleFunction<StoreMetrics> value, Tag... tags) {
+  private void nanos(String name, ToDoubleFunction<T> value, Tag... tags) {
     TimeGauge.builder(PREFIX + name, this, TimeUnit.NANOSECONDS, any -> now(value))
         .description(description)
         .tags(ofNew(name, Tags.of(tags)))
         .register(registry);
   }
 
-  private double now(ToDoubleFunction<StoreMetrics> value) {
+  private double now(ToDoubleFunction<T> value) {
     return source.get().map(value::applyAsDouble).orElse(Double.NaN);
   }
 
-  private double known(ToDoubleFunction<StoreMetrics> value) {
-    Optional<StoreMetrics> now = source.get();
+  private double known(ToDoubleFunction<T> value) {
+    Optional<T> now = source.get();
     if (now.isPresent()) {
       lastKnown = now;
     }

@@ -67,13 +67,13 @@ public final class StoreMeters implements MeterBinder {
    */
   @Override
   public void bindTo(MeterRegistry registry) {
-    Binding levee = new Binding(registry, source, tags);
+    Binding<StoreMetrics> levee = new Binding<>(registry, source, tags);
     bindWork(levee);
     bindStalls(levee);
     bindDisk(levee);
   }
 
-  private static void bindWork(Binding levee) {
+  private static void bindWork(Binding<StoreMetrics> levee) {
     levee
         .about("Store transactions, including housekeeping")
         .counter("transactions", m -> m.status().transactions(), "outcome", "committed")
@@ -98,7 +98,7 @@ public final class StoreMeters implements MeterBinder {
         .gauge("failed", m -> m.status().failure().isEmpty() ? 0 : 1);
   }
 
-  private static void bindStalls(Binding levee) {
+  private static void bindStalls(Binding<StoreMetrics> levee) {
     for (Cause cause : Cause.values()) {
       String name = cause.name().toLowerCase(Locale.ROOT);
       levee
@@ -115,7 +115,7 @@ public final class StoreMeters implements MeterBinder {
     }
   }
 
-  private static void bindDisk(Binding levee) {
+  private static void bindDisk(Binding<StoreMetrics> levee) {
     levee.about("Size of the store's files").byteGauge("disk.used", m -> m.status().diskBytes());
     levee
         .about("Free space on the store's disk")

@@ -7,7 +7,8 @@ import org.apache.activemq.broker.BrokerService;
 public interface BrokerCustomizer {
 
   /**
-   * Called once, after the {@code levee.*} properties are applied. An exception fails the start.
+   * Called once for each broker, after the {@code levee.*} properties are applied. With
+   * replication, every step-down creates a new broker. An exception fails the start.
    */
   void customize(BrokerService broker) throws Exception;
 }

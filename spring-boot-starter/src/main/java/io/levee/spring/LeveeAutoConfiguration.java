@@ -8,8 +8,8 @@ import org.springframework.context.annotation.Import;
 
 /**
  * Starts an ActiveMQ broker on a Levee store in {@code levee.directory}, and connects Spring's JMS
- * support to it. An application with its own {@link BrokerService} bean gets only the health
- * indicator and the meters. {@code levee.enabled=false} turns all of it off.
+ * support to it. An application with its own {@link BrokerService} or {@code BrokerSupervisor} bean
+ * gets only the health indicator and the meters. {@code levee.enabled=false} turns all of it off.
  */
 @AutoConfiguration(before = ActiveMQAutoConfiguration.class)
 @ConditionalOnBooleanProperty(name = "levee.enabled", matchIfMissing = true)

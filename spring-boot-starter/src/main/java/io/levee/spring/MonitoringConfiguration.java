@@ -1,8 +1,12 @@
 package io.levee.spring;
 
+import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.micrometer.core.instrument.Tags;
+import java.util.Optional;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -22,8 +26,11 @@ final class MonitoringConfiguration {
     @ConditionalOnBean(LeveePersistenceAdapter.class)
     @ConditionalOnEnabledHealthIndicator("levee")
     @ConditionalOnMissingBean(name = "leveeHealthIndicator")
-    HealthIndicator leveeHealthIndicator(LeveePersistenceAdapter store) {
-      return new LeveeHealthIndicator(store::metrics);
+    HealthIndicator leveeHealthIndicator(
+        LeveePersistenceAdapter store, ObjectProvider<BrokerSupervisor> supervisor) {
+      return new ReplicaHealthIndicator(
+          store,
+          () -> Optional.ofNullable(supervisor.getIfUnique()).flatMap(BrokerSupervisor::failure));
     }
   }
 
@@ -35,6 +42,13 @@ final class MonitoringConfiguration {
     @ConditionalOnMissingBean
     StoreMeters leveeMeters(LeveePersistenceAdapter store) {
       return new StoreMeters(store::metrics, Tags.empty());
+    }
+
+    @Bean
+    @ConditionalOnBean({LeveePersistenceAdapter.class, BrokerSupervisor.class})
+    @ConditionalOnMissingBean
+    ReplicaMeters leveeReplicaMeters(LeveePersistenceAdapter store) {
+      return new ReplicaMeters(store::replicaStatus, Tags.empty());
     }
   }
 }

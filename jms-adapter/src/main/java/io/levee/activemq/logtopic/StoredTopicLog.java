@@ -172,7 +172,7 @@ public final class StoredTopicLog implements MessageLog {
   }
 
   @Override
-  public void reportIfDeferred(ConnectionContext context, Message message, IOException failure) {
+  public void reportIfDeferred(ConnectionContext context, Message message, Exception failure) {
     RefusalFilter.reportIfDeferred(context, message, failure);
   }
 

@@ -41,7 +41,7 @@ final class Appender {
       if (message.isResponseRequired()) {
         await(done);
       }
-    } catch (IOException e) {
+    } catch (Exception e) {
       log.reportIfDeferred(context, message, e);
       throw e;
     }

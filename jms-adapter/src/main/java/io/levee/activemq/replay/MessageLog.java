@@ -74,7 +74,7 @@ public interface MessageLog {
    * Tells the producer why its append was refused, if flow control had deferred the send. The
    * broker drops the exception of such a send.
    */
-  default void reportIfDeferred(ConnectionContext context, Message message, IOException failure) {}
+  default void reportIfDeferred(ConnectionContext context, Message message, Exception failure) {}
 
   /** The messages behind a place, the oldest first; none at the end. */
   TopicPage read(ActiveMQDestination topic, Seek after, int limit) throws IOException;

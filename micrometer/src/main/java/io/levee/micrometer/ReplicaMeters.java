@@ -1,0 +1,70 @@
+package io.levee.micrometer;
+
+import io.levee.store.cluster.ReplicaRole;
+import io.levee.store.cluster.ReplicaStatus;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The status of a node of a replicated store, as gauges called {@code levee.replica.…}. Unlike
+ * {@link StoreMeters}, they have values on followers too.
+ *
+ * <pre>{@code
+ * new ReplicaMeters(replica::status).bindTo(registry);
+ * new ReplicaMeters(adapter::replicaStatus, Tags.empty()).bindTo(registry); // of a broker
+ * }</pre>
+ */
+public final class ReplicaMeters implements MeterBinder {
+
+  private final Supplier<Optional<ReplicaStatus>> source;
+  private final Tags tags;
+
+  /** The meters of one node, without tags of their own. */
+  public ReplicaMeters(Supplier<ReplicaStatus> node) {
+    this(() -> Optional.of(node.get()), Tags.empty());
+  }
+
+  /**
+   * The meters of whatever node there is when they are read.
+   *
+   * @param source its status; while that is empty, the gauges are {@code NaN}
+   * @param tags what distinguishes it from other nodes in the same registry
+   */
+  public ReplicaMeters(Supplier<Optional<ReplicaStatus>> source, Iterable<Tag> tags) {
+    this.source = source;
+    this.tags = Tags.of(tags);
+  }
+
+  /** Registers the meters, in place of any with the same names and tags. */
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    Binding<ReplicaStatus> levee = new Binding<>(registry, source, tags);
+    levee.about("1 for the node's current role, otherwise 0");
+    for (ReplicaRole role : ReplicaRole.values()) {
+      String name = role.name().toLowerCase(Locale.ROOT);
+      levee.gauge("replica.role", status -> status.role() == role ? 1 : 0, "role", name);
+    }
+    levee
+        .about("The Raft term, which rises with every election")
+        .gauge("replica.term", ReplicaStatus::term);
+    levee
+        .about("1 if the node knows a leader")
+        .gauge("replica.leader.known", status -> status.leaderId().isPresent() ? 1 : 0);
+    levee
+        .about("Log entries that the slowest follower lacks, or that this follower has not applied")
+        .gauge("replica.lag", ReplicaStatus::lag);
+    levee
+        .about("The last log entry known to be on a majority")
+        .gauge("replica.commit.index", ReplicaStatus::commitIndex);
+    levee
+        .about("The last log entry in the node's store")
+        .gauge("replica.applied.index", ReplicaStatus::appliedIndex);
+    levee.about("Voting nodes").gauge("replica.members", status -> status.members().size());
+    levee.about("Size of the Raft log").byteGauge("replica.log.size", ReplicaStatus::logBytes);
+  }
+}
