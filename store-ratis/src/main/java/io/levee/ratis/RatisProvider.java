@@ -3,6 +3,8 @@ package io.levee.ratis;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Replica;
 import io.levee.leveldb.cluster.ReplicationProvider;
+import io.levee.ratis.admin.Detach;
+import io.levee.ratis.admin.RatisClusterAdmin;
 import io.levee.ratis.node.RatisReplica;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
@@ -19,11 +21,11 @@ public final class RatisProvider implements ReplicationProvider {
 
   @Override
   public ClusterAdmin admin(ClusterOptions options) {
-    throw new UnsupportedOperationException("admin");
+    return new RatisClusterAdmin(options);
   }
 
   @Override
   public long detach(Path directory, StoreOptions options) {
-    throw new UnsupportedOperationException("detach");
+    return Detach.run(directory, options);
   }
 }

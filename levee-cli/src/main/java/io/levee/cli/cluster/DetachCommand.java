@@ -51,7 +51,7 @@ final class DetachCommand implements Callable<Integer> {
       applied = Cluster.detach(directory, StoreOptions.DEFAULT);
     }
     String text =
-        "Applied %s of the Raft log. %s now holds a single store."
+        "Applied %s of the Raft log. %s is now the directory of a single store."
             .formatted(Plural.of(applied, "entry", "entries"), directory);
     output.print(
         new Report(directory.toString(), applied),

@@ -51,6 +51,11 @@ public final class RaftFiles {
     return Files.isRegularFile(current.resolve("raft-meta"));
   }
 
+  /** Deletes the term and the vote. The node no longer starts, but its log can still be read. */
+  public void unformat() throws IOException {
+    FileTrees.delete(current.resolve("raft-meta"));
+  }
+
   /** The log's files, oldest first. */
   public List<Segment> segments() throws IOException {
     List<Segment> segments = new ArrayList<>();

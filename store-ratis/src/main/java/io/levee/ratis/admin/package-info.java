@@ -1,0 +1,5 @@
+/** Administration: requests to a running cluster, and detaching a stopped node. */
+@Internal
+package io.levee.ratis.admin;
+
+import io.levee.store.Internal;

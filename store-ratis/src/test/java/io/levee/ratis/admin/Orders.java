@@ -1,0 +1,52 @@
+package io.levee.ratis.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.ratis.TestCluster;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+
+/** One queue to write to, and the assertion that the admin tests share. */
+final class Orders {
+
+  private static final Destination QUEUE = Destination.queue("orders");
+
+  private Orders() {}
+
+  static void send(MessageStore store, String header, int bodyBytes) {
+    store.declare(QUEUE);
+    StoreTransaction transaction = store.begin();
+    transaction.enqueue(QUEUE, Message.of(Bytes.utf8(header), Bytes.utf8("x".repeat(bodyBytes))));
+    transaction.commit();
+  }
+
+  static void send(TestCluster cluster, String header) {
+    send(cluster.awaitLeader().leadership().store(), header, 10);
+  }
+
+  static List<String> headers(MessageStore store) {
+    return store.browse(QUEUE, PageRequest.first(10_000)).items().stream()
+        .map(message -> message.header().toUtf8())
+        .toList();
+  }
+
+  static List<String> headers(TestCluster cluster) {
+    return headers(cluster.awaitLeader().leadership().store());
+  }
+
+  static void assertFails(Code code, ThrowingCallable call, String... words) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            StoreException.class, e -> assertThat(e.code()).as("%s", e).isEqualTo(code))
+        .hasMessageContainingAll(words);
+  }
+}
