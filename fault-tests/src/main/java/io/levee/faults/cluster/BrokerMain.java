@@ -1,18 +1,23 @@
 package io.levee.faults.cluster;
 
+import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.util.IntrospectionSupport;
+import org.slf4j.LoggerFactory;
 
 /**
- * The process of one broker. Like ActiveMQ's launcher, it creates a new broker whenever the last
- * one has requested a restart.
+ * The process of one broker. It prints a line whenever the broker becomes active or stops.
  *
  * <p>Arguments: broker name, directory, client URL, and adapter properties as {@code name=value}.
  */
@@ -24,30 +29,25 @@ final class BrokerMain {
 
   private BrokerMain() {}
 
-  public static void main(String[] arguments) {
-    haltWithParent();
-    int status = 1;
-    try {
-      boolean restart;
-      do {
-        restart = runUntilStopped(create(List.of(arguments)));
-      } while (restart);
-      status = 0;
-    } catch (Exception e) {
-      e.printStackTrace();
-    }
-    System.exit(status);
+  public static void main(String[] arguments) throws Exception {
+    Thread.currentThread().setUncaughtExceptionHandler(BrokerMain::fail);
+    startDaemon("parent-watcher", BrokerMain::haltWithParent);
+    BrokerSupervisor supervisor = BrokerSupervisor.start(() -> create(List.of(arguments)));
+    Runtime.getRuntime().addShutdownHook(new Thread(supervisor::close));
+    startDaemon("state-reporter", () -> reportStates(supervisor));
+    supervisor.awaitTermination();
+    System.exit(0);
   }
 
-  /** Returns whether the broker has requested a restart. */
-  private static boolean runUntilStopped(BrokerService broker) throws Exception {
-    broker.start();
-    if (broker.isStarted()) {
-      System.out.println(ACTIVE);
+  private static Void reportStates(BrokerSupervisor supervisor) throws InterruptedException {
+    while (true) {
+      Optional<BrokerService> active = supervisor.awaitActive(Duration.ofMinutes(1));
+      if (active.isPresent()) {
+        System.out.println(ACTIVE);
+        active.get().waitUntilStopped();
+        System.out.println(INACTIVE);
+      }
     }
-    broker.waitUntilStopped();
-    System.out.println(INACTIVE);
-    return broker.isRestartRequested();
   }
 
   private static BrokerService create(List<String> arguments) throws Exception {
@@ -61,6 +61,7 @@ final class BrokerMain {
     broker.setDataDirectoryFile(directory.resolve("broker").toFile());
     broker.setPersistenceAdapter(adapter);
     broker.setUseJmx(false);
+    broker.setUseShutdownHook(false);
     broker.getSystemUsage().getMemoryUsage().setPercentOfJvmHeap(50);
     // A connector added by URL would listen while the broker is still a standby.
     TransportConnector connector = new TransportConnector();
@@ -90,19 +91,28 @@ final class BrokerMain {
   }
 
   /** Standard input ends when the parent process dies. */
-  private static void haltWithParent() {
-    Thread watcher =
+  private static Void haltWithParent() throws IOException {
+    System.in.transferTo(OutputStream.nullOutputStream());
+    throw new EOFException("The parent process has ended");
+  }
+
+  private static void startDaemon(String name, Callable<Void> task) {
+    Thread thread =
         new Thread(
             () -> {
               try {
-                System.in.transferTo(OutputStream.nullOutputStream());
-              } catch (IOException e) {
-                e.printStackTrace();
+                task.call();
+              } catch (Exception e) {
+                fail(Thread.currentThread(), e);
               }
-              Runtime.getRuntime().halt(1);
             },
-            "parent-watcher");
-    watcher.setDaemon(true);
-    watcher.start();
+            name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private static void fail(Thread thread, Throwable error) {
+    LoggerFactory.getLogger(BrokerMain.class).error("Thread {} failed", thread.getName(), error);
+    Runtime.getRuntime().halt(1);
   }
 }

@@ -25,7 +25,7 @@ public final class ClusterBuilder {
           "-XX:-CreateCoredumpOnCrash",
           "-Dorg.slf4j.simpleLogger.showDateTime=true",
           "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
-          "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=warn");
+          "-Dorg.slf4j.simpleLogger.log.org.apache.ratis=error");
 
   private final Path directory;
   private final Map<String, String> adapter = new LinkedHashMap<>(Map.of("diskReserve", "0"));
