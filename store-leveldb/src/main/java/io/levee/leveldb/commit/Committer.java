@@ -278,7 +278,11 @@ public final class Committer implements Runnable {
       failure = takenOver ? cause : failed(cause); // before all that may fail as well
       queue.end(failure);
       visible.listener().ifPresent(QueueListener::storeStopped);
-      log.error("The store has stopped: {}{}", cause.getMessage(), takenOver ? "" : AGAIN, cause);
+      if (takenOver) { // routine in a cluster, and the stack would say nothing about the cause
+        log.error("The store has stopped: {}", cause.getMessage());
+      } else {
+        log.error("The store has stopped: {}{}", cause.getMessage(), AGAIN, cause);
+      }
     }
   }
 

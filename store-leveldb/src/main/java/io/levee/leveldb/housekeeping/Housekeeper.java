@@ -1,7 +1,9 @@
 package io.levee.leveldb.housekeeping;
 
+import io.levee.engine.EngineException;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.measure.StoreLog;
+import io.levee.store.StoreException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -111,11 +113,22 @@ public final class Housekeeper implements Runnable {
       try {
         runOnce(MAX_WORK_NANOS);
       } catch (RuntimeException | Error e) {
+        if (isTakenOver(e)) {
+          log.info("Housekeeping has ended: {}", e.getMessage());
+          return;
+        }
         if (!mustStop()) {
           log.warn("Housekeeping failed and will be retried at the next interval.", e);
         }
       }
     }
+  }
+
+  private static boolean isTakenOver(Throwable failure) {
+    return (failure instanceof StoreException store
+            && store.code() == StoreException.Code.TAKEN_OVER)
+        || (failure instanceof EngineException engine
+            && engine.code() == EngineException.Code.TAKEN_OVER);
   }
 
   private boolean mustStop() {
