@@ -159,7 +159,10 @@ public final class Committer implements Runnable {
         committing.unlock();
       }
     } catch (RuntimeException | Error e) {
-      fail(new StoreException(Code.STORE_FAILED, "The commit thread terminated: " + e, e));
+      fail(
+          e instanceof EngineException engine && engine.code() == EngineException.Code.TAKEN_OVER
+              ? Errors.of(engine)
+              : new StoreException(Code.STORE_FAILED, "The commit thread terminated: " + e, e));
     } finally {
       refuseWhatIsLeft();
     }

@@ -85,12 +85,12 @@ final class ReplicatedEngine implements RawEngine {
     local.checkpointTo(directory);
   }
 
+  // The local engine may close when the lease has ended, but the store still asks as it closes.
+
   @Override
   public long approximateSizeBytes(KeyRange range) {
-    return read(() -> local.approximateSizeBytes(range));
+    return current(() -> local.approximateSizeBytes(range), 0);
   }
-
-  // The local engine may close when the lease has ended, but the store still asks as it closes.
 
   @Override
   public long diskBytes() {
