@@ -53,6 +53,7 @@ public abstract class FailoverCase {
   public final VirtualTopic virtualTopic = new VirtualTopic();
   public BrokerService broker;
   private final String address = "tcp://127.0.0.1:" + PairedBroker.freePort();
+  private final int replicationPort = PairedBroker.freePort();
   private final List<Connection> clients = new ArrayList<>();
 
   final PersistenceAdapter adapter(Store store) {
@@ -70,6 +71,15 @@ public abstract class FailoverCase {
   /** Starts a broker, after stopping the one that is running. */
   public final void start(Store store) throws Exception {
     start(adapter(store));
+  }
+
+  /** As {@link #start(Store)}, on a replicated store of one node. */
+  public final void startReplicated() throws Exception {
+    LeveePersistenceAdapter node = levee();
+    node.setDirectory(directory.resolve("replica").toFile());
+    node.setNodeId("a");
+    node.setPeers("a=127.0.0.1:" + replicationPort);
+    start(node);
   }
 
   final void start(PersistenceAdapter adapter) throws Exception {

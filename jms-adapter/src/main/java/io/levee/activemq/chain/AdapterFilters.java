@@ -2,6 +2,7 @@ package io.levee.activemq.chain;
 
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.failover.AcknowledgedRanges;
+import io.levee.activemq.failover.ReplayedCommits;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
@@ -31,11 +32,16 @@ public final class AdapterFilters {
   /**
    * Replaces an earlier installation. Takes effect when the broker builds its filter chain.
    *
+   * @param replicated whether the store is replicated
    * @param deposed whether the broker has lost the leadership of a replicated store
    */
-  public static void install(BrokerService broker, StoreHandle handle, BooleanSupplier deposed) {
+  public static void install(
+      BrokerService broker,
+      StoreHandle handle,
+      BooleanSupplier replicated,
+      BooleanSupplier deposed) {
     List<BrokerPlugin> all = new ArrayList<>();
-    all.add((Own) next -> belowPlugins(next, handle));
+    all.add((Own) next -> belowPlugins(next, handle, replicated));
     all.addAll(userPlugins(broker));
     all.add(
         (Own)
@@ -58,7 +64,7 @@ public final class AdapterFilters {
   }
 
   /** These filters act on requests, so security plug-ins must see each request first. */
-  private static Broker belowPlugins(Broker next, StoreHandle handle) {
+  private static Broker belowPlugins(Broker next, StoreHandle handle, BooleanSupplier replicated) {
     Broker chain = new BrokerChain(next);
     chain = new JobsAfterStart(chain);
     if (next.getBrokerService().isSchedulerSupport()) {
@@ -68,8 +74,9 @@ public final class AdapterFilters {
     chain = new AcknowledgedRanges(chain);
     chain = new NeededDestinations(chain, handle);
     chain = new WholeTransactions(chain);
-    chain = new ReplayedTransactions(chain);
-    return new XaOutcomes(chain, handle);
+    chain = new ReplayedTransactions(chain, replicated);
+    chain = new XaOutcomes(chain, handle);
+    return new ReplayedCommits(chain, replicated);
   }
 
   /** These filters only react to failures, and must see those of plug-ins too. */

@@ -29,6 +29,7 @@ final class ClientHistory {
   private boolean replaying;
   private boolean unseenMessages;
   private boolean hasMessages;
+  private int prepares;
 
   /** {@code loss} is empty if this broker did not see the previous connection end. */
   ClientHistory(boolean reconnect, Optional<Loss> loss) {
@@ -91,6 +92,16 @@ final class ClientHistory {
   /** The client sent something that it does not replay, so what it begins from now on is new. */
   synchronized void replayEnded() {
     replaying = false;
+  }
+
+  /**
+   * The client has asked for a prepare. It replays those too, but each of its {@code sessions}
+   * normally has one open branch, so the replay has ended after that many.
+   */
+  synchronized void prepared(int sessions) {
+    if (replaying && ++prepares >= sessions) {
+      replaying = false;
+    }
   }
 
   /** What the next connection inherits; empty if this one ended before its own past was clear. */

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.Broker;
@@ -24,6 +25,7 @@ import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.state.ConnectionState;
 import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.util.LRUCache;
 
@@ -47,8 +49,11 @@ public final class ReplayedTransactions extends BrokerFilter {
   /** Not per connection, because any connection may join or complete an XA transaction. */
   private final Map<TransactionId, TransactionWork> open = new ConcurrentHashMap<>();
 
-  public ReplayedTransactions(Broker next) {
+  private final BooleanSupplier replicated;
+
+  public ReplayedTransactions(Broker next, BooleanSupplier replicated) {
     super(next);
+    this.replicated = replicated;
   }
 
   @Override
@@ -159,13 +164,27 @@ public final class ReplayedTransactions extends BrokerFilter {
     if (isReplayOfPrepared(context, id)) {
       return XAResource.XA_OK;
     }
+    ClientHistory client = clientOf(context);
+    if (client != null) {
+      client.prepared(sessionCount(context));
+    }
     requireNothingLost(context, id);
     return super.prepareTransaction(context, id);
+  }
+
+  /** Without the pseudo-session that every connection has for its connection consumers. */
+  private static int sessionCount(ConnectionContext context) {
+    ConnectionState state = context.getConnectionState();
+    return state == null ? 0 : state.getSessionIds().size() - 1;
   }
 
   @Override
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
+    ClientHistory client = clientOf(context);
+    if (client != null && onePhase) {
+      client.replayEnded();
+    }
     requireNothingLost(context, id);
     super.commitTransaction(context, id, onePhase);
   }
@@ -192,15 +211,20 @@ public final class ReplayedTransactions extends BrokerFilter {
     if (work == null) {
       return;
     }
-    ClientHistory client = clientOf(context);
-    if (client != null) {
-      client.replayEnded();
-    }
     if (work.isIncomplete()
+        || isSuspectBranch(id, work)
         || (context.isReconnect() && work.isSuspectIfEmpty() && isEmpty(context, id))) {
       super.rollbackTransaction(context, id);
       throw rolledBack(id);
     }
+  }
+
+  /**
+   * A new leader has never seen the acknowledgements that were sent to the old one. Failovers are
+   * routine in a cluster, so it rolls back even a branch with sends, which may have had none.
+   */
+  private boolean isSuspectBranch(TransactionId id, TransactionWork work) {
+    return id.isXATransaction() && work.mayHaveLostAcknowledgements() && replicated.getAsBoolean();
   }
 
   private Optional<TransactionWork> workOf(TransactionId id) {

@@ -55,6 +55,11 @@ final class TransactionWork {
     return (sentBefore && !sent) || !acknowledged.containsAll(acknowledgedBefore);
   }
 
+  /** Whether it may have had acknowledgements on a lost connection, and has none on this one. */
+  synchronized boolean mayHaveLostAcknowledgements() {
+    return mayHaveAcknowledged && acknowledged.isEmpty();
+  }
+
   /**
    * Whether lost acknowledgements would explain why the broker's transaction is empty. A send that
    * the broker drops, such as an expired one, leaves it empty too. Acknowledgements that arrive

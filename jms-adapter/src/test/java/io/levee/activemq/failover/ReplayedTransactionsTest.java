@@ -26,6 +26,7 @@ import org.apache.activemq.command.ActiveMQMessage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a reconnect, a transaction commits unless it lost something. */
 final class ReplayedTransactionsTest extends FailoverCase {
@@ -48,6 +49,10 @@ final class ReplayedTransactionsTest extends FailoverCase {
 
   private void startWithXaClient(Store store) throws Exception {
     start(store);
+    connectXaClient();
+  }
+
+  private void connectXaClient() throws JMSException {
     client = connect(new ActiveMQXAConnectionFactory(url()));
     session = ((XAConnection) client).createXASession();
     resource = session.getXAResource();
@@ -244,6 +249,64 @@ final class ReplayedTransactionsTest extends FailoverCase {
     start(Store.LEVEE);
     roundTrip(client);
     reconnect(client);
+    assertRolledBack();
+    assertThat(stored(A)).isEqualTo(1);
+  }
+
+  @Test
+  void aNewLeaderRollsBackTheSendsOfABranchWhoseAcknowledgementItNeverSaw() throws Exception {
+    startReplicated();
+    connectXaClient();
+    receiveInBranch(session.createConsumer(A), A);
+    send(session, B, "reply");
+    end();
+    startReplicated();
+    roundTrip(client);
+    assertRolledBack();
+    assertThat(stored(A)).isEqualTo(1);
+    assertThat(stored(B)).isZero();
+  }
+
+  @Test
+  void aNewLeaderConfirmsTheReplayOfACompletedCommitOnly() throws Exception {
+    startReplicated();
+    connectXaClient();
+    begin();
+    send(session, B, "once");
+    end();
+    resource.prepare(xid);
+    commitOnAnotherConnection(xid); // for the client, as if the reply had been lost
+    startReplicated();
+    roundTrip(client);
+    resource.commit(xid, false);
+    assertThat(stored(B)).isEqualTo(1);
+    assertThat(XaBrokerCase.codeOf(() -> resource.commit(XaBrokerCase.xid(99), false)))
+        .isEqualTo(XAException.XAER_NOTA);
+  }
+
+  private void commitOnAnotherConnection(Xid branch) throws Exception {
+    try (XAConnection other = (XAConnection) connect(new ActiveMQXAConnectionFactory(url()))) {
+      other.createXASession().getXAResource().commit(branch, false);
+    }
+  }
+
+  /** The client replays its branches in the order of a hash map, so the XIDs are swapped. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void theReplayedPrepareOfOneSessionDoesNotHideTheLossOfAnother(int order) throws Exception {
+    startWithXaClient(Store.LEVEE);
+    XASession sender = ((XAConnection) client).createXASession();
+    branches = order;
+    Xid sent = XaBrokerCase.xid(2 - order);
+    sender.getXAResource().start(sent, XAResource.TMNOFLAGS);
+    send(sender, B, "first");
+    sender.getXAResource().end(sent, XAResource.TMSUCCESS);
+    sender.getXAResource().prepare(sent);
+    commitOnAnotherConnection(sent);
+    receiveInBranch(session.createConsumer(A), A);
+    end();
+    start(Store.LEVEE);
+    roundTrip(client);
     assertRolledBack();
     assertThat(stored(A)).isEqualTo(1);
   }
