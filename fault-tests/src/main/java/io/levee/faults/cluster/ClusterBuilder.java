@@ -50,6 +50,12 @@ public final class ClusterBuilder {
     return this;
   }
 
+  /** Runs a replicated store of one node, which starts faster. */
+  public ClusterBuilder singleNode() {
+    ids = List.of("a");
+    return this;
+  }
+
   /** Sets the name that all brokers of the cluster have. */
   public ClusterBuilder brokerName(String name) {
     brokerName = name;

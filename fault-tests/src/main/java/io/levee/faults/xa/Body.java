@@ -6,14 +6,14 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** The body of an order or a booking: the number of the order, over and over. */
-record Body(long order, int bytes) {
+public record Body(long order, int bytes) {
 
   /** Some orders are large: taking one moves nothing, whatever its size. */
   static Body ofOrder(long order) {
     return new Body(order, order % 7 == 0 ? 5_000 : Long.BYTES);
   }
 
-  byte[] toBytes() {
+  public byte[] toBytes() {
     ByteBuffer body = ByteBuffer.allocate(bytes);
     while (body.remaining() >= Long.BYTES) {
       body.putLong(order);
@@ -22,7 +22,7 @@ record Body(long order, int bytes) {
   }
 
   /** The body that is read from {@code in}, of which every byte is looked at. */
-  static Body read(InputStream in, int bytes) throws IOException {
+  public static Body read(InputStream in, int bytes) throws IOException {
     byte[] stored = new byte[bytes];
     new DataInputStream(in).readFully(stored);
     ByteBuffer numbers = ByteBuffer.wrap(stored);

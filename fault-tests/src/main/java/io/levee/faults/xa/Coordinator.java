@@ -18,12 +18,13 @@ import io.levee.dtx.narayana.ResourceNames;
 import jakarta.transaction.TransactionManager;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.transaction.xa.XAResource;
 
 /**
  * Narayana, with its log on disk. A process has one, and settles everything before its first use.
  */
-final class Coordinator {
+public final class Coordinator {
 
   private static final String NODE = "crash";
 
@@ -33,7 +34,7 @@ final class Coordinator {
   private Coordinator() {}
 
   /** Makes this process the coordinator with the log in {@code directory}. */
-  static void open(Path directory) throws CoreEnvironmentBeanException {
+  public static void open(Path directory) throws CoreEnvironmentBeanException {
     for (String store : new String[] {null, "communicationStore", "stateStore"}) {
       BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
           .setObjectStoreDir(directory.toString());
@@ -60,24 +61,27 @@ final class Coordinator {
         List.of(AtomicActionRecoveryModule.class.getName(), XARecoveryModule.class.getName()));
   }
 
-  static TransactionManager transactions() {
+  public static TransactionManager transactions() {
     return com.arjuna.ats.jta.TransactionManager.transactionManager();
   }
 
   /** Its recovery, over the resources that it may ask; each {@code scan} is one pass. */
   static RecoveryManager recovery(XAResource... resources) {
+    return recovery(() -> resources);
+  }
+
+  /** As {@link #recovery(XAResource...)}, for resources that are replaced between scans. */
+  public static RecoveryManager recovery(Supplier<XAResource[]> resources) {
     RecoveryManager recovery = RecoveryManager.manager(RecoveryManager.DIRECT_MANAGEMENT);
     for (RecoveryModule module : recovery.getModules()) {
       if (module instanceof XARecoveryModule xa) {
-        for (XAResource resource : resources) {
-          xa.addXAResourceRecoveryHelper(always(resource));
-        }
+        xa.addXAResourceRecoveryHelper(helper(resources));
       }
     }
     return recovery;
   }
 
-  private static XAResourceRecoveryHelper always(XAResource resource) {
+  private static XAResourceRecoveryHelper helper(Supplier<XAResource[]> resources) {
     return new XAResourceRecoveryHelper() {
       @Override
       public boolean initialise(String configuration) {
@@ -86,7 +90,7 @@ final class Coordinator {
 
       @Override
       public XAResource[] getXAResources() {
-        return new XAResource[] {resource};
+        return resources.get();
       }
     };
   }

@@ -15,7 +15,7 @@ import javax.transaction.xa.Xid;
 import org.h2.jdbcx.JdbcDataSource;
 
 /** The other resource: an H2 database in a file, with a row for each booked order. */
-final class Database {
+public final class Database {
 
   /**
    * A row.
@@ -23,19 +23,19 @@ final class Database {
    * @param order the number of the order
    * @param bytes the size of the booking's body
    */
-  record Row(long order, int bytes) {}
+  public record Row(long order, int bytes) {}
 
   private static final String NAME = "database";
 
   private final JdbcDataSource source = new JdbcDataSource();
 
   /** The database below {@code directory}; created by the first connection. */
-  Database(Path directory) {
+  public Database(Path directory) {
     source.setURL("jdbc:h2:file:" + directory.resolve("h2").toAbsolutePath() + ";WRITE_DELAY=0");
     source.setUser("sa");
   }
 
-  void create() throws SQLException {
+  public void create() throws SQLException {
     try (Connection connection = source.getConnection();
         Statement statement = connection.createStatement()) {
       // Without a key: a row that is there twice is for the judge to find.
@@ -44,12 +44,12 @@ final class Database {
   }
 
   /** A place of work for one thread. */
-  Desk openDesk() throws SQLException {
+  public Desk openDesk() throws SQLException {
     return new Desk(source.getXAConnection());
   }
 
   /** A connection that takes part in distributed transactions. */
-  static final class Desk implements AutoCloseable {
+  public static final class Desk implements AutoCloseable {
 
     private final XAConnection connection;
     private final XAResource resource;
@@ -61,11 +61,11 @@ final class Database {
       insert = connection.getConnection().prepareStatement("INSERT INTO booked VALUES (?, ?)");
     }
 
-    XAResource resource() {
+    public XAResource resource() {
       return resource;
     }
 
-    void insert(Row row) throws SQLException {
+    public void insert(Row row) throws SQLException {
       insert.setLong(1, row.order());
       insert.setInt(2, row.bytes());
       insert.executeUpdate();
@@ -78,7 +78,7 @@ final class Database {
   }
 
   /** For the coordinator's recovery. */
-  XAResource recoveryResource() throws SQLException {
+  public XAResource recoveryResource() throws SQLException {
     return new RecoveryResource(source.getXAConnection().getXAResource());
   }
 
@@ -99,7 +99,7 @@ final class Database {
     }
   }
 
-  List<Row> rows() throws SQLException {
+  public List<Row> rows() throws SQLException {
     List<Row> rows = new ArrayList<>();
     try (Connection connection = source.getConnection();
         Statement statement = connection.createStatement();
@@ -112,7 +112,7 @@ final class Database {
   }
 
   /** The names of the transactions that it has in doubt. */
-  List<String> inDoubt() throws SQLException {
+  public List<String> inDoubt() throws SQLException {
     List<String> names = new ArrayList<>();
     try (Connection connection = source.getConnection();
         Statement statement = connection.createStatement();

@@ -13,12 +13,12 @@ import javax.transaction.xa.Xid;
  * The coordinator's log as somebody sees it who looks into its directory: each transaction that was
  * decided to commit, and is not known to be done, is a file.
  */
-final class Decisions {
+public final class Decisions {
 
   private Decisions() {}
 
   /** The names of the files. */
-  static Set<String> in(Path directory) throws IOException {
+  public static Set<String> in(Path directory) throws IOException {
     if (!Files.exists(directory)) {
       return Set.of();
     }

@@ -5,7 +5,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /** A third resource, which votes no: what the others have prepared is rolled back. */
-final class Refusal implements XAResource {
+public final class Refusal implements XAResource {
 
   @Override
   public int prepare(Xid xid) throws XAException {

@@ -3,6 +3,9 @@ package io.levee.faults.cluster.cli;
 import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.fault.FaultCampaign;
 import io.levee.faults.cluster.fault.FsyncCount;
+import io.levee.faults.cluster.network.NetworkCampaign;
+import io.levee.faults.cluster.snapshot.SnapshotCampaign;
+import io.levee.faults.cluster.xa.XaCampaign;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,6 +29,10 @@ final class Campaigns {
   private static List<ClusterCampaign> all() {
     List<ClusterCampaign> all = new ArrayList<>(FaultCampaign.all());
     all.add(new FsyncCount());
+    all.add(new XaCampaign());
+    all.add(new SnapshotCampaign(1_000_000));
+    all.add(NetworkCampaign.withDefaults());
+    all.add(NetworkCampaign.withAudit());
     return all;
   }
 }

@@ -1,0 +1,137 @@
+package io.levee.faults.cluster.network;
+
+import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.CampaignFailure;
+import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.faults.cluster.ClusterCampaign;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.util.Collections;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.apache.activemq.ActiveMQConnectionFactory;
+
+/**
+ * The group "east" forwards two queues to the group "west". Rounds kill the leaders of both in
+ * turn. No confirmed message may be lost.
+ */
+public final class NetworkCampaign implements ClusterCampaign {
+
+  private static final int MIN_MESSAGES_PER_ROUND = 1_000;
+
+  private final boolean audited;
+  private final boolean singleNodes;
+
+  private NetworkCampaign(boolean audited, boolean singleNodes) {
+    this.singleNodes = singleNodes;
+    this.audited = audited;
+  }
+
+  /** ActiveMQ's defaults, with producers that alternate between queues. Duplicates are counted. */
+  public static NetworkCampaign withDefaults() {
+    return new NetworkCampaign(false, false);
+  }
+
+  /** With {@code auditNetworkProducers} and one queue per producer. A duplicate fails the run. */
+  public static NetworkCampaign withAudit() {
+    return new NetworkCampaign(true, false);
+  }
+
+  /** The short form: each group has one node, which is restarted. */
+  NetworkCampaign onSingleNodes() {
+    return new NetworkCampaign(audited, true);
+  }
+
+  @Override
+  public String name() {
+    return audited ? "network-audit" : "network";
+  }
+
+  @Override
+  public int fullRounds() {
+    return 10;
+  }
+
+  @Override
+  public String run(Run run) throws Exception {
+    try (BrokerCluster west = group(run, "west", BridgeCustomizer.AUDIT_PROPERTY, audited).build();
+        BrokerCluster east =
+            group(run, "east", BridgeCustomizer.TARGET_PROPERTY, west.urls()).build();
+        BridgeLoad load = new BridgeLoad()) {
+      west.start();
+      east.start();
+      load.consumeFrom(west);
+      load.produceTo(east, audited);
+      SplittableRandom random = new SplittableRandom(run.seed());
+      for (int round = 0; round < run.rounds(); round++) {
+        BrokerCluster group = round % 2 == 0 ? east : west;
+        group.awaitCaughtUp();
+        awaitTraffic(group, load.deliveries(), random);
+        BrokerProcess leader = group.awaitActive();
+        leader.kill();
+        leader.start();
+        BrokerProcess successor = group.awaitActive();
+        run.out()
+            .printf(
+                "  %2d killed %s in %s, now %s leads; %d received, %d duplicated%n",
+                round,
+                leader,
+                round % 2 == 0 ? "east" : "west",
+                successor,
+                load.deliveries().received(),
+                load.deliveries().counts().duplicated());
+      }
+      awaitTraffic(west, load.deliveries(), random);
+      load.stopSending();
+      return "kills=" + run.rounds() + " " + check(List.of(east, west), load.deliveries());
+    }
+  }
+
+  private ClusterBuilder group(Run run, String name, String property, Object value) {
+    ClusterBuilder group =
+        BrokerCluster.in(run.directory().resolve(name))
+            .brokerName(name)
+            .customizer(BridgeCustomizer.class)
+            .jvmOptions("-D" + property + "=" + value);
+    return singleNodes ? group.singleNode() : group.adapter("electionTimeoutMillis", 3_000);
+  }
+
+  private static void awaitTraffic(
+      BrokerCluster group, Deliveries deliveries, SplittableRandom random)
+      throws InterruptedException {
+    int target = deliveries.received() + MIN_MESSAGES_PER_ROUND + random.nextInt(500);
+    group.await(target + " messages to cross the bridge", () -> deliveries.received() >= target);
+  }
+
+  private String check(List<BrokerCluster> groups, Deliveries deliveries) throws Exception {
+    try {
+      groups.get(0).await("the last messages", () -> deliveries.counts().lost() == 0);
+    } catch (CampaignFailure e) {
+      throw new CampaignFailure(deliveries.counts() + ", such as " + deliveries.someMissing(), e);
+    }
+    int deadLettered = 0;
+    for (BrokerCluster group : groups) {
+      group.verify();
+      deadLettered += deadLetters(group);
+    }
+    String counts = deliveries.counts() + " dead-lettered=" + deadLettered;
+    if (audited && deliveries.counts().duplicated() + deadLettered > 0) {
+      throw new CampaignFailure("The audit let duplicates through: " + counts);
+    }
+    return counts;
+  }
+
+  private static int deadLetters(BrokerCluster group) throws JMSException {
+    try (Connection connection =
+        new ActiveMQConnectionFactory(group.failoverUrl()).createConnection()) {
+      connection.start();
+      Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+      Enumeration<?> letters =
+          session.createBrowser(session.createQueue("ActiveMQ.DLQ")).getEnumeration();
+      return Collections.list(letters).size();
+    }
+  }
+}

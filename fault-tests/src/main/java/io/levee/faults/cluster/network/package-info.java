@@ -1,0 +1,2 @@
+/** Kills the leaders of two replicated groups that ActiveMQ's network of brokers joins. */
+package io.levee.faults.cluster.network;

@@ -1,0 +1,135 @@
+package io.levee.faults.cluster.snapshot;
+
+import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.CampaignFailure;
+import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
+import io.levee.faults.cluster.load.Load;
+import io.levee.store.cluster.Verification;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * In each round a follower is down until the Raft log has moved on without it. Its snapshot install
+ * is interrupted once. Then the replicas must be equal, and the new copy must serve the backlog.
+ */
+public final class SnapshotCampaign implements ClusterCampaign {
+
+  private static final long MIB = 1 << 20;
+  private static final long RETENTION_BYTES = 8 * MIB;
+
+  /** Purging is periodic and removes whole segments, so the log overshoots its retention. */
+  private static final long MAX_LOG_BYTES = 5 * RETENTION_BYTES;
+
+  /** Sent while the follower is down; ten times the retention. */
+  private static final long MISSED_MESSAGES = 10 * RETENTION_BYTES / Backlog.BODY_BYTES;
+
+  private final long waiting;
+
+  /** At least {@code waiting} messages of 1 KiB are in the queue during every install. */
+  public SnapshotCampaign(long waiting) {
+    this.waiting = waiting;
+  }
+
+  @Override
+  public String name() {
+    return "snapshot";
+  }
+
+  @Override
+  public int fullRounds() {
+    return Interruption.values().length;
+  }
+
+  @Override
+  public String run(Run run) throws Exception {
+    Backlog backlog = new Backlog();
+    try (BrokerCluster cluster =
+        BrokerCluster.in(run.directory())
+            .adapter("electionTimeoutMillis", 3_000)
+            .adapter("raftLogRetention", RETENTION_BYTES)
+            .customizer(DuplicatesToDeadLetters.class)
+            .build()) {
+      seed(cluster.nodes().get(0), backlog, run.directory().resolve("seed"));
+      run.out().println("  seeded node a with " + backlog.size() + " messages");
+      cluster.start();
+      cluster.awaitCaughtUp();
+      SplittableRandom random = new SplittableRandom(run.seed());
+      LongSummaryStatistics logBytes = new LongSummaryStatistics();
+      String loadCounts;
+      try (Load load = new Load(cluster)) {
+        load.start(run.seed());
+        for (int round = 0; round < run.rounds(); round++) {
+          load.awaitProgress();
+          BrokerProcess follower = cluster.others(cluster.awaitActive()).get(random.nextInt(2));
+          leaveBehind(cluster, follower, backlog, logBytes);
+          Interruption interruption = Interruption.values()[round % fullRounds()];
+          String install = install(cluster, follower, interruption, random);
+          cluster.admin().transfer(follower.id(), BrokerCluster.TIMEOUT);
+          backlog.consume(cluster.awaitActiveAmong(List.of(follower)), MISSED_MESSAGES);
+          run.out().printf("  %d node %s, %s: %s%n", round, follower, interruption, install);
+        }
+        loadCounts = load.finish();
+      }
+      backlog.consume(cluster.awaitActive(), backlog.size());
+      cluster.verify();
+      return "installs=%d waiting=%d largest-log-mib=%d %s"
+          .formatted(run.rounds(), waiting, logBytes.getMax() / MIB, loadCounts);
+    }
+  }
+
+  /** Fills a single store, and makes it the store of {@code node}. */
+  private void seed(BrokerProcess node, Backlog backlog, Path directory) throws Exception {
+    try (BrokerCluster single = BrokerCluster.in(directory).unreplicated().defaultJvm().build()) {
+      BrokerProcess broker = single.start();
+      backlog.append(broker, waiting, () -> {});
+      broker.stop();
+      Files.createDirectories(node.directory());
+      Files.move(broker.directory().resolve("store"), node.directory().resolve("store"));
+    }
+  }
+
+  private static void leaveBehind(
+      BrokerCluster cluster,
+      BrokerProcess follower,
+      Backlog backlog,
+      LongSummaryStatistics logBytes)
+      throws Exception {
+    follower.kill();
+    List<BrokerProcess> running = cluster.others(follower);
+    backlog.append(
+        cluster.awaitActive(),
+        MISSED_MESSAGES,
+        () -> running.forEach(node -> logBytes.accept(NodeFiles.raftLogBytes(node))));
+    if (logBytes.getMax() > MAX_LOG_BYTES) {
+      throw new CampaignFailure(
+          "A Raft log grew to %d bytes while node %s was down. The retention is %d bytes."
+              .formatted(logBytes.getMax(), follower, RETENTION_BYTES));
+    }
+  }
+
+  private String install(
+      BrokerCluster cluster,
+      BrokerProcess follower,
+      Interruption interruption,
+      SplittableRandom random)
+      throws Exception {
+    long bytes = (long) (waiting * Backlog.BODY_BYTES * random.nextDouble(0.1, 0.6));
+    follower.start();
+    cluster.await(
+        "node " + follower + " to receive " + bytes + " bytes of a snapshot",
+        () -> NodeFiles.incomingBytes(follower) >= bytes);
+    interruption.inject(cluster, follower);
+    long start = System.nanoTime();
+    cluster.awaitCaughtUp();
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+    Verification.Digest digest = cluster.verify().nodes().get(0).digest().orElseThrow();
+    return "interrupted at %d MiB, caught up in %d s, equal in %d keys and %d MiB"
+        .formatted(bytes / MIB, seconds, digest.keys(), digest.bytes() / MIB);
+  }
+}

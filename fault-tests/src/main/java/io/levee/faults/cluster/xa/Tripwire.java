@@ -1,0 +1,51 @@
+package io.levee.faults.cluster.xa;
+
+import java.util.concurrent.BrokenBarrierException;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Stops one client at a moment until the leader is dead. The clients of a round share a barrier
+ * whose action kills the leader, so one kill catches all of them at the same step.
+ */
+final class Tripwire {
+
+  private static final long WAIT_SECONDS = 180;
+
+  private final Moment moment;
+  private final CyclicBarrier kill;
+  private final AtomicBoolean armed = new AtomicBoolean();
+  private volatile boolean tripped;
+
+  Tripwire(Moment moment, CyclicBarrier kill) {
+    this.moment = moment;
+    this.kill = kill;
+  }
+
+  void arm() {
+    armed.set(true);
+  }
+
+  /** Reports that the client is at a moment. Returns whether the leader was killed there. */
+  boolean pass(Moment.Call call, Moment.Timing timing) {
+    if (!moment.equals(new Moment(call, timing)) || !armed.getAndSet(false)) {
+      return false;
+    }
+    try {
+      kill.await(WAIT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("Interrupted at " + moment, e);
+    } catch (BrokenBarrierException | TimeoutException e) {
+      throw new IllegalStateException("The leader was not killed at " + moment, e);
+    }
+    tripped = true;
+    return true;
+  }
+
+  boolean hasTripped() {
+    return tripped;
+  }
+}
