@@ -21,6 +21,7 @@
     <!-- ActiveMQ's JUnit 3 and 4 suites cannot carry the tag "slow". The profile ci runs these. -->
     <levee.ci.tests>**/*RecoveryOnLeveeTest.java,**/QueueTransactionOnLeveeTest.java,**/XaCompletionOnLeveeTest.java,**/JobTransactionOnLeveeTest.java,**/JobManagementByJmxOnLeveeTest.java,**/JobSchedulerShutdownOnLeveeTest.java,**/PListOnLeveeTest.java,**/StoreSizeStatisticsOnLeveeTest.java</levee.ci.tests>
     <levee.newer.tests>none</levee.newer.tests>
+    <!-- How many of ActiveMQ's classes run at a time. -->
     <levee.test.forks>3</levee.test.forks>
   </properties>
 
@@ -282,8 +283,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- A broker leaves threads and statics behind: every test class gets its own JVM. -->
-          <reuseForks>false</reuseForks>
           <!-- Most tests wait more than they compute. ActiveMQ's own write to fixed relative paths. -->
           <forkCount>${levee.test.forks}</forkCount>
           <workingDirectory>${project.build.directory}/fork-${surefire.forkNumber}</workingDirectory>
@@ -301,6 +300,29 @@
             <org.apache.activemq.broker.jmx.createConnector>false</org.apache.activemq.broker.jmx.createConnector>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <!-- Levee's own tests stop their brokers, so they share JVMs. A new JVM costs seconds. -->
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludeJUnit5Engines>junit-vintage</excludeJUnit5Engines>
+              <forkCount>3</forkCount>
+              <!-- Repeatable, and it starts with the long classes in the root package. -->
+              <runOrder>alphabetical</runOrder>
+            </configuration>
+          </execution>
+          <!-- ActiveMQ's JUnit 3 and 4 classes leave threads and statics behind: each gets its own JVM. -->
+          <execution>
+            <id>activemq-tests</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includeJUnit5Engines>junit-vintage</includeJUnit5Engines>
+              <reuseForks>false</reuseForks>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>
@@ -310,7 +332,6 @@
       <id>ci</id>
       <properties>
         <levee.ci.tests>none</levee.ci.tests>
-        <!-- The slow tests start brokers in further JVMs. -->
         <levee.test.forks>2</levee.test.forks>
       </properties>
     </profile>
