@@ -34,7 +34,8 @@ record Preconditions(ClusterView view) {
         .orElseThrow(
             () ->
                 NotReady.inProgress(
-                    ("The cluster has no leader; it needs a running majority of its members. "
+                    ("The cluster has no leader. Start a majority of its members; if they are lost"
+                            + " for good, use 'levee cluster detach'. "
                             + view.errors())
                         .strip()));
   }

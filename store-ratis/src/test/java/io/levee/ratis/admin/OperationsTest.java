@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
@@ -144,7 +145,7 @@ final class OperationsTest {
   }
 
   @Test
-  void aMemberThatIsDownIsReportedAndNotReliedOn() {
+  void membersThatAreDownAreReportedAndNotReliedOn() {
     String other = cluster.others(leader).get(1);
     cluster.stop(follower);
 
@@ -167,7 +168,15 @@ final class OperationsTest {
           "start or remove " + follower);
     }
 
-    cluster.start(follower);
+    cluster.stop(other);
+    cluster.restart(leader);
+    assertFails(Code.CLUSTER_UNAVAILABLE, () -> admin.remove(follower, BRIEFLY), "no leader");
+    CompletableFuture<Void> duringElection =
+        CompletableFuture.runAsync(
+            () -> admin.transfer(leader, LIMIT), task -> new Thread(task).start());
+    cluster.startAll();
+    duringElection.join();
+    assertThat(cluster.awaitLeader().id()).isEqualTo(leader);
     assertEqualReplicas();
   }
 
