@@ -2,6 +2,7 @@ package io.levee.cli.cluster;
 
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
+import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.Counts;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.Peer;
@@ -55,7 +56,9 @@ final class AddCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    try (ClusterAdmin admin = connection.open()) {
+    try (ClusterAdmin admin = connection.open();
+        ProgressBar bar = output.progressBar()) {
+      bar.progress("Waiting for node " + peer.id() + " to join", 0, 0);
       admin.add(peer, Duration.ofSeconds(timeoutSeconds));
     }
     output.print(

@@ -2,6 +2,7 @@ package io.levee.cli.cluster;
 
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
+import io.levee.cli.console.ProgressBar;
 import io.levee.cli.option.Counts;
 import io.levee.store.cluster.ClusterAdmin;
 import java.io.IOException;
@@ -45,7 +46,9 @@ final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     VerifyReport report;
-    try (ClusterAdmin admin = connection.open()) {
+    try (ClusterAdmin admin = connection.open();
+        ProgressBar bar = output.progressBar()) {
+      bar.progress("Waiting for the hashes", 0, 0);
       report = VerifyReport.of(admin.verify(Duration.ofSeconds(timeoutSeconds)));
     }
     output.print(report, report::print);
