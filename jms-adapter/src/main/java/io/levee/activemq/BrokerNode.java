@@ -2,6 +2,7 @@ package io.levee.activemq;
 
 import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.lifecycle.OtherBroker;
+import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.replication.LeaderLocker;
 import io.levee.activemq.replication.NodeSettings;
 import io.levee.store.cluster.ReplicaStatus;
@@ -11,7 +12,7 @@ import javax.management.JMException;
 import org.apache.activemq.broker.BrokerService;
 
 /** The adapter's node of a replicated store, over the adapter's starts and stops. */
-final class BrokerNode {
+final class BrokerNode implements LeaderFence.Leader {
 
   private volatile LeaderLocker locker;
   private volatile AdapterMBean mbean;
@@ -56,9 +57,15 @@ final class BrokerNode {
     return locker;
   }
 
-  boolean isDeposed() {
+  @Override
+  public boolean isDeposed() {
     LeaderLocker current = locker;
     return current != null && current.isDeposed();
+  }
+
+  @Override
+  public void confirm() {
+    Optional.ofNullable(locker).ifPresent(LeaderLocker::confirm);
   }
 
   Optional<ReplicaStatus> status() {

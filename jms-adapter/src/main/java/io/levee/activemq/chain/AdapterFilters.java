@@ -33,13 +33,12 @@ public final class AdapterFilters {
    * Replaces an earlier installation. Takes effect when the broker builds its filter chain.
    *
    * @param replicated whether the store is replicated
-   * @param deposed whether the broker has lost the leadership of a replicated store
    */
   public static void install(
       BrokerService broker,
       StoreHandle handle,
       BooleanSupplier replicated,
-      BooleanSupplier deposed) {
+      LeaderFence.Leader leader) {
     List<BrokerPlugin> all = new ArrayList<>();
     all.add((Own) next -> belowPlugins(next, handle, replicated));
     all.addAll(userPlugins(broker));
@@ -47,7 +46,7 @@ public final class AdapterFilters {
         (Own)
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
-              return new LeaderFence(abovePlugins(next), deposed);
+              return new LeaderFence(abovePlugins(next), leader);
             });
     broker.setPlugins(all.toArray(BrokerPlugin[]::new));
   }

@@ -70,7 +70,8 @@ public final class WholeTransactions extends BrokerFilter {
   }
 
   /** The broker's transaction; empty if it has ended or never began. */
-  static Optional<Transaction> find(Broker broker, ConnectionContext context, TransactionId id) {
+  public static Optional<Transaction> find(
+      Broker broker, ConnectionContext context, TransactionId id) {
     TransactionBroker transactions = (TransactionBroker) broker.getAdaptor(TransactionBroker.class);
     try {
       return context.getTransactions() == null && id.isLocalTransaction()

@@ -1,8 +1,8 @@
 package io.levee.activemq.replication;
 
+import io.levee.activemq.limit.WholeTransactions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
@@ -17,6 +17,7 @@ import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.ProducerInfo;
 import org.apache.activemq.command.RemoveSubscriptionInfo;
 import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Transaction;
 
 /**
  * Closes a client's connection without a reply if the broker was deposed before its request ended.
@@ -27,15 +28,24 @@ import org.apache.activemq.command.TransactionId;
  */
 public final class LeaderFence extends BrokerFilter {
 
+  /** The broker's leadership. A broker without replication is never deposed. */
+  public interface Leader {
+    /** Whether the leadership has ended, as far as this node knows. */
+    boolean isDeposed();
+
+    /** Returns when a majority has confirmed the leadership. */
+    void confirm();
+  }
+
   private interface Request {
     void run() throws Exception;
   }
 
-  private final BooleanSupplier deposed;
+  private final Leader leader;
 
-  public LeaderFence(Broker next, BooleanSupplier deposed) {
+  public LeaderFence(Broker next, Leader leader) {
     super(next);
-    this.deposed = deposed;
+    this.leader = leader;
   }
 
   private <T> T answer(Callable<T> request) throws Exception {
@@ -43,20 +53,31 @@ public final class LeaderFence extends BrokerFilter {
     try {
       result = request.call();
     } catch (Exception e) {
-      throw deposed.getAsBoolean() ? noReply(e) : e;
+      throw leader.isDeposed() ? noReply(e) : e;
     }
-    if (deposed.getAsBoolean()) {
+    if (leader.isDeposed()) {
       throw noReply(null);
     }
     return result;
   }
 
-  private void confirm(Request request) throws Exception {
+  private void reply(Request request) throws Exception {
     answer(
         () -> {
           request.run();
           return null;
         });
+  }
+
+  /**
+   * A deposed leader that has not noticed it yet would call a branch unknown that the next leader
+   * has prepared. Completing a prepared branch is a write, which needs a majority anyway.
+   */
+  private void confirmUnlessPrepared(ConnectionContext context, TransactionId id) {
+    if (id.isXATransaction()
+        && WholeTransactions.find(this, context, id).filter(Transaction::isPrepared).isEmpty()) {
+      leader.confirm();
+    }
   }
 
   /** The cause suppresses the reply, and an {@link IOException} closes the connection. */
@@ -67,17 +88,17 @@ public final class LeaderFence extends BrokerFilter {
 
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    confirm(() -> super.send(producer, message));
+    reply(() -> super.send(producer, message));
   }
 
   @Override
   public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
-    confirm(() -> super.acknowledge(consumer, ack));
+    reply(() -> super.acknowledge(consumer, ack));
   }
 
   @Override
   public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    confirm(() -> super.beginTransaction(context, id));
+    reply(() -> super.beginTransaction(context, id));
   }
 
   @Override
@@ -88,27 +109,45 @@ public final class LeaderFence extends BrokerFilter {
   @Override
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
-    confirm(() -> super.commitTransaction(context, id, onePhase));
+    reply(
+        () -> {
+          if (!onePhase) {
+            confirmUnlessPrepared(context, id);
+          }
+          super.commitTransaction(context, id, onePhase);
+        });
   }
 
   @Override
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    confirm(() -> super.rollbackTransaction(context, id));
+    reply(
+        () -> {
+          confirmUnlessPrepared(context, id);
+          super.rollbackTransaction(context, id);
+        });
   }
 
   @Override
   public void forgetTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    confirm(() -> super.forgetTransaction(context, id));
+    reply(
+        () -> {
+          leader.confirm();
+          super.forgetTransaction(context, id);
+        });
   }
 
   @Override
   public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
-    return answer(() -> super.getPreparedTransactions(context));
+    return answer(
+        () -> {
+          leader.confirm();
+          return super.getPreparedTransactions(context);
+        });
   }
 
   @Override
   public void addProducer(ConnectionContext context, ProducerInfo info) throws Exception {
-    confirm(() -> super.addProducer(context, info));
+    reply(() -> super.addProducer(context, info));
   }
 
   @Override
@@ -119,17 +158,17 @@ public final class LeaderFence extends BrokerFilter {
   @Override
   public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
       throws Exception {
-    confirm(() -> super.removeSubscription(context, info));
+    reply(() -> super.removeSubscription(context, info));
   }
 
   @Override
   public void addDestinationInfo(ConnectionContext context, DestinationInfo info) throws Exception {
-    confirm(() -> super.addDestinationInfo(context, info));
+    reply(() -> super.addDestinationInfo(context, info));
   }
 
   @Override
   public void removeDestinationInfo(ConnectionContext context, DestinationInfo info)
       throws Exception {
-    confirm(() -> super.removeDestinationInfo(context, info));
+    reply(() -> super.removeDestinationInfo(context, info));
   }
 }

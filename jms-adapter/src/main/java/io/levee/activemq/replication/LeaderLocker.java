@@ -34,6 +34,9 @@ public final class LeaderLocker extends AbstractLocker {
    * @param broker the adapter's broker, or null
    */
   public LeaderLocker(NodeSettings settings, BrokerService broker) throws IOException {
+    if (broker != null) {
+      StandbyPorts.close(broker);
+    }
     this.node = SharedNode.acquire(settings);
     this.broker = broker;
   }
@@ -88,6 +91,13 @@ public final class LeaderLocker extends AbstractLocker {
   public boolean isDeposed() {
     StepDown current = stepDown;
     return current != null && current.isDeposed();
+  }
+
+  /** As {@link Leadership#confirm}; does nothing on a standby. */
+  public void confirm() {
+    if (leadership != null) {
+      leadership.confirm();
+    }
   }
 
   public ReplicaStatus status() {
