@@ -1,0 +1,281 @@
+package io.levee.activemq.replication;
+
+import static io.levee.activemq.replication.Clients.connect;
+import static io.levee.activemq.replication.Clients.drain;
+import static io.levee.activemq.replication.TestNode.PATIENCE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.levee.activemq.BrokerSupervisor;
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.PairedBroker;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.cluster.Cluster;
+import io.levee.store.cluster.ReplicaRole;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.BrokerStoppedException;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.store.SharedFileLocker;
+import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
+import org.apache.activemq.util.DefaultIOExceptionHandler;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The settings, start and stop of a replicated broker, on a cluster of one node. */
+@Timeout(300)
+final class ReplicatedBrokerTest {
+
+  private interface Setting {
+    void apply(BrokerService broker, LeveePersistenceAdapter adapter) throws Exception;
+  }
+
+  @TempDir private Path root;
+  private TestNode node;
+
+  @BeforeEach
+  void configureNode() {
+    node = new TestNode(root, "solo");
+  }
+
+  @AfterEach
+  void stopNode() {
+    node.close();
+  }
+
+  private BrokerService broker(Setting setting) throws Exception {
+    BrokerService broker = node.newBroker();
+    setting.apply(broker, adapter(broker));
+    return broker;
+  }
+
+  private static LeveePersistenceAdapter adapter(BrokerService broker) throws IOException {
+    return (LeveePersistenceAdapter) broker.getPersistenceAdapter();
+  }
+
+  private BrokerService singleBroker(Setting setting) throws Exception {
+    return broker(
+        (broker, replicated) -> {
+          LeveePersistenceAdapter single = new LeveePersistenceAdapter();
+          single.setDirectory(node.directory.toFile());
+          broker.setPersistenceAdapter(single);
+          setting.apply(broker, single);
+        });
+  }
+
+  private static Arguments refusal(String message, Setting setting) {
+    return arguments(message, setting);
+  }
+
+  static Stream<Arguments> refusals() {
+    return Stream.of(
+        refusal("Set peers, or remove nodeId", (broker, adapter) -> adapter.setPeers("")),
+        refusal("Set nodeId, or remove peers", (broker, adapter) -> adapter.setNodeId(null)),
+        refusal("'other' is not in the peer list", (broker, adapter) -> adapter.setNodeId("other")),
+        refusal("peers: Invalid peer 'solo'", (broker, adapter) -> adapter.setPeers("solo")),
+        refusal(
+            "Set keyStore, trustStore, trustStorePassword, or remove keyStorePassword.",
+            (broker, adapter) -> adapter.setKeyStorePassword("secret")),
+        refusal(
+            "electionTimeoutMillis: Invalid election timeout of 5 ms",
+            (broker, adapter) -> adapter.setElectionTimeoutMillis(5)),
+        refusal(
+            "raftLogRetention: Invalid log retention",
+            (broker, adapter) -> adapter.setRaftLogRetention("1kb")),
+        refusal("useLock=false cannot be used", (broker, adapter) -> adapter.setUseLock(false)),
+        refusal(
+            "A custom locker cannot be used",
+            (broker, adapter) -> adapter.setLocker(new SharedFileLocker())),
+        refusal(
+            "deleteAllMessagesOnStartup cannot be used",
+            (broker, adapter) -> broker.setDeleteAllMessagesOnStartup(true)),
+        refusal(
+            "copyFrom cannot be used",
+            (broker, adapter) -> adapter.setCopyFrom(new MemoryPersistenceAdapter())),
+        refusal(
+            "inDoubtAtStart other than keep cannot be used",
+            (broker, adapter) -> adapter.setInDoubtAtStart("rollback")));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("refusals")
+  void aBadSettingIsRefusedBeforeTheDirectoryIsCreated(String message, Setting setting) {
+    assertThatThrownBy(() -> BrokerSupervisor.start(() -> broker(setting)))
+        .hasMessageContaining(message)
+        .hasMessageNotContaining("secret");
+    assertThat(node.directory).doesNotExist();
+  }
+
+  @Test
+  void aSingleStoreBecomesANodeAndASingleStoreAgainOnlyByDetaching() throws Exception {
+    BrokerService single = singleBroker((broker, adapter) -> {});
+    single.start();
+    Clients.send(node.url(), "orders", "single");
+    single.stop();
+    node.start();
+    node.awaitBroker();
+    Clients.send(node.url(), "orders", "replicated");
+    node.close();
+
+    BrokerService wiping =
+        singleBroker(
+            (broker, adapter) -> {
+              broker.setDeleteAllMessagesOnStartup(true);
+              adapter.setSkipDamagedMessages(true);
+            });
+    assertThatThrownBy(wiping::start)
+        .hasMessageContaining("nodeId and peers are not set")
+        .hasMessageContaining("levee cluster detach");
+    BrokerService renamed =
+        broker(
+            (broker, adapter) -> {
+              broker.setBrokerName("renamed");
+              adapter.setOtherBroker("refuse");
+            });
+    assertThatThrownBy(renamed::start).hasMessageContaining("belongs to broker 'node-solo'");
+
+    Cluster.detach(node.directory, StoreOptions.DEFAULT);
+    BrokerService detached = singleBroker((broker, adapter) -> {});
+    detached.start();
+    try {
+      assertThat(drain(node.url(), "orders")).containsExactly("single", "replicated");
+    } finally {
+      detached.stop();
+    }
+  }
+
+  @Test
+  void aStopEndsTheWaitOfAStandbyAndClosesItsNode() throws Exception {
+    node.setPeers(node.peer() + ",absent=127.0.0.1:" + PairedBroker.freePort());
+    BrokerService standby = broker((broker, adapter) -> adapter.setDatabaseLockedWaitDelay(10));
+    LeveePersistenceAdapter adapter = adapter(standby);
+    FutureTask<Void> start =
+        new FutureTask<>(
+            () -> {
+              standby.start();
+              return null;
+            });
+    new Thread(start).start();
+    await().atMost(PATIENCE).until(() -> adapter.replicaStatus().isPresent());
+    assertThatThrownBy(() -> connect(node.url())).hasRootCauseInstanceOf(ConnectException.class);
+
+    standby.stop();
+
+    assertThatThrownBy(start::get).hasCauseInstanceOf(BrokerStoppedException.class);
+    assertThat(adapter.replicaStatus().orElseThrow().role()).isEqualTo(ReplicaRole.STOPPED);
+    node.start();
+    node.close();
+    node.supervisor().awaitTermination();
+    assertThat(node.status().role()).isEqualTo(ReplicaRole.STOPPED);
+  }
+
+  /** The loop of {@code bin/activemq}, which reads its configuration again. */
+  @Test
+  void aRestartKeepsTheNodeRunningUnlessItsSettingsChange() throws Exception {
+    BrokerService first = node.newBroker();
+    LeveePersistenceAdapter firstAdapter = adapter(first);
+    first.start();
+    Clients.send(node.url(), "orders", "kept");
+    first.getAdminView().restart();
+    assertThat(firstAdapter.replicaStatus().orElseThrow().role()).isEqualTo(ReplicaRole.LEADER);
+
+    BrokerService second = node.newBroker();
+    second.start();
+    second.getAdminView().restart();
+    assertThat(firstAdapter.replicaStatus().orElseThrow().role()).isEqualTo(ReplicaRole.LEADER);
+
+    BrokerService third = broker((broker, adapter) -> adapter.setRaftLogRetention("8mb"));
+    third.start();
+    try {
+      assertThat(firstAdapter.replicaStatus().orElseThrow().role()).isEqualTo(ReplicaRole.STOPPED);
+      assertThat(drain(node.url(), "orders")).containsExactly("kept");
+    } finally {
+      third.stop();
+    }
+  }
+
+  @Test
+  void damageStopsTheNodeWithTheCauseWhateverTheHandlerAndCanBeSkipped() throws Exception {
+    String body = "damaged-body".repeat(100);
+    node.start();
+    node.awaitBroker();
+    Clients.send(node.url(), "orders", body);
+    node.close();
+    flipABitOf(body);
+    DefaultIOExceptionHandler reopening = new DefaultIOExceptionHandler();
+    reopening.setStopStartConnectors(true);
+
+    try (BrokerSupervisor damaged =
+        BrokerSupervisor.start(
+            () -> broker((broker, adapter) -> broker.setIoExceptionHandler(reopening)))) {
+      BrokerService broker = damaged.awaitActive(PATIENCE).orElseThrow();
+      Queue orders = (Queue) broker.getDestination(new ActiveMQQueue("orders"));
+      assertThatThrownBy(orders::browse).isInstanceOf(RuntimeException.class);
+
+      assertThatThrownBy(damaged::awaitTermination)
+          .hasMessageContaining("CORRUPT")
+          .hasMessageContaining("levee cluster remove");
+      assertThat(damaged.failure()).isPresent();
+      assertThat(damaged.replicaStatus().orElseThrow().role()).isEqualTo(ReplicaRole.STOPPED);
+    }
+
+    node.configure(adapter -> adapter.setSkipDamagedMessages(true));
+    node.start();
+    node.awaitBroker();
+    assertThat(drain(node.url(), "orders")).isEmpty();
+  }
+
+  @Test
+  void aDamagedIndexIsNotRepairedInPlace() throws Exception {
+    node.start();
+    node.awaitBroker();
+    node.close();
+    Path manifest = storeFiles("MANIFEST-").get(0);
+    Files.writeString(manifest, "x".repeat((int) Files.size(manifest)));
+    node.configure(adapter -> adapter.setSkipDamagedMessages(true));
+
+    assertThatThrownBy(
+            () -> {
+              node.start();
+              node.supervisor().awaitTermination();
+            })
+        .hasMessageContaining("CORRUPT");
+    assertThat(manifest).content().matches("x+");
+  }
+
+  private void flipABitOf(String text) throws IOException {
+    int damaged = 0;
+    for (Path segment : storeFiles("segment-")) {
+      byte[] content = Files.readAllBytes(segment);
+      int at = new String(content, ISO_8859_1).indexOf(text);
+      if (at >= 0) {
+        content[at + text.length() / 2] ^= 1;
+        Files.write(segment, content);
+        damaged++;
+      }
+    }
+    assertThat(damaged).as("segments with the message").isEqualTo(1);
+  }
+
+  private List<Path> storeFiles(String prefix) throws IOException {
+    try (Stream<Path> files = Files.list(node.directory.resolve("store"))) {
+      return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.levee.activemq.replication;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.BrokerService;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A broker in a JVM of its own, whose class path lacks the replication module and Ratis. */
+final class WithoutRatisTest {
+
+  @Test
+  void aSingleBrokerStartsAndAReplicatedOneSaysWhatIsMissing(@TempDir Path directory)
+      throws Exception {
+    String classPath =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .filter(entry -> !entry.matches(".*(store-ratis|apache.ratis).*"))
+            .collect(joining(File.pathSeparator));
+    Path output = directory.resolve("output");
+    Process process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dlog4j2.configurationFile=classpath:log4j2-console.properties",
+                "-cp",
+                classPath,
+                WithoutRatisTest.class.getName(),
+                directory.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+    try {
+      assertThat(process.waitFor(TestNode.PATIENCE.toSeconds(), SECONDS)).isTrue();
+    } finally {
+      process.destroyForcibly();
+    }
+
+    assertThat(output)
+        .content()
+        .containsSubsequence(
+            "The single broker has run.", "Replication is not installed", "levee-store-ratis");
+    assertThat(process.exitValue()).isOne();
+    assertThat(directory.resolve("replicated")).doesNotExist();
+  }
+
+  /** The child's side. */
+  public static void main(String[] args) throws Exception {
+    BrokerService single = new BrokerService();
+    single.setUseJmx(false);
+    single.setDataDirectory(args[0]);
+    single.setPersistenceAdapter(new LeveePersistenceAdapter());
+    single.start();
+    single.stop();
+    System.out.println("The single broker has run.");
+    new TestNode(Path.of(args[0]), "replicated").start();
+  }
+}
