@@ -24,7 +24,6 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
-import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.SharedFileLocker;
 import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
@@ -225,8 +224,7 @@ final class ReplicatedBrokerTest {
         BrokerSupervisor.start(
             () -> broker((broker, adapter) -> broker.setIoExceptionHandler(reopening)))) {
       BrokerService broker = damaged.awaitActive(PATIENCE).orElseThrow();
-      Queue orders = (Queue) broker.getDestination(new ActiveMQQueue("orders"));
-      assertThatThrownBy(orders::browse).isInstanceOf(RuntimeException.class);
+      assertThat(broker.getDestination(new ActiveMQQueue("orders")).browse()).isEmpty();
 
       assertThatThrownBy(damaged::awaitTermination)
           .hasMessageContaining("CORRUPT")
@@ -255,7 +253,7 @@ final class ReplicatedBrokerTest {
               node.start();
               node.supervisor().awaitTermination();
             })
-        .hasMessageContaining("CORRUPT");
+        .hasMessageContaining("its store is damaged");
     assertThat(manifest).content().matches("x+");
   }
 
