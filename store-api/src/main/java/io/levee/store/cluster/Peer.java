@@ -1,5 +1,7 @@
 package io.levee.store.cluster;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,9 +32,9 @@ public record Peer(String id, String host, int port) {
           "Invalid node id %s. Use 1 to 64 letters, digits, dots, hyphens or underscores."
               .formatted(quoted(id)));
     }
-    if (!HOST.matcher(host).matches()) {
+    if (!isHost(host)) {
       throw new IllegalArgumentException(
-          "Invalid host %s for node %s. Use a host name or an IP address."
+          "Invalid host %s for node %s. Use an IP address, or a host name without underscores."
               .formatted(quoted(host), id));
     }
     if (port < 1 || port > 65_535) {
@@ -40,6 +42,16 @@ public record Peer(String id, String host, int port) {
           "Invalid port " + port + " for node " + id + ". Use 1 to 65535.");
     }
     host = host.toLowerCase(Locale.ROOT);
+  }
+
+  /** gRPC connects only to a host that is valid in a URI. */
+  private static boolean isHost(String host) {
+    try {
+      return HOST.matcher(host).matches()
+          && new URI(null, null, host, -1, null, null, null).getHost() != null;
+    } catch (URISyntaxException invalid) {
+      return false;
+    }
   }
 
   /**
