@@ -14,6 +14,7 @@ import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.recovery.Recovery;
 import io.levee.store.StoreException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -58,6 +59,9 @@ final class StoreOpener {
 
   /** Loads the image before the engine changes any file, so that a refusal changes nothing. */
   private static StoreComponents open(Path directory, StoreOptions options, EngineOpener how) {
+    if (Files.exists(directory.resolve("replica.properties"))) {
+      throw belongsToNode(directory);
+    }
     AtomicReference<Optional<Image>> loaded = new AtomicReference<>(Optional.empty());
     Consumer<Engine> load =
         view -> {
@@ -70,13 +74,17 @@ final class StoreOpener {
 
   private static void refuseReplica(Engine view, Path directory) {
     if (view.get(ReplicaKey.bytes()).isPresent()) {
-      throw new StoreException(
-          StoreException.Code.DIRECTORY_UNUSABLE,
-          ("The store in %s belongs to a node of a cluster, and a write outside the cluster would"
-                  + " make it differ from the other nodes. Start it with its node id and peers, or"
-                  + " run 'levee cluster detach' to make it a single store.")
-              .formatted(directory));
+      throw belongsToNode(directory);
     }
+  }
+
+  private static StoreException belongsToNode(Path directory) {
+    return new StoreException(
+        StoreException.Code.DIRECTORY_UNUSABLE,
+        ("The store in %s belongs to a node of a cluster, and a write outside the cluster would"
+                + " make it differ from the other nodes. Start it with its node id and peers, or"
+                + " run 'levee cluster detach' to make it a single store.")
+            .formatted(directory));
   }
 
   /** Empty if nothing was ever written. */
