@@ -1,7 +1,9 @@
 package io.levee.ratis;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.leveldb.cluster.Leadership;
@@ -13,6 +15,7 @@ import io.levee.store.cluster.ReplicaOptions;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import io.levee.store.cluster.TlsOptions;
+import io.levee.store.cluster.Verification;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -47,7 +50,11 @@ public final class TestCluster implements AutoCloseable {
       new AtomicInteger(ThreadLocalRandom.current().nextInt(10_000, 30_000));
 
   /** The node that leads, with its open store. */
-  public record Leader(String id, Leadership leadership) {}
+  public record Leader(String id, Leadership leadership) {
+    public LevelDbMessageStore store() {
+      return leadership.store();
+    }
+  }
 
   private final Path root;
   private final List<Peer> peers = new ArrayList<>();
@@ -211,6 +218,27 @@ public final class TestCluster implements AutoCloseable {
     for (String id : running.keySet()) {
       awaitStatus(
           id, status -> status.appliedIndex() >= index && status.role() != ReplicaRole.INSTALLING);
+    }
+  }
+
+  /** Makes {@code id} the leader, and returns its store. */
+  public Leader transferTo(String id) {
+    awaitCaughtUp();
+    if (!leader.id().equals(id)) {
+      try (ClusterAdmin admin = admin()) {
+        admin.transfer(id, LIMIT);
+      }
+      awaitValue("the end of a leadership", leader.leadership()::isValid, valid -> !valid);
+    }
+    return awaitLeader();
+  }
+
+  /** Fails unless all members have the same keys and values. */
+  public void assertEqualStores() {
+    awaitCaughtUp();
+    try (ClusterAdmin admin = admin()) {
+      Verification result = admin.verify(LIMIT);
+      assertThat(result.equal()).as("%s", result).isTrue();
     }
   }
 

@@ -63,6 +63,11 @@ public final class RatisReplica implements Replica {
         });
   }
 
+  /** For tests. Empty while Ratis is not running. */
+  Optional<Member> member() {
+    return loop.member();
+  }
+
   private void requireRunning() {
     Optional<StoreException> failure = loop.failure();
     if (failure.isPresent()) {

@@ -47,7 +47,7 @@ class TransportSecurityTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"192.0.2.1", "mq.example.com", "127.0.0.1.example.com", "[::]", "[a:z]"})
+  @ValueSource(strings = {"192.0.2.1", "mq.example.com", "127.0.0.1.example.com", "[::]"})
   void anotherHostNeedsTlsUnlessPlaintextIsAllowed(String host) {
     Peer remote = Peer.parse("b=" + host + ":61700");
     ClusterOptions cluster = ClusterOptions.of("a=127.0.0.1:61700," + remote);

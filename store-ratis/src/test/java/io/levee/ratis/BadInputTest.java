@@ -1,0 +1,231 @@
+package io.levee.ratis;
+
+import static io.levee.ratis.Queues.bodies;
+import static io.levee.ratis.Queues.send;
+import static io.levee.ratis.Refusals.refusal;
+import static io.levee.ratis.TestCluster.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.cluster.Replica;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException.Code;
+import io.levee.store.cluster.ClusterAdmin;
+import io.levee.store.cluster.ClusterOptions;
+import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Mistakes with node c, which is stopped, while a and b run. The last cases bring it back. */
+@Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class BadInputTest {
+
+  private static TestCluster cluster;
+  private static Path own;
+  private static Path ofAnotherCluster;
+
+  @TempDir Path scratch;
+
+  @BeforeAll
+  static void formTwoClustersAtTheSameAddresses(@TempDir Path directory) throws IOException {
+    cluster = new TestCluster(directory, "a", "b", "c").startAll();
+    own = cluster.directory("c");
+    cluster.awaitCaughtUp();
+    cluster.close();
+    ofAnotherCluster = Files.move(own, directory.resolve("another"));
+    cluster.wipe("a");
+    cluster.wipe("b");
+
+    send(cluster.startAll().awaitLeader().store(), "orders", "kept");
+    cluster.awaitCaughtUp();
+    cluster.stop("c");
+    cluster.awaitLeader();
+  }
+
+  @AfterAll
+  static void stopCluster() {
+    cluster.close();
+  }
+
+  @Test
+  void theIdOfARunningNode() throws IOException {
+    assertThat(refusedStart(scratch, "a", cluster.peers()))
+        .contains("Duplicate node id", cluster.peer("a").toString(), "its own id");
+  }
+
+  @Test
+  void theIdOfAMemberAtAnotherAddress() throws IOException {
+    Peer twin = TestCluster.freePeer("c");
+    assertThat(refusedStart(scratch, "c", List.of(cluster.peer("a"), cluster.peer("b"), twin)))
+        .contains("Duplicate node id", twin.toString(), cluster.peer("c").toString(), "Correct");
+  }
+
+  @Test
+  void aPeerListWithAWrongAddress() throws IOException {
+    String leader = cluster.awaitLeader().id();
+    Peer wrong = TestCluster.freePeer(cluster.others(leader).get(0));
+    assertThat(refusedStart(own, "c", List.of(cluster.peer(leader), wrong, cluster.peer("c"))))
+        .contains("Mismatched peer lists", wrong.toString(), "Correct the peer list");
+  }
+
+  @Test
+  void peerListsThatDifferAtTheFirstStart() throws IOException {
+    try (TestCluster fresh = new TestCluster(scratch, "x", "y", "z")) {
+      fresh.start("x");
+      List<Peer> shorter = List.of(fresh.peer("x"), fresh.peer("y"));
+      assertThat(refusedStart(fresh.directory("y"), "y", shorter))
+          .contains("Mismatched peer lists", shorter.toString(), fresh.peers().toString())
+          .contains("same peer list");
+      assertThat(fresh.node("x").status().clusterId()).isEmpty();
+    }
+  }
+
+  @Test
+  void theDirectoryOfAnotherCluster() throws IOException {
+    assertThat(refusedStart(ofAnotherCluster, "c", cluster.peers()))
+        .contains("belongs to cluster", "own directory")
+        .contains(cluster.node("a").status().clusterId().orElseThrow());
+  }
+
+  @Test
+  void theDirectoryOfAnotherNode() throws IOException {
+    Peer other = TestCluster.freePeer("d");
+    assertThat(refusedStart(own, "d", List.of(cluster.peer("a"), cluster.peer("b"), other)))
+        .contains("belongs to node " + cluster.peer("c"), other.toString(), "Correct");
+  }
+
+  @Test
+  void anEmptyDiskUnderAnOldId() throws IOException {
+    assertThat(refusedStart(scratch, "c", cluster.peers()))
+        .contains("directory is empty", "levee cluster remove c", "levee cluster add c=");
+  }
+
+  @Test
+  void aReplicaOpenedForWritingAsASingleStore() throws IOException {
+    Path store = own.resolve("store");
+    StoreOptions options = StoreOptions.DEFAULT;
+    assertThat(
+            List.of(
+                refusedOpen(() -> LevelDbMessageStore.open(store, options)),
+                refusedOpen(() -> LevelDbMessageStore.openExisting(store, options)),
+                refusedOpen(() -> LevelDbMessageStore.open(own, options))))
+        .allSatisfy(text -> assertThat(text).contains("node of a cluster", "levee cluster detach"));
+    try (MessageStore readOnly = LevelDbMessageStore.openReadOnly(store, options)) {
+      assertThat(bodies(readOnly, "orders")).containsExactly("kept");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "raft, Raft log is missing",
+    "store, store is missing",
+    "replica.properties, no replica.properties"
+  })
+  void aDirectoryThatHasLostAPart(String part, String cause) throws IOException {
+    Path aside = Files.move(own.resolve(part), scratch.resolve(part));
+    try {
+      assertThat(refusedStart(own, "c", cluster.peers())).contains(cause, "Replace the node");
+    } finally {
+      Files.move(aside, own.resolve(part));
+    }
+  }
+
+  @Test
+  void aSingleStoreThatComesTooLateToSeed() throws IOException {
+    createSingleStore(scratch.resolve("store"));
+    assertThat(refusedStart(scratch, "c", cluster.peers()))
+        .contains("has a single store", "Move the directory away");
+  }
+
+  @Test
+  void aSingleStoreAsTheNodesDirectory() throws IOException {
+    createSingleStore(scratch);
+    assertThat(
+            refusal(Code.DIRECTORY_UNUSABLE, scratch, () -> start(scratch, "c", cluster.peers())))
+        .contains("is itself a store", "subdirectory 'store'");
+  }
+
+  @Test
+  void twoSeeds() throws IOException {
+    try (TestCluster fresh = new TestCluster(scratch, "x", "y")) {
+      createSingleStore(fresh.directory("x").resolve("store"));
+      createSingleStore(fresh.directory("y").resolve("store"));
+      fresh.start("x");
+      assertThat(refusedStart(fresh.directory("y"), "y", fresh.peers()))
+          .contains("[x, y]", "only one can seed");
+    }
+  }
+
+  @Test
+  void aDirectoryInUse() throws IOException {
+    Path inUse = cluster.directory("a");
+    assertThat(refusal(Code.DIRECTORY_LOCKED, scratch, () -> start(inUse, "c", cluster.peers())))
+        .contains(inUse.getFileName().toString());
+  }
+
+  @Test
+  void aPortInUse() throws IOException {
+    Peer peer = TestCluster.freePeer("x");
+    try (ServerSocket taken = new ServerSocket(peer.port(), 1, InetAddress.getLoopbackAddress())) {
+      assertThat(refusedStart(scratch, "x", List.of(peer)))
+          .contains("port " + taken.getLocalPort(), "no other process");
+    }
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE - 1)
+  void theNodeRejoinsAfterAllRefusals() {
+    cluster.start("c");
+    cluster.assertEqualStores();
+    cluster.stop("c");
+  }
+
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void theRemedyForAnEmptyDiskWorks() throws IOException {
+    cluster.wipe("c");
+    try (ClusterAdmin admin = cluster.admin()) {
+      admin.remove("c", LIMIT);
+      cluster.start("c");
+      admin.add(cluster.peer("c"), LIMIT);
+    }
+    assertThat(bodies(cluster.transferTo("c").store(), "orders")).containsExactly("kept");
+  }
+
+  private static void createSingleStore(Path directory) {
+    try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
+      send(store, "orders", "single");
+    }
+  }
+
+  private static String refusedOpen(Runnable open) throws IOException {
+    return refusal(Code.DIRECTORY_UNUSABLE, own, open::run);
+  }
+
+  private static String refusedStart(Path directory, String id, List<Peer> peers)
+      throws IOException {
+    return refusal(Code.CLUSTER_CONFIGURATION, directory, () -> start(directory, id, peers));
+  }
+
+  private static void start(Path directory, String id, List<Peer> peers) {
+    Replica.start(directory, ReplicaOptions.of(id, ClusterOptions.of(peers)), StoreOptions.DEFAULT)
+        .close();
+  }
+}

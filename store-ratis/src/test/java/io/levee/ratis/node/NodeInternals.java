@@ -1,0 +1,84 @@
+package io.levee.ratis.node;
+
+import static org.awaitility.Awaitility.await;
+
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.Engine;
+import io.levee.leveldb.cluster.Replica;
+import io.levee.ratis.TestCluster;
+import io.levee.ratis.control.ControlException;
+import io.levee.ratis.log.Command;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+
+/** What the tests need of a running node beyond the public API. */
+final class NodeInternals {
+
+  private final Member member;
+
+  NodeInternals(Replica replica) {
+    member = ((RatisReplica) replica).member().orElseThrow();
+  }
+
+  Engine engine() {
+    return member.store().engine();
+  }
+
+  /** Deletes every key on all nodes, through the log. This node must lead, with no store open. */
+  void deleteEverything() {
+    Batch batch = new Batch();
+    member
+        .store()
+        .scanAll(
+            entry -> {},
+            (key, value) -> {
+              batch.delete(key);
+              return true;
+            });
+    Lease lease = new Lease(member.raft(), "test", member.raft().readyTerm().orElseThrow());
+    lease.commit(new Command.Barrier(lease.term()));
+    new ReplicatedEngine(engine(), lease).write(batch, Durability.SYNC);
+  }
+
+  /** Keeps the node from applying entries and from sending a snapshot until the result closes. */
+  AutoCloseable stall() throws InterruptedException {
+    Semaphore stalled = new Semaphore(0);
+    Semaphore resume = new Semaphore(0);
+    CompletableFuture<Void> scan =
+        CompletableFuture.runAsync(
+            () ->
+                member
+                    .store()
+                    .scanAll(
+                        entry -> {
+                          stalled.release();
+                          resume.acquireUninterruptibly();
+                        },
+                        (key, value) -> false));
+    stalled.acquire();
+    return () -> {
+      resume.release();
+      scan.join();
+    };
+  }
+
+  /** Retries, because the timer of an earlier transfer in Ratis can fail the current one. */
+  void transferTo(String id) {
+    await()
+        .atMost(TestCluster.LIMIT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(10))
+        .pollInSameThread()
+        .dontCatchUncaughtExceptions()
+        .ignoreException(ControlException.class)
+        .until(
+            () -> {
+              if (member.raft().readyTerm().isPresent()) {
+                member.raft().transfer(id, TestCluster.LIMIT);
+              }
+              return member.raft().leaderId().filter(id::equals).isPresent();
+            });
+  }
+}
