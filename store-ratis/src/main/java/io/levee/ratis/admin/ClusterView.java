@@ -178,6 +178,11 @@ final class ClusterView {
     return errors.getOrDefault(peer, "");
   }
 
+  /** For a result that names the node already. */
+  static String withoutName(Peer peer, String error) {
+    return error.replace("Node " + peer + ": ", "");
+  }
+
   /** The errors of all nodes that did not answer. */
   String errors() {
     return String.join(" ", errors.values());
@@ -197,7 +202,7 @@ final class ClusterView {
                         peer,
                         members().contains(peer),
                         report(peer).map(NodeReport::status),
-                        error(peer)))
+                        withoutName(peer, error(peer))))
             .toList());
   }
 }

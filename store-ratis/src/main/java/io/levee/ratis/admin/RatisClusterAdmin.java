@@ -165,7 +165,7 @@ public final class RatisClusterAdmin implements ClusterAdmin {
   }
 
   private static Verification.Node withoutDigest(Peer peer, String error) {
-    return new Verification.Node(peer, Optional.empty(), error);
+    return new Verification.Node(peer, Optional.empty(), ClusterView.withoutName(peer, error));
   }
 
   private void transfer(ClusterView view, Peer successor, Retries retries) {

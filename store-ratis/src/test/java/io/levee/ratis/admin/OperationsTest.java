@@ -152,7 +152,7 @@ final class OperationsTest {
     assertThat(admin.status().nodes())
         .filteredOn(node -> node.status().isEmpty())
         .singleElement()
-        .matches(node -> node.member() && node.error().contains(cluster.peer(follower).toString()));
+        .matches(node -> node.member() && node.error().startsWith("No answer"));
     Verification result = admin.verify(LIMIT);
     assertThat(result.equal()).isFalse();
     assertThat(result.nodes())
