@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 final class Producer extends Client {
 
   private static final int MAX_TRANSACTION_SIZE = 5;
-  private static final int MAX_PAUSE_MILLIS = 100;
+  private static final int MAX_PAUSE_MILLIS = 250;
 
   private final boolean transacted;
   private final History history;
