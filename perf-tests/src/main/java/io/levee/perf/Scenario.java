@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 /** What all scenarios share: where they keep their stores, and how they report. */
 @Command(mixinStandardHelpOptions = true, showDefaultValues = true)
@@ -12,6 +15,8 @@ abstract class Scenario implements Callable<Integer> {
 
   /** How a run ends in which a bound was not kept. */
   static final int NOT_HELD = 1;
+
+  @Spec private CommandSpec spec;
 
   @Option(
       names = "--dir",
@@ -39,6 +44,13 @@ abstract class Scenario implements Callable<Integer> {
       report.writeJson(json.get());
     }
     return report.allHeld() ? 0 : NOT_HELD;
+  }
+
+  /** Ends the command with a usage error unless the options are {@code valid}. */
+  final void require(boolean valid, String message) {
+    if (!valid) {
+      throw new ParameterException(spec.commandLine(), message);
+    }
   }
 
   final Optional<Path> json() {

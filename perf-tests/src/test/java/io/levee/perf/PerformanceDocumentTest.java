@@ -17,13 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
-/** The commands, options, workloads and scripts that the two pages name exist. */
+/** The commands, options, workloads and scripts that these pages name exist. */
 class PerformanceDocumentTest {
 
   private static final Path ROOT = Path.of("..");
 
   @ParameterizedTest
-  @ValueSource(strings = {"performance.md", "testing.md"})
+  @ValueSource(strings = {"performance.md", "sizing.md", "testing.md"})
   void everyCommandParsesAndRunsKnownWorkloads(String page) throws IOException {
     List<String> commands = matches("(?m)\\./levee perf (\\w[^`#\\n]*)", text(page));
 

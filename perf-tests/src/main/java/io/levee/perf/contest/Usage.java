@@ -1,6 +1,7 @@
 package io.levee.perf.contest;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.levee.perf.process.DiskCounters;
 import io.levee.perf.result.Turn;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.StoredFiles;
@@ -48,7 +49,7 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
     return new Usage(
         process.processorNanos,
         process.writtenBytes,
-        Flushes.of(directory),
+        DiskCounters.flushes(directory),
         StoredFiles.bytes(directory));
   }
 

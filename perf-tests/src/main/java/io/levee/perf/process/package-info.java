@@ -1,0 +1,2 @@
+/** Reads the use of CPU, memory, disk and network from Linux and from GC logs. */
+package io.levee.perf.process;

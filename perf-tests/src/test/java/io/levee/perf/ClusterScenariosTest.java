@@ -1,0 +1,120 @@
+package io.levee.perf;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.levee.perf.work.Done;
+import io.levee.perf.work.GapProbe.Gap;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The arithmetic and the options of {@code failover} and {@code replication}; starts no broker. */
+class ClusterScenariosTest {
+
+  private static final Instant KILL = Instant.parse("2026-01-01T00:00:00Z");
+
+  private final Report report = new Report(new PrintStream(OutputStream.nullOutputStream()));
+
+  @TempDir private Path directory;
+
+  @Test
+  void theLastTakeoverInALogSplitsTheGap() throws IOException {
+    TakeoverLog log =
+        TakeoverLog.parse(
+            List.of(
+                "2025-12-31T23:00:00.000Z [main] INFO x - Node b leads. Opening the store.",
+                "00:59:58 [campaign] start",
+                "2026-01-01T01:00:01.500+01:00 [main] INFO x - Node b leads. Opening the store.",
+                "2026-01-01T00:00:01.750Z [main] INFO x - The store in /b is open, 9 bytes on disk",
+                "2026-01-01T00:00:02.250Z [main] INFO x - Listening for connections at: tcp://b"));
+
+    assertThat(log.split(KILL, KILL.plusSeconds(5)))
+        .isEqualTo(new TakeoverLog.Phases(1.5, 0.25, 0.5, 2.75));
+  }
+
+  @Test
+  void aLogWithoutATakeoverIsAnError() {
+    assertThatIOException()
+        .isThrownBy(() -> TakeoverLog.parse(List.of("00:59:58 [campaign] start")))
+        .withMessageContaining("Opening the store");
+  }
+
+  @Test
+  void theLimitAppliesToTheMedianGapOfTheStockClient() throws IOException {
+    gaps(2, 6, 10).report("a_", report);
+    assertThat(report.allHeld()).isTrue();
+
+    gaps(2, 7, 10).report("b_", report);
+    assertThat(report.allHeld()).isFalse();
+    assertThat(json()).contains("\"b_gap\": 7.0", "\"b_gap_max\": 10.0", "\"b_tuned_gap\": 1.0");
+  }
+
+  @Test
+  void costsAreMeansPerMessageAndNode() throws IOException {
+    MessageCosts costs = new MessageCosts(2);
+    costs.add(Done.of(100, 1, 0), counters(1), counters(2));
+    costs.add(Done.of(300, 1, 0), counters(5), counters(8));
+
+    costs.report("", report);
+
+    assertThat(json())
+        .contains("\"rate\": 200.0", "\"leader_cpu\": 50.0", "\"disk\": 3000.0")
+        .contains("\"follower_cpu\": 20.0", "\"flushes\": null", "\"clients_cpu\": 10.0")
+        .contains("\"peer_network\": 2200.0", "\"client_network\": 1100.0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "failover --rounds=0",
+        "failover --backlog=0,-1",
+        "failover --bytes=-1",
+        "replication --producers=0",
+        "replication --seconds=NaN",
+        "replication --warm-up=0",
+        "replication --loads=drain",
+        "replication --adapter=peers"
+      })
+  void anInvalidOptionIsAUsageError(String command) {
+    assertThat(Main.run(command.split(" ", -1))).isEqualTo(2);
+  }
+
+  private FailoverScenario.Gaps gaps(int... stockSeconds) {
+    FailoverScenario.Gaps gaps = new FailoverScenario.Gaps();
+    for (int seconds : stockSeconds) {
+      gaps.add(
+          new Gap(KILL, KILL.plusSeconds(seconds)),
+          new Gap(KILL, KILL.plusSeconds(1)),
+          new TakeoverLog(KILL, KILL, KILL),
+          report);
+    }
+    return gaps;
+  }
+
+  private static MessageCosts.Counters counters(long hundreds) {
+    long messages = 100 * hundreds;
+    return new MessageCosts.Counters(
+        50_000 * messages,
+        40_000 * messages,
+        10_000 * messages,
+        9_000 * messages,
+        -1,
+        2_200 * messages,
+        1_100 * messages);
+  }
+
+  private String json() throws IOException {
+    Path file = directory.resolve("figures.json");
+    report.writeJson(file);
+    return Files.readString(file);
+  }
+}
