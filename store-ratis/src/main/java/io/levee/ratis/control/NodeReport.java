@@ -21,12 +21,14 @@ import java.util.UUID;
  * @param listedPeers the peer list in its settings
  * @param hasSingleStore whether it has no cluster yet, and a store to seed one with
  * @param wantsToLead whether a caller is using its store or waiting to
+ * @param usableDiskBytes the free space on its disk
  */
 public record NodeReport(
     Identity identity,
     List<Peer> listedPeers,
     boolean hasSingleStore,
     boolean wantsToLead,
+    long usableDiskBytes,
     ReplicaStatus status) {
 
   void write(DataOutput out) throws IOException {
@@ -34,6 +36,7 @@ public record NodeReport(
     Wire.writePeers(out, listedPeers);
     out.writeBoolean(hasSingleStore);
     out.writeBoolean(wantsToLead);
+    out.writeLong(usableDiskBytes);
     out.writeUTF(status.role().name());
     out.writeLong(status.term());
     out.writeUTF(status.leaderId().orElse(""));
@@ -56,6 +59,7 @@ public record NodeReport(
         Wire.readPeers(in),
         in.readBoolean(),
         in.readBoolean(),
+        in.readLong(),
         new ReplicaStatus(
             identity.node().id(),
             identity.clusterId().map(UUID::toString),

@@ -8,7 +8,9 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -48,7 +50,20 @@ public final class ReplicaDirectory implements AutoCloseable {
               .formatted(path));
     }
     Path root = Files.createDirectories(path).toRealPath();
+    requireRenamable(root.resolve(STORE));
     return new ReplicaDirectory(root, DirectoryLock.take(root));
+  }
+
+  private static void requireRenamable(Path store) throws IOException {
+    if (Files.isSymbolicLink(store)
+        || (Files.exists(store)
+            && !Files.getFileStore(store).equals(Files.getFileStore(store.getParent())))) {
+      throw new StoreException(
+          Code.DIRECTORY_UNUSABLE,
+          ("%s is a link or a mount point, but a node must be able to replace it. Link or mount %s"
+                  + " instead.")
+              .formatted(store, store.getParent()));
+    }
   }
 
   public Path root() {
@@ -139,6 +154,18 @@ public final class ReplicaDirectory implements AutoCloseable {
       FileTrees.move(received, store());
     }
     FileTrees.delete(installed());
+  }
+
+  /** Refuses a new node here if it would take someone's files for those of an install. */
+  public void requireNoInstallFiles() {
+    for (Path taken : List.of(incoming(), installed())) {
+      if (Files.exists(taken, LinkOption.NOFOLLOW_LINKS)) {
+        throw new StoreException(
+            Code.DIRECTORY_UNUSABLE,
+            "%s exists, but a node needs that name. Give the node a directory of its own."
+                .formatted(taken));
+      }
+    }
   }
 
   /** Deletes what an interrupted set-up left, other than the store. */

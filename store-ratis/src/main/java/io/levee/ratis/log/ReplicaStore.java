@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
@@ -28,6 +29,7 @@ public final class ReplicaStore implements AutoCloseable {
   private static final int RECORD_BYTES = Batch.putBytes(KEY.length, AppliedRecord.BYTES);
 
   private final Engine engine;
+  private final UUID cluster;
   private final ReentrantLock lock = new ReentrantLock(true);
 
   // An unfinished batch. The applied id stays before it, so that a restart reads it again.
@@ -40,6 +42,7 @@ public final class ReplicaStore implements AutoCloseable {
 
   private ReplicaStore(Engine engine, AppliedRecord record) {
     this.engine = engine;
+    this.cluster = record.cluster();
     this.applied = record.applied();
     this.snapshot = record.snapshot();
   }
@@ -50,15 +53,19 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /** Durably makes the content of {@code engine} the state before the first log entry. */
-  public static void format(Engine engine) {
+  public static void format(Engine engine, UUID cluster) {
     Batch batch = new Batch();
-    batch.put(KEY, AppliedRecord.at(EntryId.NONE).toBytes());
+    batch.put(KEY, AppliedRecord.at(cluster, EntryId.NONE).toBytes());
     engine.write(batch, Durability.SYNC);
   }
 
   /** For reads and compactions. */
   public Engine engine() {
     return engine;
+  }
+
+  public UUID cluster() {
+    return cluster;
   }
 
   public EntryId applied() {
@@ -111,7 +118,7 @@ public final class ReplicaStore implements AutoCloseable {
     if (partsBytes == part.totalBytes()) {
       Batch batch = Batch.fromParts(parts, RECORD_BYTES);
       dropParts();
-      batch.put(KEY, new AppliedRecord(entry, snapshot).toBytes());
+      batch.put(KEY, new AppliedRecord(cluster, entry, snapshot).toBytes());
       engine.write(batch, Durability.BUFFERED);
     }
   }
@@ -126,7 +133,7 @@ public final class ReplicaStore implements AutoCloseable {
     lock.lock();
     try {
       Batch batch = new Batch();
-      batch.put(KEY, new AppliedRecord(applied, entry).toBytes());
+      batch.put(KEY, new AppliedRecord(cluster, applied, entry).toBytes());
       engine.write(batch, Durability.SYNC);
       snapshot = entry;
     } finally {

@@ -65,13 +65,14 @@ final class Joining {
     if (!stored.equals(Optional.of(identity))) {
       directory.writeIdentity(identity);
     }
-    if (!identity.formatted()) {
+    if (identity.founding().isPresent() && !identity.formatted()) {
       directory.clearSetUp();
     }
   }
 
   /** Returns whether the directory has a single store. */
   private boolean checkUnclaimed() throws IOException {
+    directory.requireNoInstallFiles();
     boolean claimed = Files.exists(directory.raft());
     boolean hasStore = directory.hasStore();
     if (hasStore && !claimed) {
@@ -132,7 +133,7 @@ final class Joining {
     Optional<Founding.Founder> founder = identity.asFounder();
     if (founder.isPresent()
         && (founder.get().seed() || !identity.founding().orElseThrow().isSeeded())) {
-      formatOwnStore(founder.get().seed());
+      formatOwnStore(cluster, founder.get().seed());
       directory.raftFiles(cluster).format();
       return true;
     }
@@ -153,7 +154,7 @@ final class Joining {
     return true;
   }
 
-  private void formatOwnStore(boolean seed) throws IOException {
+  private void formatOwnStore(UUID cluster, boolean seed) throws IOException {
     if (seed && !directory.hasStore()) {
       throw refusal(
           ("Node %s was to seed its cluster, but the store in %s is gone. Put it back, or start all"
@@ -161,7 +162,7 @@ final class Joining {
               .formatted(node.self().id(), directory.store()));
     }
     try (Engine engine = LevelDbEngine.open(directory.store(), engineOptions()).engine()) {
-      ReplicaStore.format(engine);
+      ReplicaStore.format(engine, cluster);
     }
   }
 

@@ -79,7 +79,10 @@ final class LeaderStores {
     lease = next;
     try {
       next.commit(new Command.Barrier(next.term()));
-      GuardedEngine engine = new GuardedEngine(new ReplicatedEngine(member.store().engine(), next));
+      GuardedEngine engine =
+          new GuardedEngine(
+              new ReplicatedEngine(
+                  member.store().engine(), next, member.followerSpace()::usableBytes));
       Leadership opened =
           new OpenStore(LevelDbMessageStore.open(engine, node.storeOptions()), next);
       open = opened;

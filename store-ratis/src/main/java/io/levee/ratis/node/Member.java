@@ -35,6 +35,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   private final FollowerCompactions compactions;
   private final SnapshotSource snapshots;
   private final LogPurger purger;
+  private final FollowerSpace followerSpace;
   private volatile Peer snapshotSource;
   private volatile RaftNode raft;
 
@@ -49,6 +50,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     this.onFailure = onFailure;
     this.digests = new Digests(store, node.threads("verify"));
     this.compactions = new FollowerCompactions(store.engine(), node.threads("compactor"));
+    this.followerSpace = new FollowerSpace(node);
     this.snapshots = new SnapshotSource(store, files);
     this.purger = new LogPurger(store, files, node.options().logRetentionBytes());
   }
@@ -68,7 +70,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     }
     directory.finishInstall(cluster);
     files.sync();
-    ReplicaStore store = openStore(node);
+    ReplicaStore store = openStore(node, cluster);
     Member member = new Member(node, store, files, leaderStores, onFailure);
     try {
       member.raft = RaftNode.start(node, identity, store, control, member);
@@ -81,7 +83,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     }
   }
 
-  private static ReplicaStore openStore(NodeContext node) throws IOException {
+  private static ReplicaStore openStore(NodeContext node, UUID cluster) throws IOException {
     ReplicaDirectory directory = node.directory();
     if (!directory.hasStore()) {
       throw directory.damaged("its store is missing", null);
@@ -91,9 +93,9 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
           LevelDbEngine.openExisting(
               directory.store(),
               node.storeOptions().engineOptions(),
-              view -> requireReplica(view, directory));
+              view -> requireReplica(view, directory, cluster));
       opened.report().warnings(directory.store()).forEach(log::warn);
-      return requireReplica(opened.engine(), directory);
+      return requireReplica(opened.engine(), directory, cluster);
     } catch (EngineException e) {
       if (e.code() == EngineException.Code.CORRUPT) {
         // The engine's advice is to repair, but the other nodes have a whole copy.
@@ -104,12 +106,18 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     }
   }
 
-  private static ReplicaStore requireReplica(Engine engine, ReplicaDirectory directory) {
-    return ReplicaStore.of(engine)
-        .orElseThrow(
-            () ->
-                directory.damaged(
-                    "its store is a single store, perhaps restored, repaired or detached", null));
+  private static ReplicaStore requireReplica(
+      Engine engine, ReplicaDirectory directory, UUID cluster) {
+    ReplicaStore store = ReplicaStore.of(engine).orElse(null);
+    if (store == null) {
+      throw directory.damaged(
+          "its store is a single store, perhaps restored, repaired or detached", null);
+    }
+    if (!store.cluster().equals(cluster)) {
+      throw directory.damaged(
+          "its store belongs to cluster " + store.cluster() + ", and not to " + cluster, null);
+    }
+    return store;
   }
 
   RaftNode raft() {
@@ -126,6 +134,10 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
 
   SnapshotSource snapshots() {
     return snapshots;
+  }
+
+  FollowerSpace followerSpace() {
+    return followerSpace;
   }
 
   long logBytes() {

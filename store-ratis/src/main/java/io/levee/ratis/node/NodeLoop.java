@@ -96,6 +96,7 @@ final class NodeLoop {
       install(source.get());
     } else {
       member.purgeLog();
+      member.followerSpace().update(member.raft());
       healthCheck.run(member.raft());
     }
   }
@@ -180,6 +181,7 @@ final class NodeLoop {
         node.options().cluster().peers(),
         joining.hasSingleStore(),
         leaderStores.isWanted(),
+        node.directory().root().toFile().getUsableSpace(),
         status());
   }
 

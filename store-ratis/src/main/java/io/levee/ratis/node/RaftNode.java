@@ -199,7 +199,10 @@ final class RaftNode implements AutoCloseable {
   }
 
   Optional<String> leaderId() {
-    return Optional.ofNullable(info.getLeaderId()).map(RaftPeerId::toString);
+    // A leader that has stepped down keeps its own id until it hears of another.
+    return Optional.ofNullable(info.getLeaderId())
+        .filter(id -> info.isLeader() || !id.equals(server.getId()))
+        .map(RaftPeerId::toString);
   }
 
   List<Peer> members() {

@@ -55,12 +55,18 @@ public final class RatisReplica implements Replica {
   public Optional<Leadership> awaitLeadership(Duration timeout) throws InterruptedException {
     requireNonNull(timeout, "timeout");
     requireRunning();
-    return leaderStores.await(
-        timeout,
-        () -> {
-          requireRunning();
-          return loop.member();
-        });
+    Optional<Leadership> result =
+        leaderStores.await(
+            timeout,
+            () -> {
+              requireRunning();
+              return loop.member();
+            });
+    if (closed) { // too late for close() to have seen the result
+      result.ifPresent(Leadership::close);
+      requireRunning();
+    }
+    return result;
   }
 
   /** For tests. Empty while Ratis is not running. */

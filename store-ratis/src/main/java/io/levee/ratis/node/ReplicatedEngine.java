@@ -11,6 +11,7 @@ import io.levee.ratis.log.Command;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -21,12 +22,14 @@ final class ReplicatedEngine implements RawEngine {
 
   private final Engine local;
   private final Lease lease;
+  private final LongSupplier followersUsableBytes;
   private volatile long diskBytes;
   private volatile long usableDiskBytes;
 
-  ReplicatedEngine(Engine local, Lease lease) {
+  ReplicatedEngine(Engine local, Lease lease, LongSupplier followersUsableBytes) {
     this.local = local;
     this.lease = lease;
+    this.followersUsableBytes = followersUsableBytes;
     this.diskBytes = local.diskBytes();
     this.usableDiskBytes = local.usableDiskBytes();
   }
@@ -101,7 +104,7 @@ final class ReplicatedEngine implements RawEngine {
   @Override
   public long usableDiskBytes() {
     usableDiskBytes = current(local::usableDiskBytes, usableDiskBytes);
-    return usableDiskBytes;
+    return Math.min(usableDiskBytes, followersUsableBytes.getAsLong());
   }
 
   private long current(Supplier<Long> size, long last) {

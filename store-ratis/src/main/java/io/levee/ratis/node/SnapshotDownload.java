@@ -49,7 +49,7 @@ final class SnapshotDownload {
       if (cancelled) {
         throw new ControlException("The node was stopped.");
       }
-      Receiver receiver = new Receiver();
+      Receiver receiver = new Receiver(cluster);
       StoreCopier.write(
           directory.beginInstall(),
           engineOptions(),
@@ -93,11 +93,16 @@ final class SnapshotDownload {
   private final class Receiver implements SnapshotReceiver {
     BiConsumer<byte[], byte[]> target;
     byte[] configuration;
+    private final UUID cluster;
+
+    Receiver(UUID cluster) {
+      this.cluster = cluster;
+    }
 
     @Override
     public void begin(EntryId entry, byte[] members) {
       configuration = members;
-      target.accept(ReplicaKey.bytes(), AppliedRecord.at(entry).toBytes());
+      target.accept(ReplicaKey.bytes(), AppliedRecord.at(cluster, entry).toBytes());
     }
 
     @Override

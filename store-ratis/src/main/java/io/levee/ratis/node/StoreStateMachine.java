@@ -51,6 +51,7 @@ final class StoreStateMachine extends BaseStateMachine {
 
   private final ReplicaStore store;
   private final Listener listener;
+  private boolean broken; // used by Ratis's one applying thread
 
   StoreStateMachine(ReplicaStore store, Listener listener) {
     this.store = store;
@@ -74,7 +75,10 @@ final class StoreStateMachine extends BaseStateMachine {
     return snapshot.index() < 0 ? null : new FileListSnapshotInfo(List.of(), toRatis(snapshot));
   }
 
-  /** Throws on an error, because Ratis would skip an entry whose future fails. */
+  /**
+   * After an error nothing more is applied, and the listener stops the node. Ratis skips an entry
+   * whose future fails, and its close never ends if this method throws meanwhile.
+   */
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto log = transaction.getLogEntry();
@@ -88,8 +92,9 @@ final class StoreStateMachine extends BaseStateMachine {
       listener.applied(entry, command);
       return CompletableFuture.completedFuture(APPLIED);
     } catch (RuntimeException | Error e) {
+      broken = true;
       listener.failed("cannot apply Raft log entry " + entry.index(), e);
-      throw e;
+      return CompletableFuture.completedFuture(Message.EMPTY);
     }
   }
 
@@ -100,7 +105,7 @@ final class StoreStateMachine extends BaseStateMachine {
 
   private boolean apply(EntryId entry, Optional<Command> command) {
     listener.applying(entry.term());
-    boolean applied = store.apply(entry, command);
+    boolean applied = !broken && store.apply(entry, command);
     updateLastAppliedTermIndex(entry.term(), entry.index());
     return applied;
   }
