@@ -12,6 +12,7 @@ import io.levee.ratis.log.Command;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /** What the tests need of a running node beyond the public API. */
 final class NodeInternals {
@@ -42,8 +43,8 @@ final class NodeInternals {
     new ReplicatedEngine(engine(), lease).write(batch, Durability.SYNC);
   }
 
-  /** Keeps the node from applying entries and from sending a snapshot until the result closes. */
-  AutoCloseable stall() throws InterruptedException {
+  /** Runs {@code work} while the node can neither apply an entry nor send a snapshot. */
+  <T> T whileStalled(Supplier<T> work) throws InterruptedException {
     Semaphore stalled = new Semaphore(0);
     Semaphore resume = new Semaphore(0);
     CompletableFuture<Void> scan =
@@ -58,10 +59,12 @@ final class NodeInternals {
                         },
                         (key, value) -> false));
     stalled.acquire();
-    return () -> {
+    try {
+      return work.get();
+    } finally {
       resume.release();
       scan.join();
-    };
+    }
   }
 
   /** Retries, because the timer of an earlier transfer in Ratis can fail the current one. */

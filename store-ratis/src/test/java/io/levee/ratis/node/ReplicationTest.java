@@ -29,6 +29,7 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.store.cluster.ReplicaStatus;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -152,13 +153,16 @@ class ReplicationTest {
     String successor = follower();
     long before = cluster.node(leader.id()).status().commitIndex();
     NodeInternals former = new NodeInternals(cluster.node(leader.id()));
-    CompletableFuture<Receipt> commit;
     // The leader sends a part only when it has applied the one before.
-    try (AutoCloseable stalled = former.stall()) {
-      commit = CompletableFuture.supplyAsync(batch::commit, task -> new Thread(task).start());
-      cluster.awaitStatus(successor, status -> status.commitIndex() > before);
-      former.transferTo(successor);
-    }
+    CompletableFuture<Receipt> commit =
+        former.whileStalled(
+            () -> {
+              var started =
+                  CompletableFuture.supplyAsync(batch::commit, task -> new Thread(task).start());
+              cluster.awaitStatus(successor, status -> status.commitIndex() > before);
+              former.transferTo(successor);
+              return started;
+            });
 
     assertThat(refusal(commit::join)).isEqualTo(Code.TAKEN_OVER);
     MessageStore next = cluster.awaitLeader().store();
@@ -191,12 +195,18 @@ class ReplicationTest {
     String behind = follower();
     outrun(leader.id(), behind, "interrupted");
 
-    try (AutoCloseable stalled = new NodeInternals(cluster.node(leader.id())).stall()) {
-      cluster.start(behind);
-      cluster.awaitStatus(behind, status -> status.role() == ReplicaRole.INSTALLING);
-      cluster.stop(behind);
-    }
+    ReplicaStatus installing =
+        new NodeInternals(cluster.node(leader.id()))
+            .whileStalled(
+                () -> {
+                  cluster.start(behind);
+                  ReplicaStatus copying =
+                      cluster.awaitStatus(behind, status -> status.detail().startsWith("Copying"));
+                  cluster.stop(behind);
+                  return copying;
+                });
 
+    assertThat(installing.role()).isEqualTo(ReplicaRole.INSTALLING);
     try (MessageStore old =
         LevelDbMessageStore.openReadOnly(storeOf(behind), StoreOptions.DEFAULT)) {
       assertThat(bodies(old, "old")).containsExactly("kept");
