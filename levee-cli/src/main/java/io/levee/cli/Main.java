@@ -31,6 +31,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.IntSupplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -91,6 +93,11 @@ public final class Main implements Callable<Integer> {
           "org.apache.activemq.broker.BrokerService",
           "org.apache.activemq.store.kahadb",
           "org.apache.activemq.transport.failover.FailoverTransport");
+
+  private static final String RATIS = "org.apache.ratis";
+
+  /** Ratis's gRPC uses java.util.logging, which forgets the level of an unreferenced logger. */
+  private static final Logger GRPC_LOG = Logger.getLogger(RATIS);
 
   @Option(
       names = "--verbose",
@@ -165,7 +172,9 @@ public final class Main implements Callable<Integer> {
       // Read by the logging library when the first logger is made, which is later than this.
       System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
       SILENCED.forEach(name -> System.setProperty("org.slf4j.simpleLogger.log." + name, "info"));
+      System.setProperty("org.slf4j.simpleLogger.log." + RATIS, "warn");
     }
+    GRPC_LOG.setLevel(verbose ? Level.WARNING : Level.OFF);
     return new RunLast().execute(parsed);
   }
 

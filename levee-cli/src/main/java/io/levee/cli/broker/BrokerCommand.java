@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
       "",
       "Example:",
       "  levee broker --directory data --port 61616 --disk-reserve 1.5gb",
+      "  levee broker --node-id a --peers a=127.0.0.1:61700,b=127.0.0.1:61701,c=127.0.0.1:61702",
       "",
       "Exit status:",
       "  130  stopped by Ctrl-C",
@@ -116,6 +117,8 @@ public final class BrokerCommand implements Callable<Integer> {
       description = "Stop when standard input closes, so the broker exits with its parent.")
   private boolean stopWithStdin;
 
+  @Mixin private NodeOptions node;
+
   @Mixin private Output output;
 
   @Spec private CommandSpec spec;
@@ -124,15 +127,19 @@ public final class BrokerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    requireSensible();
+    Settings settings = settings();
+    requireSensible(settings);
     try (Ownership ownership = Ownership.of(directory)) {
-      return run(ownership);
+      return run(settings, ownership);
     }
   }
 
-  private int run(Ownership ownership) throws Exception {
-    Consumer<String> whenLocked = this::announceStandby;
-    StoreBroker broker = new StoreBroker(settings(), noWait ? null : whenLocked);
+  private int run(Settings settings, Ownership ownership) throws Exception {
+    Consumer<String> whenLocked = noWait ? null : this::announceStandby;
+    RunnableBroker broker =
+        settings.replica().isPresent()
+            ? new ReplicatedBroker(settings, this::announceStandby)
+            : new StoreBroker(settings, whenLocked);
     Thread hook = new Thread(() -> stop(broker), "levee-stop");
     Runtime.getRuntime().addShutdownHook(hook);
     ownership.stopOnTermination(
@@ -144,11 +151,9 @@ public final class BrokerCommand implements Callable<Integer> {
       stopWithStdin(broker);
     }
     try {
-      broker.start();
-      announceReady(String.valueOf(broker.address()));
-      broker.awaitStop();
-    } catch (IOException e) {
-      // Somebody who has lost patience with a start wants to hear no reason.
+      broker.run(this::announceReady);
+    } catch (Exception e) {
+      // A start that the user has cancelled is not an error.
       if (stopping.compareAndSet(false, true)) {
         throw e;
       }
@@ -166,12 +171,12 @@ public final class BrokerCommand implements Callable<Integer> {
   private void announceReady(String address) {
     announce(
         event("ready").put("address", address),
-        "levee broker ready on " + address + ", store " + settings().directory());
+        "levee broker ready on " + address + ", store " + directory.toAbsolutePath());
   }
 
   private ObjectNode event(String name) {
     ObjectNode event = JsonNodeFactory.instance.objectNode();
-    return event.put("event", name).put("directory", settings().directory().toString());
+    return event.put("event", name).put("directory", directory.toAbsolutePath().toString());
   }
 
   /** One line, so that a script can wait for it while the broker keeps running. */
@@ -179,7 +184,11 @@ public final class BrokerCommand implements Callable<Integer> {
     output.out().println(Printable.of(output.isJson() ? event.toString() : text));
   }
 
-  private void requireSensible() throws IOException {
+  private void requireSensible(Settings settings) throws IOException {
+    if (noWait && settings.replica().isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(), "Omit --no-wait: a node waits on standby until it is the leader");
+    }
     if (port < 0 || port > MAX_PORT) {
       throw new ParameterException(
           spec.commandLine(), "--port must be between 0 and " + MAX_PORT + ", but is " + port);
@@ -189,7 +198,7 @@ public final class BrokerCommand implements Callable<Integer> {
     }
   }
 
-  private Settings settings() {
+  private Settings settings() throws IOException {
     return new Settings(
         directory.toAbsolutePath(),
         host,
@@ -198,11 +207,12 @@ public final class BrokerCommand implements Callable<Integer> {
         storeLimitBytes == null ? 0 : storeLimitBytes,
         diskReserveBytes,
         Optional.ofNullable(index),
-        jmx);
+        jmx,
+        node.replica());
   }
 
   /** Once: a broker that did not start, or stopped by itself, is left alone. */
-  private void stop(StoreBroker broker) {
+  private void stop(RunnableBroker broker) {
     if (!stopping.compareAndSet(false, true)) {
       return;
     }
@@ -213,7 +223,7 @@ public final class BrokerCommand implements Callable<Integer> {
     }
   }
 
-  private void stopWithStdin(StoreBroker broker) {
+  private void stopWithStdin(RunnableBroker broker) {
     Thread thread =
         new Thread(
             () -> {

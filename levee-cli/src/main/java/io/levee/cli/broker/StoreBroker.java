@@ -1,9 +1,16 @@
 package io.levee.cli.broker;
 
+import static java.util.stream.Collectors.joining;
+
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.engine.IndexType;
+import io.levee.store.cluster.ClusterOptions;
+import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaOptions;
+import io.levee.store.cluster.TlsOptions;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -14,7 +21,7 @@ import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.usage.SystemUsage;
 
 /** An ActiveMQ broker that keeps its messages in a Levee store. */
-final class StoreBroker {
+final class StoreBroker implements RunnableBroker {
 
   /**
    * How it is set up.
@@ -27,6 +34,7 @@ final class StoreBroker {
    * @param diskReserveBytes disk that the store leaves free
    * @param index of a new store; empty for the platform's default
    * @param jmx whether it registers management beans
+   * @param replica empty for a single store
    */
   record Settings(
       Path directory,
@@ -36,7 +44,8 @@ final class StoreBroker {
       long storeLimitBytes,
       long diskReserveBytes,
       Optional<IndexType> index,
-      boolean jmx) {}
+      boolean jmx,
+      Optional<ReplicaOptions> replica) {}
 
   private static final int HEAP_PERCENT = 60;
   private static final long FULL_STORE_WAIT_MILLIS = 10_000;
@@ -44,7 +53,6 @@ final class StoreBroker {
 
   private final BrokerService broker = new BrokerService();
   private final Settings settings;
-  private final TransportConnector connector;
 
   /**
    * Sets a broker up.
@@ -61,7 +69,15 @@ final class StoreBroker {
     // Not "broker", which is the file in which the adapter keeps the broker's name.
     broker.setDataDirectoryFile(settings.directory().resolve("broker-data").toFile());
     broker.setPersistenceAdapter(adapter(whenLocked));
-    connector = broker.addConnector("tcp://" + settings.host() + ":" + settings.port());
+    URI address = new URI("tcp://" + settings.host() + ":" + settings.port());
+    if (settings.replica().isPresent()) {
+      // addConnector(URI) binds at once, but a standby must refuse clients.
+      TransportConnector connector = new TransportConnector();
+      connector.setUri(address);
+      broker.addConnector(connector);
+    } else {
+      broker.addConnector(address);
+    }
   }
 
   private LeveePersistenceAdapter adapter(Consumer<String> whenLocked) throws IOException {
@@ -69,15 +85,46 @@ final class StoreBroker {
     adapter.setDirectory(settings.directory().toFile());
     adapter.setDiskReserve(String.valueOf(settings.diskReserveBytes()));
     settings.index().map(IndexType::id).ifPresent(adapter::setIndex);
-    adapter.setLocker(new AnnouncingLocker(settings.directory(), whenLocked));
+    if (settings.replica().isPresent()) {
+      replicate(adapter, settings.replica().get());
+    } else {
+      adapter.setLocker(new AnnouncingLocker(settings.directory(), whenLocked));
+    }
     return adapter;
+  }
+
+  private static void replicate(LeveePersistenceAdapter adapter, ReplicaOptions replica) {
+    ClusterOptions cluster = replica.cluster();
+    adapter.setNodeId(replica.self().id());
+    adapter.setPeers(cluster.peers().stream().map(Peer::toString).collect(joining(",")));
+    adapter.setElectionTimeoutMillis(replica.electionTimeout().toMillis());
+    adapter.setAllowPlaintext(cluster.plaintextAllowed());
+    if (cluster.tls().isPresent()) {
+      TlsOptions tls = cluster.tls().get();
+      adapter.setKeyStore(tls.keyStore().toString());
+      adapter.setKeyStorePassword(tls.keyStorePassword());
+      adapter.setTrustStore(tls.trustStore().toString());
+      adapter.setTrustStorePassword(tls.trustStorePassword());
+    }
+  }
+
+  /** Creates the directory, and returns the unstarted broker with limits that fit its disk. */
+  BrokerService prepare() throws IOException {
+    Files.createDirectories(settings.directory());
+    limit(broker.getSystemUsage());
+    return broker;
+  }
+
+  @Override
+  public void run(Consumer<String> whenReady) throws Exception {
+    start();
+    whenReady.accept(address());
+    broker.waitUntilStopped();
   }
 
   /** Starts it; returns when it takes connections. */
   void start() throws Exception {
-    Files.createDirectories(settings.directory());
-    limit(broker.getSystemUsage());
-    broker.start();
+    prepare().start();
     if (!broker.waitUntilStarted()) {
       throw new IOException("The broker failed to start. Run with --verbose to see why.");
     }
@@ -111,15 +158,16 @@ final class StoreBroker {
 
   /** Where clients connect to. */
   String address() throws Exception {
-    return "tcp://" + settings.host() + ":" + connector.getConnectUri().getPort();
+    return address(settings, broker);
   }
 
-  /** Waits until it is stopped, by whomever. */
-  void awaitStop() {
-    broker.waitUntilStopped();
+  static String address(Settings settings, BrokerService started) throws Exception {
+    int port = started.getTransportConnectors().get(0).getConnectUri().getPort();
+    return "tcp://" + settings.host() + ":" + port;
   }
 
-  void stop() throws Exception {
+  @Override
+  public void stop() throws Exception {
     broker.stop();
   }
 }

@@ -8,9 +8,9 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Progress;
 import io.levee.cli.console.Stopwatch;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +20,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Sends messages through a broker that is killed meanwhile, and finds out what became of them.
  *
- * <p>The broker is a process of its own and is killed as {@code kill -9} does, while producers wait
- * for confirmations and consumers commit. It starts again on the same directory and port, and the
- * producers and consumers carry on. In the end the broker is stopped, its queue has to be empty and
- * its store without a fault.
+ * <p>The active broker is killed as by {@code kill -9}, while producers wait for confirmations and
+ * consumers commit. They carry on once a broker is back. At the end the brokers are stopped, and
+ * each store must be empty and intact.
  */
 final class Demo {
 
@@ -40,19 +39,18 @@ final class Demo {
 
   private final DemoPlan plan;
   private final Path directory;
-  private final List<String> brokerOptions;
+  private final Brokers brokers;
   private final Ledger ledger;
   private final Output output;
   private final Progress progress;
   private final Crew producers = new Crew();
   private final Crew consumers = new Crew();
   private volatile boolean drained;
-  private BrokerProcess broker;
 
-  Demo(DemoPlan plan, Path directory, List<String> brokerOptions, Output output) {
+  Demo(DemoPlan plan, Path directory, Brokers brokers, Output output) {
     this.plan = plan;
     this.directory = directory;
-    this.brokerOptions = brokerOptions;
+    this.brokers = brokers;
     this.ledger = new Ledger(plan.messages());
     this.output = output;
     this.progress = output.narration(this::progressText);
@@ -69,6 +67,7 @@ final class Demo {
   }
 
   DemoReport run() throws Exception {
+    List<String> differences;
     try (progress;
         producers;
         consumers) {
@@ -81,36 +80,21 @@ final class Demo {
               Plural.of(plan.producers(), "producer"),
               Plural.of(plan.consumers(), "consumer"),
               Plural.of(plan.kills(), "kill")));
-      startBroker(0);
+      brokers.start(progress::println);
       work();
-      broker.stop();
-    } finally {
-      if (broker != null) {
-        broker.close();
-      }
+      differences = brokers.compareStores(progress::println);
+      brokers.stop();
     }
-    return report();
-  }
-
-  private void startBroker(int port) throws IOException {
-    Stopwatch watch = new Stopwatch();
-    broker = BrokerProcess.start(directory, port, brokerOptions);
-    progress.println(
-        String.format(
-            Locale.ROOT,
-            "broker ready on %s after %.1f s, store %s",
-            broker.address(),
-            watch.seconds(),
-            directory));
+    return report(differences);
   }
 
   private void work() throws Exception {
     Stopwatch watch = new Stopwatch();
     for (int producer = 0; producer < plan.producers(); producer++) {
-      producers.start(new DemoProducer(plan, ledger, broker.address(), producer));
+      producers.start(new DemoProducer(plan, ledger, brokers.addresses(), producer));
     }
     for (int consumer = 0; consumer < plan.consumers(); consumer++) {
-      consumers.start(new DemoConsumer(plan, ledger, broker.address(), () -> drained));
+      consumers.start(new DemoConsumer(plan, ledger, brokers.addresses(), () -> drained));
     }
     for (int kill = 0; kill < plan.kills(); kill++) {
       int sent = plan.killAfter(kill);
@@ -129,14 +113,16 @@ final class Demo {
   private void killBroker() throws Exception {
     long sent = ledger.sentCount();
     long acknowledged = ledger.acknowledgedCount();
-    broker.kill();
+    String killed = brokers.killActive();
     progress.println(
         String.format(
             Locale.ROOT,
-            "broker killed (SIGKILL) after %,d confirmed sends and %,d confirmed acknowledgements",
+            "%s killed (SIGKILL) after %,d confirmed sends and %,d confirmed acknowledgements",
+            killed,
             sent,
             acknowledged));
-    startBroker(broker.port());
+    brokers.recover(progress::println);
+    ledger.resetIdleTime();
   }
 
   private long consumedCount() {
@@ -153,30 +139,37 @@ final class Demo {
         progressed = now;
         since = new Stopwatch();
       }
-      if (!broker.isAlive()) {
-        throw new IOException("The broker exited unexpectedly. See broker.log in " + directory);
-      }
+      brokers.requireRunning();
       producers.throwFailure();
       consumers.throwFailure();
       if (since.seconds() > PATIENCE.toSeconds()) {
         throw new TimeoutException(
-            "No progress for " + PATIENCE.toSeconds() + " s. See broker.log in " + directory);
+            "No progress for " + PATIENCE.toSeconds() + " s. See the logs in " + directory);
       }
       TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
   }
 
-  private DemoReport report() throws Exception {
-    StorePlace place = StorePlace.in(directory, output::warn);
-    StoreFigures figures = StoreFigures.of(place);
+  private DemoReport report(List<String> differences) throws Exception {
+    List<String> faults = new ArrayList<>(differences);
+    long messagesLeft = 0;
+    long diskBytes = 0;
+    for (Path store : brokers.directories()) {
+      StorePlace place = StorePlace.in(store, output::warn);
+      StoreFigures figures = StoreFigures.of(place);
+      faults.addAll(CheckCommand.faults(place));
+      messagesLeft = Math.max(messagesLeft, figures.messageCount());
+      diskBytes += figures.diskBytes();
+    }
     return new DemoReport(
         ledger.sentCount(),
         consumedCount(),
         ledger.acknowledgedInDoubtCount(),
         ledger.lostCount(),
         ledger.duplicatedCount(),
-        CheckCommand.faults(place),
-        figures.messageCount(),
-        figures.diskBytes());
+        faults,
+        messagesLeft,
+        diskBytes,
+        brokers.directories().size());
   }
 }

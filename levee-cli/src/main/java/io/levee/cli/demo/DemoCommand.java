@@ -7,15 +7,15 @@ import io.levee.cli.option.Counts;
 import io.levee.cli.option.IndexConverter;
 import io.levee.engine.IndexType;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
 @Command(
     name = "demo",
@@ -28,6 +28,7 @@ import picocli.CommandLine.Option;
       "",
       "Example:",
       "  levee demo --messages 20000 --kills 3",
+      "  levee demo --replicas 3",
       "",
       "Exit status:",
       "  0  no message was lost or duplicated, and the store is intact",
@@ -36,6 +37,9 @@ import picocli.CommandLine.Option;
       "  3  the demo could not run"
     })
 public final class DemoCommand implements Callable<Integer> {
+
+  private static final int MIN_REPLICAS = 3;
+  private static final int MAX_REPLICAS = 7;
 
   @Option(
       names = "--messages",
@@ -73,6 +77,15 @@ public final class DemoCommand implements Callable<Integer> {
   private int kills;
 
   @Option(
+      names = "--replicas",
+      converter = Counts.class,
+      defaultValue = "1",
+      description =
+          "Number of brokers: 1, or 3 to 7 on a replicated store, whose leader is killed"
+              + " (default: ${DEFAULT-VALUE}).")
+  private int replicas;
+
+  @Option(
       names = "--directory",
       paramLabel = "DIR",
       description =
@@ -89,41 +102,52 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Mixin private Output output;
 
+  @Spec private CommandSpec spec;
+
   @Override
   public Integer call() throws Exception {
+    if (replicas != 1 && (replicas < MIN_REPLICAS || replicas > MAX_REPLICAS)) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--replicas must be 1 or between %d and %d, but is %d%s"
+              .formatted(
+                  MIN_REPLICAS,
+                  MAX_REPLICAS,
+                  replicas,
+                  replicas < MIN_REPLICAS
+                      ? ": the one node left after a kill is no majority"
+                      : ""));
+    }
+    try (Workspace workspace =
+        directory == null ? Workspace.temporary() : Workspace.in(directory)) {
+      return run(workspace, brokers(workspace));
+    }
+  }
+
+  private Brokers brokers(Workspace workspace) throws IOException {
+    List<String> options = index == null ? List.of() : List.of("--index", index.id());
+    return replicas == 1
+        ? new SingleBroker(workspace, options)
+        : new ReplicatedBrokers(workspace, replicas, options);
+  }
+
+  private int run(Workspace workspace, Brokers brokers) throws Exception {
     DemoPlan plan = new DemoPlan(messages, size, producers, consumers, kills);
-    Path place = directory == null ? Files.createTempDirectory("levee-demo-") : prepare(directory);
-    List<String> brokerOptions = index == null ? List.of() : List.of("--index", index.id());
-    DemoReport report = new Demo(plan, place, brokerOptions, output).run();
-    output.print(report, report::print);
-    boolean good = report.passed();
-    if (good && directory == null) {
-      delete(place);
-    }
-    return good ? Exit.DONE : Exit.BAD;
-  }
-
-  /** What lies in the store already would be received too. */
-  private static Path prepare(Path directory) throws IOException {
-    if (Files.exists(directory) && !Files.isDirectory(directory)) {
-      throw new IOException(directory + " is not a directory");
-    }
-    Files.createDirectories(directory);
-    try (Stream<Path> files = Files.list(directory)) {
-      if (files.findAny().isPresent()) {
-        throw new IOException(directory + " is not empty. Choose a new or empty directory.");
+    DemoReport report;
+    try {
+      report = new Demo(plan, workspace.directory(), brokers, output).run();
+    } catch (Exception e) {
+      if (workspace.isCancelled()) {
+        return Exit.FAILED; // the signal caused the exception, and sets the exit status
       }
+      workspace.keep();
+      throw e;
     }
-    return directory;
-  }
-
-  private static void delete(Path directory) throws IOException {
-    List<Path> files;
-    try (Stream<Path> walk = Files.walk(directory)) {
-      files = walk.sorted(Comparator.reverseOrder()).toList();
+    output.print(report, report::print);
+    if (!report.passed()) {
+      workspace.keep();
+      return Exit.BAD;
     }
-    for (Path file : files) {
-      Files.delete(file);
-    }
+    return Exit.DONE;
   }
 }

@@ -17,7 +17,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
 
 /**
- * Receives messages in transactions and connects again whenever the broker is gone.
+ * Receives messages in transactions and tries the next address whenever the broker is gone.
  *
  * <p>Its transport is the plain one, so that a commit without an answer is an error here, and not
  * something that the client sorts out by itself.
@@ -31,31 +31,32 @@ final class DemoConsumer implements Crew.Work {
 
   private final DemoPlan plan;
   private final Ledger ledger;
-  private final ActiveMQConnectionFactory connections;
+  private final List<String> addresses;
   private final BooleanSupplier done;
 
   /** A consumer that goes on until {@code done}. */
-  DemoConsumer(DemoPlan plan, Ledger ledger, String address, BooleanSupplier done) {
+  DemoConsumer(DemoPlan plan, Ledger ledger, List<String> addresses, BooleanSupplier done) {
     this.plan = plan;
     this.ledger = ledger;
-    this.connections = Target.confirmed(address);
-    // The client would keep a message to itself that it has seen before; here it has to show.
-    connections.setCheckForDuplicates(false);
+    this.addresses = addresses;
     this.done = done;
   }
 
   @Override
   public void run() throws InterruptedException {
-    while (!done.getAsBoolean()) {
+    for (int next = 0; !done.getAsBoolean(); next = (next + 1) % addresses.size()) {
       try {
-        connectAndReceive();
+        connectAndReceive(addresses.get(next));
       } catch (JMSException e) {
         TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
       }
     }
   }
 
-  private void connectAndReceive() throws JMSException, InterruptedException {
+  private void connectAndReceive(String address) throws JMSException, InterruptedException {
+    ActiveMQConnectionFactory connections = Target.confirmed(address);
+    // The client would keep a message to itself that it has seen before; here it has to show.
+    connections.setCheckForDuplicates(false);
     try (Connection connection = connections.createConnection();
         Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
         MessageConsumer consumer = session.createConsumer(new ActiveMQQueue(DemoPlan.QUEUE))) {

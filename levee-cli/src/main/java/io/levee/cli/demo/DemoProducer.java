@@ -9,6 +9,7 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.util.List;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
 
@@ -34,12 +35,12 @@ final class DemoProducer implements Crew.Work {
   private boolean unanswered;
 
   /** Producer number {@code producer} of {@code plan}. */
-  DemoProducer(DemoPlan plan, Ledger ledger, String address, int producer) {
+  DemoProducer(DemoPlan plan, Ledger ledger, List<String> addresses, int producer) {
     this.plan = plan;
     this.ledger = ledger;
     this.url =
         "failover:("
-            + address
+            + String.join(",", addresses)
             + ")?initialReconnectDelay=50&maxReconnectDelay=200&timeout="
             + Demo.PATIENCE.toMillis();
     this.next = plan.firstOf(producer);

@@ -153,6 +153,11 @@ final class Ledger {
     return (marks.get(id) & mark) != 0;
   }
 
+  /** Restarts {@link #idleMillis}, so that it does not count the time without a broker. */
+  void resetIdleTime() {
+    lastDeliveryNanos = System.nanoTime();
+  }
+
   /** How long nothing was delivered. */
   long idleMillis() {
     return (System.nanoTime() - lastDeliveryNanos) / 1_000_000;

@@ -42,7 +42,9 @@ final class BrokerTest {
   private StoreBroker startInProcess() throws Exception {
     StoreBroker broker =
         new StoreBroker(
-            new Settings(directory, "127.0.0.1", 0, 0, 0, 0, Optional.empty(), false), null);
+            new Settings(
+                directory, "127.0.0.1", 0, 0, 0, 0, Optional.empty(), false, Optional.empty()),
+            null);
     inProcess = broker;
     broker.start();
     return broker;

@@ -16,7 +16,16 @@ final class StoreLimitTest {
   @TempDir private Path directory;
 
   private Settings settings(long storeLimitBytes) {
-    return new Settings(directory, "127.0.0.1", 0, 0, storeLimitBytes, 0, Optional.empty(), false);
+    return new Settings(
+        directory,
+        "127.0.0.1",
+        0,
+        0,
+        storeLimitBytes,
+        0,
+        Optional.empty(),
+        false,
+        Optional.empty());
   }
 
   /** Otherwise a broker that starts on a disk that is half full lets nobody send for ever. */

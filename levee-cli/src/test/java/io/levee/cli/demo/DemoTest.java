@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Levee;
+import io.levee.cli.Main;
 import io.levee.cli.console.Exit;
+import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The demonstration as a whole: real processes, real connections, real kills. */
 final class DemoTest {
@@ -26,6 +31,50 @@ final class DemoTest {
     assertThat(result.out()).filteredOn(line -> line.startsWith("broker killed")).hasSize(2);
     assertThat(result.err()).isEmpty();
     assertThat(result.status()).isEqualTo(Exit.DONE);
+  }
+
+  @Test
+  @Tag("slow") // four broker processes
+  void anotherReplicaTakesOverWhenTheLeaderIsKilled() {
+    Levee.Result result =
+        Levee.run("demo", "--replicas", 3, "--messages", 600, "--producers", 8, "--consumers", 2);
+
+    assertThat(result.err()).isEmpty();
+    assertThat(result.text())
+        .containsPattern("(?s)leader (\\w) killed .*\nleader (?!\\1)\\w ready")
+        .contains("3 replicas equal", "3 stores checked: 0 faults, 0 messages left");
+    assertThat(result.lastLine()).isEqualTo("sent=600 received=600 lost=0 duplicated=0");
+    assertThat(result.status()).isEqualTo(Exit.DONE);
+    assertThat(Path.of(result.text().replaceFirst("(?s).*stores in ([^\n]+).*", "$1")))
+        .doesNotExist();
+  }
+
+  /** The signal reaches only the demo, not its children as from a terminal. */
+  @Test
+  void aSignalLeavesNoProcessAndNoFile() throws IOException {
+    try (ForkedJvm demo = ForkedJvm.start(Main.class, "demo", "--replicas", "3")) {
+      Path stores = Path.of(demo.awaitLine("started 3 nodes, stores in "));
+      ProcessHandle process = ProcessHandle.of(demo.pid()).orElseThrow();
+      List<ProcessHandle> brokers = process.children().toList();
+      assertThat(stores).isNotEmptyDirectory();
+
+      process.destroy();
+
+      assertThat(demo.exitCode()).isEqualTo(143);
+      assertThat(brokers).hasSize(3).noneMatch(ProcessHandle::isAlive);
+      assertThat(stores).doesNotExist();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, is not an integer", "three, is not an integer", "2, no majority", "8, 3 and 7"})
+  void aBadNumberOfReplicasIsRefused(String replicas, String reason) {
+    Path unused = directory.resolve("unused");
+    Levee.Result result = Levee.run("demo", "--replicas", replicas, "--directory", unused);
+
+    assertThat(result.err()).singleElement().asString().contains("--replicas", reason);
+    assertThat(result.status()).isEqualTo(Exit.USAGE);
+    assertThat(unused).doesNotExist();
   }
 
   @Test
@@ -44,9 +93,9 @@ final class DemoTest {
             "5kb",
             "--json");
     JsonNode report = new ObjectMapper().readTree(result.text());
-    assertThat(List.of("sent", "received", "lost", "duplicated"))
+    assertThat(List.of("sent", "received", "lost", "duplicated", "replicas"))
         .map(field -> report.get(field).asInt())
-        .containsExactly(200, 200, 0, 0);
+        .containsExactly(200, 200, 0, 0, 1);
     assertThat(Files.exists(given.resolve("store").resolve("CURRENT"))).isTrue();
     assertThat(Levee.run("check", given).status()).isEqualTo(Exit.DONE);
   }
