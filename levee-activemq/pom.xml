@@ -34,6 +34,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Only in the replication variant. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-ratis</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- Only in the RocksDB variant. -->
     <dependency>
       <groupId>io.levee</groupId>
@@ -198,6 +204,20 @@
               <recompressZippedFiles>false</recompressZippedFiles>
               <descriptors>
                 <descriptor>src/main/assembly/rocksdb.xml</descriptor>
+              </descriptors>
+            </configuration>
+          </execution>
+          <execution>
+            <id>zip-with-replication</id>
+            <phase>package</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/replication</outputDirectory>
+              <recompressZippedFiles>false</recompressZippedFiles>
+              <descriptors>
+                <descriptor>src/main/assembly/replication.xml</descriptor>
               </descriptors>
             </configuration>
           </execution>

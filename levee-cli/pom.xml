@@ -37,6 +37,7 @@
       <artifactId>levee-store-rocksdb</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- For ./levee. This module's zips leave it out; the broker's zip with replication has it. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-ratis</artifactId>

@@ -52,6 +52,8 @@
         <include>operate.md</include>
         <include>platforms.md</include>
         <include>repair.md</include>
+        <include>replication.md</include>
+        <include>replication-operate.md</include>
         <include>troubleshoot.md</include>
       </includes>
     </fileSet>
@@ -73,6 +75,8 @@
       <excludes>
         <exclude>io.levee:levee-store-rocksdb</exclude>
         <exclude>org.rocksdb:rocksdbjni</exclude>
+        <exclude>io.levee:levee-store-ratis</exclude>
+        <exclude>org.apache.ratis:*</exclude>
       </excludes>
     </dependencySet>
   </dependencySets>

@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,25 +38,30 @@ record Archive(Map<String, byte[]> files) {
     return new String(files.get(name), UTF_8);
   }
 
-  /** The packages of the classes in the jars that a broker loads from this archive. */
-  Set<String> packagesOfJars() throws IOException {
-    Set<String> packages = new TreeSet<>();
+  /** The contents of the jars that a broker loads from this archive. */
+  List<Archive> brokerJars() throws IOException {
+    List<Archive> jars = new ArrayList<>();
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       if (file.getKey().startsWith("lib/")) {
-        packages.addAll(read(new ByteArrayInputStream(file.getValue())).packages());
+        jars.add(read(new ByteArrayInputStream(file.getValue())));
       }
     }
-    return packages;
+    return jars;
   }
 
-  /** The packages of the classes that lie in this archive itself. */
-  Set<String> packages() {
-    Set<String> packages = new TreeSet<>();
+  /** What a class loader looks up in this jar: its packages, resources and service files. */
+  Set<String> exports() {
+    Set<String> names = new TreeSet<>();
     for (String name : files.keySet()) {
-      if (name.endsWith(".class") && name.contains("/") && !name.startsWith("META-INF/")) {
-        packages.add(name.substring(0, name.lastIndexOf('/')).replace('/', '.'));
+      if (name.startsWith("META-INF/") && !name.matches("META-INF/(services|native)/.*")) {
+        continue;
+      }
+      if (!name.endsWith(".class")) {
+        names.add(name);
+      } else if (name.contains("/")) {
+        names.add(name.substring(0, name.lastIndexOf('/')).replace('/', '.'));
       }
     }
-    return packages;
+    return names;
   }
 }

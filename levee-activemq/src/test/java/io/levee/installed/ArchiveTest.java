@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What an operator gets, and that it is no more than ActiveMQ lacks. */
 final class ArchiveTest {
 
-  private static Set<String> packagesOfTheInstallation() throws IOException {
-    Set<String> packages = new TreeSet<>();
+  private static Set<String> exportsOfTheInstallation() throws IOException {
+    Set<String> names = new TreeSet<>();
     for (Path jar : Installation.published()) {
-      packages.addAll(Archive.read(Files.newInputStream(jar)).packages());
+      names.addAll(Archive.read(Files.newInputStream(jar)).exports());
     }
-    return packages;
+    return names;
   }
 
   private static List<String> names(Zip zip) throws IOException {
@@ -76,6 +76,27 @@ final class ArchiveTest {
         .containsExactly(lib + "levee-store-rocksdb.jar", lib + "rocksdbjni.jar");
   }
 
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "BROKER_REPLICATION")
+  void noOtherZipHoldsRatis(Zip zip) throws IOException {
+    assertThat(jars(zip)).isNotEmpty().noneMatch(name -> name.contains("ratis"));
+  }
+
+  @Test
+  void theReplicationVariantAddsRatisAndItsConfiguration() throws IOException {
+    List<String> plain = names(Zip.BROKER);
+
+    assertThat(names(Zip.BROKER_REPLICATION))
+        .containsAll(plain)
+        .contains("lib/extra/ratis-server.jar")
+        .filteredOn(name -> !plain.contains(name) && !name.startsWith("lib/extra/ratis-"))
+        .containsExactly(
+            "conf/activemq-replicated.xml",
+            "conf/log4j2-replication.properties",
+            "levee/NOTICE-replication",
+            "lib/extra/levee-store-ratis.jar");
+  }
+
   private static List<String> jars(Zip zip) throws IOException {
     return names(zip).stream()
         .filter(name -> name.endsWith(".jar"))
@@ -85,10 +106,17 @@ final class ArchiveTest {
 
   /** Two versions of one class in one class loader: which of them runs would be chance. */
   @Test
-  void noPackageOfItIsInAnInstallationAlready() throws IOException {
-    assertThat(Zip.BROKER_ROCKSDB.read().packagesOfJars())
+  void noPackageOrResourceOfItIsInAnInstallationAlready() throws IOException {
+    Set<String> ours = new TreeSet<>();
+    for (Zip zip : List.of(Zip.BROKER_ROCKSDB, Zip.BROKER_REPLICATION)) {
+      zip.read().brokerJars().forEach(jar -> ours.addAll(jar.exports()));
+    }
+    // Spring has this file too. Only BlockHound reads it, and that merges all copies.
+    ours.remove("META-INF/services/reactor.blockhound.integration.BlockHoundIntegration");
+    assertThat(ours)
         .contains("io.levee.activemq", "org.fusesource.leveldbjni", "org.rocksdb")
-        .doesNotContainAnyElementsOf(packagesOfTheInstallation());
+        .contains("org.apache.ratis.server", "ratis-version.properties")
+        .doesNotContainAnyElementsOf(exportsOfTheInstallation());
   }
 
   @ParameterizedTest

@@ -22,6 +22,23 @@ record Configuration(String text) {
     return new Configuration(Archive.released().text("conf/activemq-levee.xml"));
   }
 
+  /** The one for a node of a cluster, from the zip with replication. */
+  static Configuration replicated(Archive zip) {
+    return new Configuration(zip.text("conf/activemq-replicated.xml"));
+  }
+
+  /** As node {@code id}, with an election timeout that suits a busy machine. */
+  Configuration asNode(String id, String peers, int clientPort) {
+    return new Configuration(
+        ADDRESS
+            .matcher(text)
+            .replaceAll("127.0.0.1:" + clientPort)
+            .replaceFirst("(\"nodeId\" value=\")a", "$1" + id)
+            .replaceFirst("(\"peers\" value=\")[^\"]+", "$1" + peers)
+            .replaceFirst(
+                "<!-- (<property name=\"electionTimeoutMillis\").*-->", "$1 value=\"3000\"/>"));
+  }
+
   /**
    * The one that moves queues over from {@code directory} of KahaDB to the broker at {@code
    * address}.

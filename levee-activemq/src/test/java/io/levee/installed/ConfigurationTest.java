@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.levee.activemq.LeveePersistenceAdapter;
 import java.beans.Introspector;
 import java.beans.PropertyDescriptor;
+import java.io.IOException;
 import java.io.StringReader;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathConstants;
 import javax.xml.xpath.XPathFactory;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -30,6 +32,13 @@ final class ConfigurationTest {
       Set.of("brokerName", "brokerService", "scheduledThreadPoolExecutor", "usageManager");
 
   private static final Pattern TABLE_ROW = Pattern.compile("(?m)^\\| `(\\w+)` \\| `?([^`|]+)");
+
+  private static Configuration replicated;
+
+  @BeforeAll
+  static void readZip() throws IOException {
+    replicated = Configuration.replicated(Zip.BROKER_REPLICATION.read());
+  }
 
   /** The properties of the adapter in {@code configuration}, and their values. */
   private static Map<String, String> settings(Configuration configuration) throws Exception {
@@ -59,8 +68,9 @@ final class ConfigurationTest {
             .map(PropertyDescriptor::getName)
             .filter(name -> !SET_BY_THE_BROKER.contains(name) && !kahaDbAttributes().contains(name))
             .toList();
-    assertThat(settings(Configuration.released().withEverythingOn()).keySet())
-        .containsExactlyInAnyOrderElementsOf(setters);
+    Map<String, String> explained = settings(Configuration.released().withEverythingOn());
+    explained.putAll(settings(replicated.withEverythingOn()));
+    assertThat(explained.keySet()).containsExactlyInAnyOrderElementsOf(setters);
   }
 
   @Test
@@ -85,18 +95,34 @@ final class ConfigurationTest {
   /** What is commented out shows the default, and so does the table in configure.md. */
   @Test
   void theManualListsTheSameSettingsWithTheSameDefaults() throws Exception {
-    String manual = Archive.released().text("levee/docs/configure.md");
-    String table = manual.substring(manual.indexOf("| Property |"));
-    Map<String, String> listed =
-        TABLE_ROW
-            .matcher(table.substring(0, table.indexOf("\n\n")))
-            .results()
-            .collect(toMap(row -> row.group(1), row -> row.group(2).strip()));
+    Map<String, String> listed = tableAfter("# ");
     Map<String, String> defaults = settings(Configuration.released().withEverythingOn());
     assertThat(listed.keySet()).containsExactlyInAnyOrderElementsOf(defaults.keySet());
     defaults.keySet().removeAll(settings(Configuration.released()).keySet());
     defaults.remove("index"); // depends on the platform
     defaults.remove("locker"); // a bean, which has no value to compare
     assertThat(listed).containsAllEntriesOf(defaults);
+  }
+
+  @Test
+  void theManualListsTheReplicationSettingsWithTheSameDefaults() throws Exception {
+    Map<String, String> listed = tableAfter("## Replication");
+    Map<String, String> defaults = settings(replicated.withEverythingOn());
+    defaults.keySet().removeAll(settings(Configuration.released()).keySet());
+    assertThat(listed.keySet()).containsExactlyInAnyOrderElementsOf(defaults.keySet());
+    defaults.keySet().removeAll(settings(replicated).keySet());
+    defaults.remove("replicationBindAddress"); // depends on the peer list
+    assertThat(listed).containsAllEntriesOf(defaults);
+  }
+
+  /** The properties and their defaults in the first table after {@code heading} in the manual. */
+  private static Map<String, String> tableAfter(String heading) throws IOException {
+    String manual = Archive.released().text("levee/docs/configure.md");
+    assertThat(manual).contains(heading);
+    String table = manual.substring(manual.indexOf("| Property |", manual.indexOf(heading)));
+    return TABLE_ROW
+        .matcher(table.substring(0, table.indexOf("\n\n")))
+        .results()
+        .collect(toMap(row -> row.group(1), row -> row.group(2).strip()));
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.List;
@@ -89,7 +90,15 @@ record Installation(Path home, Path data) {
 
   /** Unpacks the released archive over it, and lets nobody write its libraries from then on. */
   void addLevee() throws IOException {
-    Zip.BROKER.forThisPlatform().unpackInto(home);
+    addLevee(Zip.BROKER.forThisPlatform());
+  }
+
+  /** The same with {@code zip}, and with the RocksDB variant over it if this machine needs that. */
+  void addLevee(Zip zip) throws IOException {
+    zip.unpackInto(home);
+    if (zip.forThisPlatform() != zip) {
+      zip.withRocksDb().unpackInto(home, StandardCopyOption.REPLACE_EXISTING);
+    }
     try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
       for (Path file : files.toList()) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r-xr-xr-x"));

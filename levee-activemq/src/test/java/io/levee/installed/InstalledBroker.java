@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.tools.attach.VirtualMachine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ final class InstalledBroker implements AutoCloseable {
 
   private static final Duration START = Duration.ofMinutes(2);
   private static final Pattern STARTED = Pattern.compile("Apache ActiveMQ .* started\n");
+  private static final String STOPPING = ") is shutting down";
 
   private final Process process;
   private final Path output;
@@ -41,6 +43,22 @@ final class InstalledBroker implements AutoCloseable {
 
   /** Starts a broker with another configuration than the usual one. */
   static InstalledBroker start(Installation installation, String configuration) throws IOException {
+    InstalledBroker broker = launch(installation, configuration);
+    try {
+      await().atMost(START).until(broker::isStartedOrGone);
+      if (!broker.process.isAlive()) {
+        throw new IOException("the broker ended with " + broker.process.exitValue());
+      }
+      return broker;
+    } catch (Throwable e) {
+      broker.close();
+      throw new AssertionError("the broker does not start: " + broker.console(), e);
+    }
+  }
+
+  /** Starts the process without waiting, since a standby takes no connections. */
+  static InstalledBroker launch(Installation installation, String configuration)
+      throws IOException {
     Path data = installation.data();
     Path output = Files.createTempFile(data.getParent(), "console", ".log");
     Process process =
@@ -50,17 +68,7 @@ final class InstalledBroker implements AutoCloseable {
             .redirectOutput(output.toFile())
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly)); // tests cut short
-    InstalledBroker broker = new InstalledBroker(process, output);
-    try {
-      await().atMost(START).until(broker::isStartedOrGone);
-      if (!process.isAlive()) {
-        throw new IOException("the broker ended with " + process.exitValue());
-      }
-      return broker;
-    } catch (Throwable e) {
-      broker.close();
-      throw new AssertionError("the broker does not start: " + broker.console(), e);
-    }
+    return new InstalledBroker(process, output);
   }
 
   /** What {@code bin/activemq start} runs, without its script. */
@@ -89,9 +97,29 @@ final class InstalledBroker implements AutoCloseable {
     return !process.isAlive() || STARTED.matcher(console()).find();
   }
 
+  /** Whether the launcher's current broker takes connections. */
+  boolean isActive() {
+    String current = sinceLastRestart();
+    return process.isAlive() && STARTED.matcher(current).find() && !current.contains(STOPPING);
+  }
+
+  /** Whether the broker has begun to stop, and the launcher has not replaced it yet. */
+  boolean isStopping() {
+    return process.isAlive() && sinceLastRestart().contains(STOPPING);
+  }
+
+  private String sinceLastRestart() {
+    String all = console();
+    return all.substring(Math.max(0, all.lastIndexOf("Restarting broker")));
+  }
+
   /** All that it has printed. */
-  String console() throws IOException {
-    return Files.readString(output, UTF_8);
+  String console() {
+    try {
+      return Files.readString(output, UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Where it takes connections of {@code scheme}. */

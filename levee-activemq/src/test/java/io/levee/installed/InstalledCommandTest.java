@@ -30,6 +30,10 @@ final class InstalledCommandTest {
         "echo 'DEFINE NAMESPACE n; USE NAMESPACE n; DEFINE DATABASE d; USE DATABASE d;"
             + " DEFINE TOPIC audit;' | levee shell data");
     assertThat(terminal.output("levee stats data --json")).contains("audit");
+
+    Terminal.Result replicated = terminal.run("levee demo --replicas 3");
+    assertThat(replicated.status()).isEqualTo(3);
+    assertThat(replicated.err()).hasLineCount(1).contains("Replication is not installed");
   }
 
   @Test

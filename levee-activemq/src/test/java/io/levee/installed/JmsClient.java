@@ -1,5 +1,7 @@
 package io.levee.installed;
 
+import static java.util.stream.Collectors.joining;
+
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -9,6 +11,7 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.net.URI;
+import java.util.List;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
@@ -31,6 +34,12 @@ final class JmsClient implements Client {
   static JmsClient overOpenWire(URI broker) throws JMSException {
     URI plain = URI.create("tcp://" + broker.getAuthority());
     return new JmsClient(new ActiveMQConnectionFactory(plain), "over openwire");
+  }
+
+  static JmsClient overFailover(List<Integer> ports) throws JMSException {
+    String brokers = ports.stream().map(port -> "tcp://127.0.0.1:" + port).collect(joining(","));
+    String url = "failover:(" + brokers + ")?maxReconnectDelay=200&timeout=120000";
+    return new JmsClient(new ActiveMQConnectionFactory(url), "over failover");
   }
 
   static JmsClient overAmqp(URI broker) throws JMSException {

@@ -27,7 +27,7 @@ final class ManualTest {
 
   @BeforeAll
   static void readZip() throws IOException {
-    zip = Archive.released();
+    zip = Zip.BROKER_REPLICATION.read();
   }
 
   @Test

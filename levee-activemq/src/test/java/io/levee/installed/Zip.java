@@ -1,6 +1,7 @@
 package io.levee.installed;
 
 import java.io.IOException;
+import java.nio.file.CopyOption;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -11,21 +12,26 @@ import org.fusesource.leveldbjni.internal.NativeDB;
 
 /** The zips that the build has made. */
 enum Zip {
-  BROKER("levee.zip", false),
-  BROKER_ROCKSDB("levee.zip", true),
-  CLI("levee.cli.zip", false),
-  CLI_ROCKSDB("levee.cli.zip", true);
+  BROKER("levee.zip", ""),
+  BROKER_ROCKSDB("levee.zip", "rocksdb"),
+  BROKER_REPLICATION("levee.zip", "replication"),
+  CLI("levee.cli.zip", ""),
+  CLI_ROCKSDB("levee.cli.zip", "rocksdb");
 
   private final String property;
-  private final boolean rocksDb;
+  private final String variant;
 
-  Zip(String property, boolean rocksDb) {
+  Zip(String property, String variant) {
     this.property = property;
-    this.rocksDb = rocksDb;
+    this.variant = variant;
+  }
+
+  private boolean isForBroker() {
+    return property.equals(BROKER.property);
   }
 
   Zip withRocksDb() {
-    return this == BROKER || this == BROKER_ROCKSDB ? BROKER_ROCKSDB : CLI_ROCKSDB;
+    return isForBroker() ? BROKER_ROCKSDB : CLI_ROCKSDB;
   }
 
   /** The variant that an operator of this machine would install. */
@@ -40,30 +46,28 @@ enum Zip {
 
   Path file() {
     Path plain = Path.of(System.getProperty(property));
-    String variant = plain.getFileName().toString().replace(".zip", "-rocksdb.zip");
-    return rocksDb ? plain.resolveSibling("rocksdb").resolve(variant) : plain;
+    String name = plain.getFileName().toString().replace(".zip", "-" + variant + ".zip");
+    return variant.isEmpty() ? plain : plain.resolveSibling(variant).resolve(name);
   }
 
   /** The directory in the zip that holds the notices and the manual. */
   String notices() {
-    return this == BROKER || this == BROKER_ROCKSDB
-        ? "levee/"
-        : CLI.file().getFileName().toString().replace(".zip", "/");
+    return isForBroker() ? "levee/" : CLI.file().getFileName().toString().replace(".zip", "/");
   }
 
   Archive read() throws IOException {
     return Archive.read(Files.newInputStream(file()));
   }
 
-  /** Writes all files with their permissions below {@code directory}, and replaces none. */
-  void unpackInto(Path directory) throws IOException {
+  /** Writes all files with their permissions below {@code directory}; by default replaces none. */
+  void unpackInto(Path directory, CopyOption... options) throws IOException {
     try (FileSystem zip =
             FileSystems.newFileSystem(file(), Map.of("enablePosixFileAttributes", true));
         Stream<Path> entries = Files.walk(zip.getPath("/"))) {
       for (Path entry : entries.filter(Files::isRegularFile).toList()) {
         Path target = directory.resolve(entry.toString().substring(1));
         Files.createDirectories(target.getParent());
-        Files.copy(entry, target);
+        Files.copy(entry, target, options);
         Files.setPosixFilePermissions(target, Files.getPosixFilePermissions(entry));
       }
     }

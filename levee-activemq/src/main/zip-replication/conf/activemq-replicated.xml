@@ -1,0 +1,129 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!--
+  A complete configuration for one of three brokers that replicate their Levee store. The leader is the active broker, and
+  the others are standbys. levee/docs/replication.md explains the set-up.
+
+  Use the same file on all nodes, and change only nodeId. Commented-out properties show their defaults.
+  The store's other properties are explained in activemq-levee.xml, and apply here too.
+  This file does not copy a KahaDB store. If you have one, migrate it with activemq-levee.xml first.
+-->
+<beans xmlns="http://www.springframework.org/schema/beans"
+       xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+       xsi:schemaLocation="
+         http://www.springframework.org/schema/beans http://www.springframework.org/schema/beans/spring-beans.xsd
+         http://activemq.apache.org/schema/core http://activemq.apache.org/schema/core/activemq-core.xsd">
+
+  <!-- Resolves system properties such as ${activemq.data}, and the entries of credentials.properties. -->
+  <bean class="org.springframework.context.support.PropertySourcesPlaceholderConfigurer">
+    <property name="location" value="file:${activemq.conf}/credentials.properties"/>
+    <property name="ignoreResourceNotFound" value="true"/>
+  </bean>
+
+  <!-- All nodes of a cluster have the same brokerName. In a network of brokers, each cluster needs its own.
+       With start="false", the launcher starts the broker, and restarts it as a standby when it loses the leadership. -->
+  <broker xmlns="http://activemq.apache.org/schema/core"
+          id="broker" brokerName="localhost" dataDirectory="${activemq.data}" start="false">
+
+    <persistenceAdapter>
+      <bean xmlns="http://www.springframework.org/schema/beans"
+            class="io.levee.activemq.LeveePersistenceAdapter">
+
+        <!-- This node's copy of the store and its Raft log, on a local ext4 or XFS disk. Never share or copy it. -->
+        <property name="directory" value="${activemq.data}/levee"/>
+
+        <!-- This node: a, b or c. -->
+        <property name="nodeId" value="a"/>
+
+        <!-- All nodes as id=host:port. The nodes and "levee cluster" use these ports; clients do not.
+             The first start waits for all of them. Afterwards, change the members with "levee cluster". -->
+        <property name="peers" value="a=mq1.example.com:61700,b=mq2.example.com:61700,c=mq3.example.com:61700"/>
+
+        <!-- This node's key. Its certificate must name this node's host in peers.
+             Set the two passwords in credentials.properties. -->
+        <property name="keyStore" value="${activemq.conf}/levee-node.p12"/>
+        <property name="keyStorePassword" value="${levee.keyStorePassword}"/>
+
+        <!-- The cluster's certificate authority. Every certificate that it signs can read and administer the
+             store, so use one that signs nothing else. -->
+        <property name="trustStore" value="${activemq.conf}/levee-trust.p12"/>
+        <property name="trustStorePassword" value="${levee.trustStorePassword}"/>
+
+        <!-- Without the four TLS properties, only loopback addresses are accepted unless this is true.
+             Anyone who can reach the port can then read and change the store. -->
+        <!-- <property name="allowPlaintext" value="false"/> -->
+
+        <!-- The address to listen on. Unless you set it, it is this node's host in peers.
+             A container usually needs 0.0.0.0. -->
+        <!-- <property name="replicationBindAddress" value="0.0.0.0"/> -->
+
+        <!-- An election starts after one to two times this long without a leader.
+             Keep it above the longest GC pause, and the same on all nodes. -->
+        <!-- <property name="electionTimeoutMillis" value="1000"/> -->
+
+        <!-- The Raft log that is kept for nodes that are behind. A node that needs more copies the whole store. -->
+        <!-- <property name="raftLogRetention" value="256mb"/> -->
+
+        <!-- Free disk space below which sends are refused. Give all nodes disks of the same size. -->
+        <property name="diskReserve" value="1gb"/>
+      </bean>
+    </persistenceAdapter>
+
+    <!-- Producers block at a limit, or at the diskReserve, until there is room again. percentLimit refers to
+         the whole disk that holds the data. To make blocked sends fail instead, add
+         sendFailIfNoSpaceAfterTimeout="30000" to the inner systemUsage element. -->
+    <systemUsage>
+      <systemUsage>
+        <memoryUsage>
+          <memoryUsage percentOfJvmHeap="70"/>
+        </memoryUsage>
+        <storeUsage>
+          <storeUsage percentLimit="80"/>
+        </storeUsage>
+        <tempUsage>
+          <tempUsage percentLimit="10"/>
+        </tempUsage>
+      </systemUsage>
+    </systemUsage>
+
+    <!-- A slow non-durable subscriber keeps only its newest 1000 pending messages.
+         Without maxProducersToAudit, duplicate detection tracks only 64 producers. When memory is full and each
+         message has its own producer, consumers could then receive some messages twice. -->
+    <destinationPolicy>
+      <policyMap>
+        <policyEntries>
+          <policyEntry topic=">" maxProducersToAudit="1024">
+            <pendingMessageLimitStrategy>
+              <constantPendingMessageLimitStrategy limit="1000"/>
+            </pendingMessageLimitStrategy>
+          </policyEntry>
+        </policyEntries>
+      </policyMap>
+    </destinationPolicy>
+
+    <!-- JMX is available to local processes only; no remote connector is opened. -->
+    <managementContext>
+      <managementContext createConnector="false"/>
+    </managementContext>
+
+    <!-- Only the leader opens these ports. Clients use
+         failover:(tcp://mq1.example.com:61616,tcp://mq2.example.com:61616,tcp://mq3.example.com:61616)?maxReconnectDelay=100
+         0.0.0.0 listens on every network interface, and these connectors do not encrypt. If others can reach
+         the broker, use the ssl variants and an authentication plug-in. -->
+    <transportConnectors>
+      <transportConnector name="openwire"
+          uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=104857600"/>
+      <!-- <transportConnector name="amqp" uri="amqp://0.0.0.0:5672?maximumConnections=1000"/> -->
+      <!-- <transportConnector name="stomp" uri="stomp://0.0.0.0:61613?maximumConnections=1000"/> -->
+      <!-- <transportConnector name="mqtt" uri="mqtt://0.0.0.0:1883?maximumConnections=1000"/> -->
+    </transportConnectors>
+
+    <!-- Stops the web console with the broker, which frees its port for the restart. -->
+    <shutdownHooks>
+      <bean xmlns="http://www.springframework.org/schema/beans" class="org.apache.activemq.hooks.SpringContextHook"/>
+    </shutdownHooks>
+  </broker>
+
+  <!-- The web console: jetty-spring.xml from ActiveMQ 6.3 on, jetty.xml before. A missing file is skipped. -->
+  <import resource="classpath*:jetty-spring.xml"/>
+  <import resource="classpath*:jetty.xml"/>
+</beans>

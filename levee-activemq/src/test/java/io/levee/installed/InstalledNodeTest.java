@@ -1,0 +1,29 @@
+package io.levee.installed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The replication zip's jars, configuration and certificate commands, in a cluster of one node. */
+@Tag("slow")
+final class InstalledNodeTest {
+
+  @Test
+  void aNodeServesClientsAndTheClusterCommand(@TempDir Path directory) throws Exception {
+    try (InstalledCluster cluster = new InstalledCluster(directory, List.of("a"))) {
+      cluster.start();
+      cluster.awaitActive();
+      JmsClient client = cluster.connect();
+      cluster.send(client);
+      cluster.assertReceivesAll(client);
+      client.close();
+
+      assertThat(cluster.levee("status --json")).contains("\"leader\" : \"a\"");
+      cluster.assertQuietLogs();
+    }
+  }
+}
