@@ -6,6 +6,7 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.util.ArrayList;
@@ -33,8 +34,9 @@ final class Clients {
   static void send(String url, String queue, String... texts) throws JMSException {
     try (Connection connection = connect(url)) {
       Session session = connection.createSession();
+      MessageProducer producer = session.createProducer(new ActiveMQQueue(queue));
       for (String text : texts) {
-        session.createProducer(new ActiveMQQueue(queue)).send(session.createTextMessage(text));
+        producer.send(session.createTextMessage(text));
       }
     }
   }

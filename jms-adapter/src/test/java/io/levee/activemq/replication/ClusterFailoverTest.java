@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -281,7 +282,6 @@ final class ClusterFailoverTest {
     assertThat(drain(url, "restarted")).containsExactly("hello");
   }
 
-  /** The new leader needs the vote and the disk of the deposed one while that broker restarts. */
   @Test
   void aStoppedLeaderHandsOverAndTheOtherTwoKeepTheirMajority() throws Exception {
     TestNode stopped = leader();
@@ -333,10 +333,18 @@ final class ClusterFailoverTest {
   @Test
   void producersOnManyConnectionsShareCommits() throws Exception {
     int producers = 16;
-    String[] texts = numbers(25).toArray(String[]::new);
+    List<String> texts = numbers(10);
+    CyclicBarrier connected = new CyclicBarrier(producers);
     Callable<Void> producer =
         () -> {
-          Clients.send(url, "shared", texts);
+          try (Connection client = connect(url)) {
+            Session session = client.createSession();
+            MessageProducer sender = session.createProducer(new ActiveMQQueue("shared"));
+            connected.await();
+            for (String text : texts) {
+              sender.send(session.createTextMessage(text));
+            }
+          }
           return null;
         };
     long before = batches();
@@ -349,8 +357,8 @@ final class ClusterFailoverTest {
       pool.shutdownNow();
     }
 
-    assertThat(batches() - before).isLessThan(producers * texts.length * 3 / 4);
-    assertThat(drain(url, "shared")).hasSize(producers * texts.length);
+    assertThat(batches() - before).isLessThan(producers * texts.size() * 3 / 4);
+    assertThat(drain(url, "shared")).hasSize(producers * texts.size());
   }
 
   @Test

@@ -64,7 +64,7 @@ final class TestNode implements AutoCloseable {
     adapter.setDirectory(directory.toFile());
     adapter.setNodeId(id);
     adapter.setPeers(peers);
-    adapter.setElectionTimeoutMillis(peers.contains(",") ? 3_000 : 200);
+    adapter.setElectionTimeoutMillis(3_000);
     settings.accept(adapter);
     BrokerService broker = new BrokerService();
     broker.setBrokerName("node-" + id);
