@@ -65,7 +65,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A persistent message that was sent synchronously, and a committed transaction, survive a power
  * cut once the broker has answered. What was sent without waiting for an answer survives the death
- * of the broker's process.
+ * of the broker's process. With replication it can be lost in a failover.
  *
  * <p>A second broker on the same directory waits until the first one is gone, and takes over. With
  * {@code nodeId} and {@code peers}, brokers replicate the store instead of sharing it, and the Raft

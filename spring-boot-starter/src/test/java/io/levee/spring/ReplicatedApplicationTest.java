@@ -29,7 +29,7 @@ import org.springframework.jms.core.JmsTemplate;
 @Timeout(300)
 final class ReplicatedApplicationTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final ApplicationContextRunner bare =
       new ApplicationContextRunner()

@@ -46,7 +46,7 @@ public final class AdapterFilters {
         (Own)
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
-              return new LeaderFence(abovePlugins(next), leader);
+              return new LeaderFence(abovePlugins(next), leader, handle);
             });
     broker.setPlugins(all.toArray(BrokerPlugin[]::new));
   }

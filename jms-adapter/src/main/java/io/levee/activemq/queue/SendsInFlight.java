@@ -55,6 +55,11 @@ public final class SendsInFlight {
         new HashMap<>(byProducer.getOrDefault(producer, Map.of()));
     sends.forEach((send, queue) -> queue.begin(send));
     sends.keySet().forEach(EarlyAddition::awaitAnswer);
+    awaitPipelined(producer);
+  }
+
+  /** Waits until the pipelined commits of {@code producer} have succeeded or failed. */
+  public void awaitPipelined(ProducerId producer) {
     CompletableFuture<?> commit = lastPipelined.get(producer);
     if (commit != null) {
       commit.exceptionally(reportedBySender -> null).join();

@@ -202,6 +202,11 @@ public final class BrokerStores implements AutoCloseable {
         .orElse(-1);
   }
 
+  /** As {@link SendsInFlight#awaitPipelined}. */
+  public void awaitPipelined(ProducerId id) {
+    sends.awaitPipelined(id);
+  }
+
   /** Waits until all is written that queues and topics have handed over. */
   private void awaitAll() throws IOException {
     for (DestinationStore each : opened()) {

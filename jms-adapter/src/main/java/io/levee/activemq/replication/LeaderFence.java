@@ -1,6 +1,7 @@
 package io.levee.activemq.replication;
 
 import io.levee.activemq.limit.WholeTransactions;
+import io.levee.activemq.registry.StoreHandle;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.apache.activemq.broker.Broker;
@@ -9,6 +10,7 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.SuppressReplyException;
+import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.DestinationInfo;
@@ -42,10 +44,12 @@ public final class LeaderFence extends BrokerFilter {
   }
 
   private final Leader leader;
+  private final StoreHandle handle;
 
-  public LeaderFence(Broker next, Leader leader) {
+  public LeaderFence(Broker next, Leader leader, StoreHandle handle) {
     super(next);
     this.leader = leader;
+    this.handle = handle;
   }
 
   private <T> T answer(Callable<T> request) throws Exception {
@@ -148,6 +152,19 @@ public final class LeaderFence extends BrokerFilter {
   @Override
   public void addProducer(ConnectionContext context, ProducerInfo info) throws Exception {
     reply(() -> super.addProducer(context, info));
+  }
+
+  /**
+   * A clean close must not hide lost asynchronous sends. The broker only logs an exception here and
+   * confirms the close, so the connection is closed instead.
+   */
+  @Override
+  public void removeProducer(ConnectionContext context, ProducerInfo info) throws Exception {
+    handle.current().ifPresent(stores -> stores.awaitPipelined(info.getProducerId()));
+    if (leader.isDeposed() && context.getConnection() instanceof TransportConnection client) {
+      client.serviceException(noReply(null));
+    }
+    super.removeProducer(context, info);
   }
 
   @Override

@@ -65,6 +65,7 @@ public final class LeaderLocker extends AbstractLocker {
 
   private synchronized void lead(Leadership won) throws IOException {
     if (released) {
+      won.close();
       throw new IOException("The node became the leader while it was being closed.");
     }
     won.store().makeWritesUninterruptible(); // the broker treats any exception as "not stored"

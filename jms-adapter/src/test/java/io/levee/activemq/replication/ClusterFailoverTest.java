@@ -331,6 +331,29 @@ final class ClusterFailoverTest {
   }
 
   @Test
+  void aCloseWaitsForTheAsyncSendsAndFailsOnADeposedLeader() throws Exception {
+    ActiveMQQueue queue = new ActiveMQQueue("closing");
+    TestNode leader = leader();
+    try (Connection client = connect(leader.url() + "?jms.useAsyncSend=true")) {
+      Session session = client.createSession();
+      MessageProducer producer = session.createProducer(queue);
+      for (String number : numbers(200)) {
+        producer.send(session.createTextMessage(number));
+      }
+    }
+    assertThat(leader.adapter().createQueueMessageStore(queue).getMessageCount()).isEqualTo(200);
+
+    Connection client = connect(leader.url() + "?jms.closeTimeout=120000");
+    Session first = client.createSession();
+    client.createSession().createProducer(queue);
+    CompletableFuture<Void> deposed = deposeAt(Point.BEFORE_SESSION_CLOSE);
+    first.close();
+
+    assertThatThrownBy(client::close).isInstanceOf(JMSException.class);
+    assertThat(deposed).isCompleted();
+  }
+
+  @Test
   void producersOnManyConnectionsShareCommits() throws Exception {
     int producers = 16;
     List<String> texts = numbers(10);

@@ -18,7 +18,7 @@ import org.apache.activemq.broker.BrokerService;
 /** The configuration of one replicated broker on loopback, and its supervisor while it runs. */
 final class TestNode implements AutoCloseable {
 
-  static final Duration PATIENCE = Duration.ofSeconds(120);
+  static final Duration PATIENCE = Duration.ofMinutes(2);
 
   final String id;
   final Path directory;

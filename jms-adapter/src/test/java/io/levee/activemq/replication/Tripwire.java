@@ -13,6 +13,7 @@ import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.SessionInfo;
 import org.apache.activemq.command.TransactionId;
 
 /** A plug-in that runs an action once, in the middle of a client's request. */
@@ -25,6 +26,7 @@ final class Tripwire implements BrokerPlugin {
     BEFORE_COMMIT,
     BEFORE_PREPARE,
     BEFORE_ROLLBACK,
+    BEFORE_SESSION_CLOSE,
     BROKER_START
   }
 
@@ -91,6 +93,12 @@ final class Tripwire implements BrokerPlugin {
           throws Exception {
         pass(Point.BEFORE_SUBSCRIBE, getBrokerService());
         return super.addConsumer(context, info);
+      }
+
+      @Override
+      public void removeSession(ConnectionContext context, SessionInfo info) throws Exception {
+        pass(Point.BEFORE_SESSION_CLOSE, getBrokerService());
+        super.removeSession(context, info);
       }
 
       @Override
