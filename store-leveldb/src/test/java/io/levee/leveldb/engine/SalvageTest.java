@@ -3,9 +3,11 @@ package io.levee.leveldb.engine;
 import static io.levee.leveldb.engine.SalvageSample.key;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.SalvageSample.Outcome;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
@@ -15,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -87,6 +90,43 @@ class SalvageTest {
             .isLessThanOrEqualTo(2 * BLOCK / SMALL);
       }
     }
+  }
+
+  @Test
+  void aMovedValueThatIsLostWithABlockOfTheIndexLogIsReported() throws IOException {
+    SalvageSample sample =
+        sample(
+            true,
+            store -> {
+              for (int n = 0; n < 450; n++) {
+                store.put(key(n < 250 ? "done" : "kept", n), LOGGED);
+                if (n % 10 == 9) {
+                  store.commit();
+                }
+              }
+              store.compact();
+              IntStream.range(0, 250)
+                  .filter(n -> n % 4 != 0)
+                  .forEach(n -> store.delete(key("done", n)));
+              // Live values keep the segment with the deletes, so the log has no gap.
+              IntStream.range(0, 150).forEach(n -> store.put(key("late", n), LOGGED));
+              store.commit();
+              store.checkpoint();
+              Path first = work.resolve("store/segment-0000000001");
+              await().atMost(Duration.ofMinutes(2)).until(() -> Files.notExists(first));
+            });
+
+    String log = largest(sample, "\\d+\\.log");
+    int reported = 0;
+    for (int at = 0; at < sample.usedBytes(log); at += BLOCK) {
+      Outcome outcome = salvage(sample, sample.zeroed(log, at, BLOCK));
+      for (String key : outcome.lost()) {
+        byte[] bytes = key.getBytes(US_ASCII);
+        reported +=
+            outcome.findings().uncertainRanges().contains(KeyRange.closed(bytes, bytes)) ? 1 : 0;
+      }
+    }
+    assertThat(reported).isPositive();
   }
 
   @Test

@@ -145,6 +145,8 @@ final class Reconstruction {
           resolver.certainLiveBytes(runs(), new Progress(listener, COMPARING, entries));
       hasLostPointers = segment -> !addsUp(found, segment);
     }
+    KeyRanges uncertain = new KeyRanges();
+    uncertainRanges.forEach(uncertain::add);
     resolver.resolve(
         runs(),
         hasLostPointers,
@@ -152,14 +154,16 @@ final class Reconstruction {
         (key, stored) -> {
           if (!pointsIntoFreedSegment(stored, checkpoint)) {
             table.append(key, stored);
+          } else if (survey.firstLostSequence() != NO_LOSS) {
+            // A moved value is not in the commit log, so the index's log had the only copy.
+            uncertain.add(KeyRange.closed(key, key));
           }
         });
+    uncertainRanges = uncertain.toList();
     table.flush();
   }
 
-  /**
-   * A segment is freed only after its last pointer was deleted, so that delete is what was lost.
-   */
+  /** A segment is freed only after its last value was deleted or moved, so that write was lost. */
   private boolean pointsIntoFreedSegment(byte[] stored, LogPosition checkpoint) {
     if (!knowsSegments || !StoredValues.isPointer(stored)) {
       return false;
