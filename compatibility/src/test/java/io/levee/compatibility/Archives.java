@@ -33,6 +33,15 @@ public final class Archives {
     return files;
   }
 
+  /** Copies the files of {@code archive} into {@code directory}. */
+  public static void unpack(Path archive, Path directory) throws IOException {
+    for (Map.Entry<String, byte[]> file : read(archive).entrySet()) {
+      Path target = directory.resolve(file.getKey());
+      Files.createDirectories(target.getParent());
+      Files.write(target, file.getValue());
+    }
+  }
+
   /** Writes a reproducible zip file, and fails if it exists. */
   public static void create(Path target, Map<String, byte[]> files) throws IOException {
     try (ZipOutputStream zip =

@@ -12,7 +12,7 @@ class RecordedFilesTest {
   @Test
   void everyRecordedFileHasItsPinnedChecksum() throws IOException {
     List<String> actual = new ArrayList<>();
-    for (String folder : List.of("api", "fixtures", "pins")) {
+    for (String folder : List.of("api", "directories", "fixtures", "pins")) {
       Archives.read(Resources.path(folder))
           .forEach(
               (name, bytes) -> actual.add(Resources.sha256(bytes) + "  " + folder + "/" + name));
