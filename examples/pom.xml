@@ -51,6 +51,11 @@
       <artifactId>levee-store-rocksdb</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-ratis</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ModulePathTest {
 
   private static final String LIBRARIES =
-      "(levee-store-(?!testkit)|leveldbjni|rocksdbjni|slf4j-api).*[.]jar";
+      "(levee-store-(?!testkit|ratis)|leveldbjni|rocksdbjni|slf4j-api).*[.]jar";
 
   private static final String PROGRAM =
       """
