@@ -40,7 +40,7 @@ final class NodeInternals {
             });
     Lease lease = new Lease(member.raft(), "test", member.raft().readyTerm().orElseThrow());
     lease.commit(new Command.Barrier(lease.term()));
-    new ReplicatedEngine(engine(), lease).write(batch, Durability.SYNC);
+    new ReplicatedEngine(engine(), lease, () -> Long.MAX_VALUE).write(batch, Durability.SYNC);
   }
 
   /** Runs {@code work} while the node can neither apply an entry nor send a snapshot. */
