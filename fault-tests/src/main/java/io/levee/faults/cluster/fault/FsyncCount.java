@@ -4,6 +4,7 @@ import io.levee.faults.Commands;
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.CampaignFailure;
+import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
@@ -12,11 +13,12 @@ import jakarta.jms.Session;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnectionFactory;
 
 /** Counts each node's syncs with strace while one producer sends. A round is one commit. */
@@ -25,8 +27,13 @@ public final class FsyncCount implements ClusterCampaign {
   private static final String CALLS = "fsync,fdatasync,msync,sync_file_range,syncfs,sync";
   private static final Pattern CALL = Pattern.compile("^\\d+ +\\w+\\(");
 
-  /** Allows for syncs off the commit path, such as those of a new log segment. */
-  private static final int OTHER_SYNCS = 20;
+  private static final String RAFT_SEGMENT = "/log_inprogress_";
+
+  /** Off the commit path, the store checkpoints every 2 seconds with three syncs. */
+  private static final double CHECKPOINT_SYNCS_PER_SECOND = 1.5;
+
+  /** Allows for a new log segment or a compaction. */
+  private static final int SLACK = 20;
 
   @Override
   public String name() {
@@ -53,45 +60,54 @@ public final class FsyncCount implements ClusterCampaign {
             .wrappers(id -> strace(trace(run, id)))
             .build()) {
       BrokerProcess leader = cluster.start();
-      Map<String, Long> syncs = measure(run, cluster, leader);
-      String counts = "commits=%d leader=%s syncs=%s".formatted(run.rounds(), leader, syncs);
-      // A follower that lags syncs several entries at once, so only the sum has a lower limit.
-      if (syncs.values().stream().mapToLong(Long::longValue).sum() < 2L * run.rounds()) {
-        throw new CampaignFailure("A majority cannot have synced each commit: " + counts);
+      try (Connection connection = new ActiveMQConnectionFactory(leader.url()).createConnection()) {
+        return measure(run, cluster, connection.createSession(Session.AUTO_ACKNOWLEDGE));
       }
-      if (syncs.values().stream().anyMatch(count -> count > run.rounds() + OTHER_SYNCS)) {
-        throw new CampaignFailure("A node synced more than once per commit: " + counts);
-      }
-      return counts;
     }
   }
 
-  private static Map<String, Long> measure(Run run, BrokerCluster cluster, BrokerProcess leader)
+  private static String measure(Run run, BrokerCluster cluster, Session session)
       throws IOException, InterruptedException, JMSException {
-    try (Connection connection = new ActiveMQConnectionFactory(leader.url()).createConnection()) {
-      Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-      MessageProducer producer = session.createProducer(session.createQueue("orders"));
-      producer.send(session.createTextMessage("creates the queue"));
-      cluster.awaitCaughtUp();
-      Map<String, Long> before = syncs(run, cluster);
-      for (int commit = 0; commit < run.rounds(); commit++) {
-        producer.send(session.createTextMessage("order " + commit));
-      }
-      cluster.awaitCaughtUp();
-      Map<String, Long> syncs = syncs(run, cluster);
-      syncs.replaceAll((id, count) -> count - before.get(id));
-      return syncs;
+    MessageProducer producer = session.createProducer(session.createQueue("orders"));
+    producer.send(session.createTextMessage("creates the queue"));
+    cluster.awaitCaughtUp();
+    long start = System.nanoTime();
+    Map<String, Integer> before = new HashMap<>();
+    for (String id : ClusterBuilder.NODE_IDS) {
+      before.put(id, syncs(run, id).size());
     }
+    for (int commit = 0; commit < run.rounds(); commit++) {
+      producer.send(session.createTextMessage("order " + commit));
+    }
+    cluster.awaitCaughtUp();
+    Map<String, Long> raftLog = new TreeMap<>();
+    Map<String, Long> other = new TreeMap<>();
+    for (String id : ClusterBuilder.NODE_IDS) {
+      List<String> calls = syncs(run, id).stream().skip(before.get(id)).toList();
+      raftLog.put(id, calls.stream().filter(call -> call.contains(RAFT_SEGMENT)).count());
+      other.put(id, calls.size() - raftLog.get(id));
+    }
+    return check(run.rounds(), (System.nanoTime() - start) / 1_000_000_000, raftLog, other);
   }
 
-  private static Map<String, Long> syncs(Run run, BrokerCluster cluster) throws IOException {
-    Map<String, Long> counts = new TreeMap<>();
-    for (BrokerProcess node : cluster.nodes()) {
-      try (Stream<String> lines = Files.lines(trace(run, node.id()))) {
-        counts.put(node.id(), lines.filter(CALL.asPredicate()).count());
-      }
+  private static String check(
+      int commits, long seconds, Map<String, Long> raftLog, Map<String, Long> other) {
+    String counts =
+        "commits=%d seconds=%d raft-log-syncs=%s other-syncs=%s"
+            .formatted(commits, seconds, raftLog, other);
+    // A follower that lags syncs several entries at once, so only the sum has a lower limit.
+    if (raftLog.values().stream().mapToLong(Long::longValue).sum() < 2L * commits) {
+      throw new CampaignFailure("A majority cannot have synced each commit: " + counts);
+    }
+    if (Collections.max(raftLog.values()) > commits + SLACK
+        || Collections.max(other.values()) > CHECKPOINT_SYNCS_PER_SECOND * seconds + SLACK) {
+      throw new CampaignFailure("A node synced more than once per commit: " + counts);
     }
     return counts;
+  }
+
+  private static List<String> syncs(Run run, String id) throws IOException {
+    return Files.readAllLines(trace(run, id)).stream().filter(CALL.asPredicate()).toList();
   }
 
   /** With {@code -D}, the JVM stays the direct child, so it can be killed. */
