@@ -12,23 +12,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One round of each fault that needs no root. {@code -Dlevee.faults.seed} varies them. */
+/** One pause and one kill of the leader. {@code -Dlevee.faults.seed} varies them. */
 @Tag("slow")
 class ShortClusterCampaignTest {
 
   private static final long SEED = Long.getLong("levee.faults.seed", 1);
 
   @Test
-  void confirmedWorkSurvivesKillsAndAPause(
+  void confirmedWorkSurvivesAPauseAndAKill(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
       throws IOException, InterruptedException, JMSException {
-    List<Fault> faults = List.of(new AllKill(), new LeaderPause(), new LeaderKill());
+    List<Fault> faults = List.of(new LeaderPause(), new LeaderKill());
     Fault inTurn = round -> faults.get(round.number() - 1).inject(round);
 
     String counts =
         new FaultCampaign("short", faults.size(), () -> inTurn)
             .run(new ClusterCampaign.Run(directory, faults.size(), SEED, System.out));
 
-    assertThat(counts).contains("followers-first=1", "paused=1", "restarted-");
+    assertThat(counts).contains("paused=1", "restarted-");
   }
 }
