@@ -30,7 +30,8 @@ final class Campaigns {
     List<ClusterCampaign> all = new ArrayList<>(FaultCampaign.all());
     all.add(new FsyncCount());
     all.add(new XaCampaign());
-    all.add(new SnapshotCampaign(1_000_000));
+    all.add(SnapshotCampaign.full());
+    all.add(SnapshotCampaign.small());
     all.add(NetworkCampaign.withDefaults());
     all.add(NetworkCampaign.withAudit());
     return all;

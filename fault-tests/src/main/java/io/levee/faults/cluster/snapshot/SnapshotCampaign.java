@@ -21,24 +21,39 @@ import java.util.concurrent.TimeUnit;
 public final class SnapshotCampaign implements ClusterCampaign {
 
   private static final long MIB = 1 << 20;
-  private static final long RETENTION_BYTES = 8 * MIB;
 
   /** Purging is periodic and removes whole segments, so the log overshoots its retention. */
-  private static final long MAX_LOG_BYTES = 5 * RETENTION_BYTES;
+  private static final int MAX_LOG_IN_RETENTIONS = 5;
 
-  /** Sent while the follower is down; ten times the retention. */
-  private static final long MISSED_MESSAGES = 10 * RETENTION_BYTES / Backlog.BODY_BYTES;
+  private static final int MISSED_IN_RETENTIONS = 10;
 
+  private final String name;
   private final long waiting;
+  private final long retentionBytes;
 
-  /** At least {@code waiting} messages of 1 KiB are in the queue during every install. */
-  public SnapshotCampaign(long waiting) {
+  /** Sent while the follower is down, and consumed from the new copy. */
+  private final long missed;
+
+  private SnapshotCampaign(String name, long waiting, long retentionBytes) {
+    this.name = name;
     this.waiting = waiting;
+    this.retentionBytes = retentionBytes;
+    this.missed = MISSED_IN_RETENTIONS * retentionBytes / Backlog.BODY_BYTES;
+  }
+
+  /** At least 1 million messages of 1 KiB are waiting during every install. */
+  public static SnapshotCampaign full() {
+    return new SnapshotCampaign("snapshot", 1_000_000, 8 * MIB);
+  }
+
+  /** As {@link #full}, with 100,000 messages. */
+  public static SnapshotCampaign small() {
+    return new SnapshotCampaign("snapshot-small", 100_000, 4 * MIB);
   }
 
   @Override
   public String name() {
-    return "snapshot";
+    return name;
   }
 
   @Override
@@ -52,7 +67,7 @@ public final class SnapshotCampaign implements ClusterCampaign {
     try (BrokerCluster cluster =
         BrokerCluster.in(run.directory())
             .adapter("electionTimeoutMillis", 3_000)
-            .adapter("raftLogRetention", RETENTION_BYTES)
+            .adapter("raftLogRetention", retentionBytes)
             .customizer(DuplicatesToDeadLetters.class)
             .build()) {
       seed(cluster.nodes().get(0), backlog, run.directory().resolve("seed"));
@@ -71,7 +86,7 @@ public final class SnapshotCampaign implements ClusterCampaign {
           Interruption interruption = Interruption.values()[round % fullRounds()];
           String install = install(cluster, follower, interruption, random);
           cluster.admin().transfer(follower.id(), BrokerCluster.TIMEOUT);
-          backlog.consume(cluster.awaitActiveAmong(List.of(follower)), MISSED_MESSAGES);
+          backlog.consume(cluster.awaitActiveAmong(List.of(follower)), missed);
           run.out().printf("  %d node %s, %s: %s%n", round, follower, interruption, install);
         }
         loadCounts = load.finish();
@@ -94,7 +109,7 @@ public final class SnapshotCampaign implements ClusterCampaign {
     }
   }
 
-  private static void leaveBehind(
+  private void leaveBehind(
       BrokerCluster cluster,
       BrokerProcess follower,
       Backlog backlog,
@@ -104,12 +119,12 @@ public final class SnapshotCampaign implements ClusterCampaign {
     List<BrokerProcess> running = cluster.others(follower);
     backlog.append(
         cluster.awaitActive(),
-        MISSED_MESSAGES,
+        missed,
         () -> running.forEach(node -> logBytes.accept(NodeFiles.raftLogBytes(node))));
-    if (logBytes.getMax() > MAX_LOG_BYTES) {
+    if (logBytes.getMax() > MAX_LOG_IN_RETENTIONS * retentionBytes) {
       throw new CampaignFailure(
           "A Raft log grew to %d bytes while node %s was down. The retention is %d bytes."
-              .formatted(logBytes.getMax(), follower, RETENTION_BYTES));
+              .formatted(logBytes.getMax(), follower, retentionBytes));
     }
   }
 

@@ -6,11 +6,13 @@ import static io.levee.faults.cluster.xa.Moment.Timing.UNANSWERED;
 import io.levee.faults.cluster.xa.Moment.Call;
 import io.levee.faults.cluster.xa.Moment.Timing;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
- * Where a round kills the leader.
+ * The step at which a client loses its leader.
  *
  * @param ending how the application ends its transaction
  * @param moment when the leader dies
@@ -37,8 +39,20 @@ record KillPoint(Ending ending, Moment moment, Reconnect recoveryClient) {
     }
   }
 
-  /** All points, in protocol order. */
-  static List<KillPoint> all() {
+  /**
+   * All points, grouped by the kill that covers them. Clients can wait at different steps for one
+   * kill, but recovery has a single thread.
+   */
+  static List<List<KillPoint>> byKill() {
+    Map<Object, List<KillPoint>> kills = new LinkedHashMap<>();
+    for (KillPoint point : all()) {
+      Object kill = point.ending().inRecovery() ? point : point.ending();
+      kills.computeIfAbsent(kill, first -> new ArrayList<>()).add(point);
+    }
+    return List.copyOf(kills.values());
+  }
+
+  private static List<KillPoint> all() {
     List<KillPoint> points = new ArrayList<>();
     Timing[] each = Timing.values();
     add(points, Ending.COMMIT, Call.FIRST_OPERATION, AFTER);

@@ -13,7 +13,9 @@ import jakarta.jms.Session;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.apache.activemq.ActiveMQConnectionFactory;
 
 /** Fills and empties queues outside XA, while no fault is injected. */
@@ -32,19 +34,32 @@ final class Queues implements AutoCloseable {
     producer = session.createProducer(null);
   }
 
-  void offer(String queue, List<Long> orders) throws JMSException {
-    for (long order : orders) {
-      BytesMessage message = session.createBytesMessage();
-      message.writeLong(order);
-      producer.send(session.createQueue(queue), message);
+  void offer(List<Role> roles) throws JMSException {
+    for (Role role : roles) {
+      for (long order : role.offeredOrders()) {
+        BytesMessage message = session.createBytesMessage();
+        message.writeLong(order);
+        producer.send(session.createQueue(role.orderQueue()), message);
+      }
     }
     session.commit();
   }
 
-  /** Consumes all messages. An end marker shows that there are no more. */
-  List<Body> drain(String queue) throws JMSException, IOException {
-    producer.send(session.createQueue(queue), session.createTextMessage("end"));
+  /** Consumes all messages of {@code queues}. An end marker shows that there are no more. */
+  Map<String, List<Body>> drain(List<String> queues) throws JMSException, IOException {
+    for (String queue : queues) {
+      producer.send(session.createQueue(queue), session.createTextMessage("end"));
+    }
     session.commit();
+    Map<String, List<Body>> bodies = new HashMap<>();
+    for (String queue : queues) {
+      bodies.put(queue, readToMarker(queue));
+    }
+    session.commit();
+    return bodies;
+  }
+
+  private List<Body> readToMarker(String queue) throws JMSException, IOException {
     List<Body> bodies = new ArrayList<>();
     try (MessageConsumer consumer = session.createConsumer(session.createQueue(queue))) {
       while (next(consumer, queue) instanceof BytesMessage message) {
@@ -52,7 +67,6 @@ final class Queues implements AutoCloseable {
         message.readBytes(bytes);
         bodies.add(Body.read(new ByteArrayInputStream(bytes), bytes.length));
       }
-      session.commit();
     }
     return bodies;
   }

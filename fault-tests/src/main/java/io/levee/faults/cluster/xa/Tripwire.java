@@ -1,5 +1,6 @@
 package io.levee.faults.cluster.xa;
 
+import io.levee.faults.cluster.BrokerCluster;
 import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
@@ -8,18 +9,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Stops one client at a moment until the leader is dead. The clients of a round share a barrier
- * whose action kills the leader, so one kill catches all of them at the same step.
+ * whose action kills the leader, so one kill catches each of them at its step.
  */
 final class Tripwire {
 
-  private static final long WAIT_SECONDS = 180;
-
+  private final BrokerCluster cluster;
   private final Moment moment;
   private final CyclicBarrier kill;
   private final AtomicBoolean armed = new AtomicBoolean();
   private volatile boolean tripped;
 
-  Tripwire(Moment moment, CyclicBarrier kill) {
+  Tripwire(BrokerCluster cluster, Moment moment, CyclicBarrier kill) {
+    this.cluster = cluster;
     this.moment = moment;
     this.kill = kill;
   }
@@ -34,7 +35,10 @@ final class Tripwire {
       return false;
     }
     try {
-      kill.await(WAIT_SECONDS, TimeUnit.SECONDS);
+      kill.await(2 * BrokerCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      if (timing == Moment.Timing.AFTER) {
+        cluster.awaitActive();
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("Interrupted at " + moment, e);

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Goes through the kill points in order, starting at the seed modulo their number. Narayana's
- * settings are static, so the campaign can run only once in a JVM.
+ * Goes through the kills in order, starting at the seed modulo their number. Narayana's settings
+ * are static, so the campaign can run only once in a JVM.
  */
 public final class XaCampaign implements ClusterCampaign {
 
-  private static final List<KillPoint> POINTS = KillPoint.all();
+  private static final List<List<KillPoint>> KILLS = KillPoint.byKill();
 
   @Override
   public String name() {
@@ -27,7 +27,7 @@ public final class XaCampaign implements ClusterCampaign {
 
   @Override
   public int fullRounds() {
-    return POINTS.size();
+    return KILLS.size();
   }
 
   @Override
@@ -55,21 +55,20 @@ public final class XaCampaign implements ClusterCampaign {
       Run run, BrokerCluster cluster, Database database, XaRecovery recovery) throws Exception {
     SplittableRandom random = new SplittableRandom(run.seed());
     List<Attempt.Outcome> outcomes = new ArrayList<>();
-    List<KillPoint> failed = new ArrayList<>();
+    List<String> faults = new ArrayList<>();
     for (int number = 0; number < run.rounds(); number++) {
-      int index = Math.floorMod(run.seed() + number, POINTS.size());
-      KillPoint point = POINTS.get(index);
-      XaRound round = new XaRound(cluster, database, recovery, point, number);
-      List<String> faults = round.run(random);
-      outcomes.addAll(round.outcomes());
-      run.out().printf("  %2d %s: %s%n", index, point, round.outcomes());
-      faults.forEach(fault -> run.out().println("     FAILED: " + fault));
-      if (!faults.isEmpty()) {
-        failed.add(point);
+      int index = Math.floorMod(run.seed() + number, KILLS.size());
+      XaRound round = new XaRound(cluster, database, recovery, KILLS.get(index), number);
+      List<String> found = round.run(random);
+      for (KillPoint point : KILLS.get(index)) {
+        outcomes.addAll(round.outcomes(point));
+        run.out().printf("  %2d %s: %s%n", index, point, round.outcomes(point));
       }
+      found.forEach(fault -> run.out().println("     FAILED: " + fault));
+      faults.addAll(found);
     }
-    if (!failed.isEmpty()) {
-      throw new CampaignFailure("The resources disagree or stay in doubt at " + failed);
+    if (!faults.isEmpty()) {
+      throw new CampaignFailure(String.join("\n", faults));
     }
     cluster.verify();
     return "kills=%d transactions=%d committed=%d rolled-back=%d one-phase-unknown=%d"

@@ -35,7 +35,9 @@ final class XaClient {
   private static final int TRANSACTION_TIMEOUT_SECONDS = 600;
 
   /** Inline, in a chunk, and split over several Raft entries. */
-  private static final int[] BOOKING_SIZES = {16, 16, 5_000, 1_200_000};
+  private static final int[] BOOKING_SIZES = {
+    16, 16, 16, 16, 16, 16, 5_000, 5_000, 5_000, 1_200_000
+  };
 
   private final Role role;
   private final BrokerCluster cluster;
@@ -54,7 +56,8 @@ final class XaClient {
     this.random = random;
   }
 
-  List<Attempt> run(Ending ending, Database database) throws Exception {
+  List<Attempt> run(Database database) throws Exception {
+    Ending ending = role.point().ending();
     transactions.setTransactionTimeout(TRANSACTION_TIMEOUT_SECONDS);
     connect();
     try (Database.Desk desk = database.openDesk()) {

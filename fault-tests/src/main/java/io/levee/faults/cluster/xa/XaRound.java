@@ -15,24 +15,34 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** One kill of the leader at one point, with a client in every {@link Role}. */
+/** One kill of the leader with a client in every {@link Role}. */
 final class XaRound {
+
+  private static final String DEAD_LETTERS = "ActiveMQ.DLQ";
 
   private final BrokerCluster cluster;
   private final Database database;
   private final XaRecovery recovery;
+
+  /** Recovery uses the first of the points. */
   private final KillPoint point;
+
   private final List<Role> roles;
   private final Map<Role, List<Attempt>> attempts = new LinkedHashMap<>();
 
   XaRound(
-      BrokerCluster cluster, Database database, XaRecovery recovery, KillPoint point, int number) {
+      BrokerCluster cluster,
+      Database database,
+      XaRecovery recovery,
+      List<KillPoint> points,
+      int number) {
     this.cluster = cluster;
     this.database = database;
     this.recovery = recovery;
-    this.point = point;
-    this.roles = Role.inRound(number);
+    this.point = points.get(0);
+    this.roles = Role.inRound(number, points);
   }
 
   /** Returns what was wrong after recovery. The killed node is running again. */
@@ -40,9 +50,7 @@ final class XaRound {
     cluster.awaitCaughtUp();
     BrokerProcess leader = cluster.awaitActive();
     try (Queues queues = new Queues(cluster)) {
-      for (Role role : roles) {
-        queues.offer(role.orderQueue(), role.offeredOrders());
-      }
+      queues.offer(roles);
     }
     work(new CyclicBarrier(roles.size(), () -> kill(leader)), random);
     List<String> faults = new ArrayList<>(recover(new CyclicBarrier(1, () -> kill(leader))));
@@ -51,25 +59,19 @@ final class XaRound {
     return faults;
   }
 
-  /** Returns the outcome of each client's transaction at the kill point. */
-  List<Attempt.Outcome> outcomes() {
-    return attempts.values().stream().map(all -> all.get(1).outcome()).toList();
+  /** Returns the outcomes of the transactions that lost their leader at {@code at}. */
+  List<Attempt.Outcome> outcomes(KillPoint at) {
+    return roles.stream()
+        .filter(role -> role.point().equals(at))
+        .map(role -> attempts.get(role).get(1).outcome())
+        .toList();
   }
 
-  private void kill(BrokerProcess leader) {
+  private static void kill(BrokerProcess leader) {
     if (!leader.isActive()) {
       throw new CampaignFailure("Node " + leader + " lost the leadership before it was killed");
     }
-    leader.note(point.toString());
     leader.kill();
-    if (point.moment().timing() == Moment.Timing.AFTER) {
-      try {
-        cluster.awaitActive();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException("Interrupted while waiting for a new leader", e);
-      }
-    }
   }
 
   private void work(CyclicBarrier kill, SplittableRandom random) throws Exception {
@@ -77,11 +79,11 @@ final class XaRound {
     try {
       Map<Role, Future<List<Attempt>>> running = new LinkedHashMap<>();
       for (Role role : roles) {
-        Tripwire tripwire = new Tripwire(point.moment(), kill);
+        Tripwire tripwire = new Tripwire(cluster, role.point().moment(), kill);
         XaClient client = new XaClient(role, cluster, tripwire, random.split());
-        running.put(role, threads.submit(() -> client.run(point.ending(), database)));
+        running.put(role, threads.submit(() -> client.run(database)));
       }
-      long limit = 2 * BrokerCluster.TIMEOUT.toSeconds();
+      long limit = 4 * BrokerCluster.TIMEOUT.toSeconds();
       for (Role role : roles) {
         attempts.put(role, running.get(role).get(limit, TimeUnit.SECONDS));
       }
@@ -91,7 +93,7 @@ final class XaRound {
   }
 
   private List<String> recover(CyclicBarrier kill) throws Exception {
-    Tripwire tripwire = new Tripwire(point.moment(), kill);
+    Tripwire tripwire = new Tripwire(cluster, point.moment(), kill);
     attempts.values().stream()
         .flatMap(List::stream)
         .filter(attempt -> !attempt.usesDatabase() && attempt.outcome() == Attempt.Outcome.UNKNOWN)
@@ -118,18 +120,26 @@ final class XaRound {
     List<Body> rows =
         database.rows().stream().map(row -> new Body(row.order(), row.bytes())).toList();
     try (Queues queues = new Queues(cluster)) {
+      Map<String, List<Body>> left =
+          queues.drain(
+              roles.stream()
+                  .flatMap(role -> Stream.of(role.orderQueue(), role.bookingQueue()))
+                  .toList());
       for (Role role : roles) {
         new XaVerdict(
                 role.work(),
                 role.offeredOrders(),
                 attempts.get(role),
                 rows.stream().filter(row -> role.owns(row.order())).toList(),
-                queues.drain(role.orderQueue()).stream().map(Body::order).toList(),
-                queues.drain(role.bookingQueue()))
+                left.get(role.orderQueue()).stream().map(Body::order).toList(),
+                left.get(role.bookingQueue()))
             .faults()
             .forEach(fault -> faults.add(role + ": " + fault));
       }
-      queues.drain("ActiveMQ.DLQ").forEach(body -> faults.add("dead-lettered: " + body));
+      queues
+          .drain(List.of(DEAD_LETTERS))
+          .get(DEAD_LETTERS)
+          .forEach(body -> faults.add("dead-lettered: " + body));
     }
     return faults;
   }
