@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class SnapshotCampaign implements ClusterCampaign {
 
   private static final long MIB = 1 << 20;
+  private static final List<Interruption> INTERRUPTIONS = List.of(Interruption.values());
 
   /** Purging is periodic and removes whole segments, so the log overshoots its retention. */
   private static final int MAX_LOG_IN_RETENTIONS = 5;
@@ -58,7 +59,7 @@ public final class SnapshotCampaign implements ClusterCampaign {
 
   @Override
   public int fullRounds() {
-    return Interruption.values().length;
+    return INTERRUPTIONS.size();
   }
 
   @Override
@@ -83,7 +84,7 @@ public final class SnapshotCampaign implements ClusterCampaign {
           load.awaitProgress();
           BrokerProcess follower = cluster.others(cluster.awaitActive()).get(random.nextInt(2));
           leaveBehind(cluster, follower, backlog, logBytes);
-          Interruption interruption = Interruption.values()[round % fullRounds()];
+          Interruption interruption = INTERRUPTIONS.get(round % INTERRUPTIONS.size());
           String install = install(cluster, follower, interruption, random);
           cluster.admin().transfer(follower.id(), BrokerCluster.TIMEOUT);
           backlog.consume(cluster.awaitActiveAmong(List.of(follower)), missed);
