@@ -2,7 +2,7 @@ package io.levee.activemq.chain;
 
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.failover.AcknowledgedRanges;
-import io.levee.activemq.failover.ReplayedCommits;
+import io.levee.activemq.failover.ReplayedOutcomes;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
@@ -75,7 +75,7 @@ public final class AdapterFilters {
     chain = new WholeTransactions(chain);
     chain = new ReplayedTransactions(chain, replicated);
     chain = new XaOutcomes(chain, handle);
-    return new ReplayedCommits(chain, replicated);
+    return new ReplayedOutcomes(chain, replicated);
   }
 
   /** These filters only react to failures, and must see those of plug-ins too. */

@@ -1,8 +1,10 @@
 package io.levee.activemq.failover;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.ConsumerInfo;
@@ -24,6 +26,8 @@ final class ClientHistory {
 
   private final Map<ConsumerId, Subscription> consumers = new HashMap<>();
   private final Map<TransactionId, TransactionWork> awaitingReplay = new HashMap<>();
+  private final Map<TransactionId, TransactionWork> suspectBranches = new HashMap<>();
+  private final Set<ConsumerId> resetConsumers = new HashSet<>();
   private final boolean lossKnown;
   private final boolean hadMessages;
   private boolean replaying;
@@ -74,7 +78,29 @@ final class ClientHistory {
         (replaying || earlier != null)
             && !consumers.isEmpty()
             && (unseenMessages || mayHaveLostInTransit(id));
-    return new TransactionWork(this, mayHaveAcknowledged, Optional.ofNullable(earlier));
+    TransactionWork work =
+        new TransactionWork(this, mayHaveAcknowledged, Optional.ofNullable(earlier));
+    if (mayHaveAcknowledged && id.isXATransaction()) {
+      suspectBranches.put(id, work);
+    }
+    return work;
+  }
+
+  /** The client has asked to prepare, commit or roll back a transaction. */
+  synchronized void completing(TransactionId id) {
+    suspectBranches.remove(id);
+  }
+
+  /**
+   * Whether {@code work} must roll back because it may acknowledge the messages of another branch.
+   *
+   * <p>The client fails the prepare of a branch that a failover interrupted without telling the
+   * broker, or its own consumers. These then include that branch's messages in their next range. A
+   * rollback by the broker resets a consumer, so one is enough for each.
+   */
+  synchronized boolean mustResetConsumers(TransactionWork work) {
+    return suspectBranches.values().stream().anyMatch(TransactionWork::mayHaveLostAcknowledgements)
+        && resetConsumers.addAll(work.acknowledgingConsumers());
   }
 
   /**

@@ -191,7 +191,7 @@ public final class ReplayedTransactions extends BrokerFilter {
 
   @Override
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    open.remove(id);
+    close(context, id);
     super.rollbackTransaction(context, id);
   }
 
@@ -207,12 +207,12 @@ public final class ReplayedTransactions extends BrokerFilter {
   }
 
   private void requireNothingLost(ConnectionContext context, TransactionId id) throws Exception {
-    TransactionWork work = open.remove(id);
+    TransactionWork work = close(context, id);
     if (work == null) {
       return;
     }
     if (work.isIncomplete()
-        || isSuspectBranch(id, work)
+        || isSuspectBranch(context, id, work)
         || (context.isReconnect() && work.isSuspectIfEmpty() && isEmpty(context, id))) {
       super.rollbackTransaction(context, id);
       throw rolledBack(id);
@@ -223,8 +223,23 @@ public final class ReplayedTransactions extends BrokerFilter {
    * A new leader has never seen the acknowledgements that were sent to the old one. Failovers are
    * routine in a cluster, so it rolls back even a branch with sends, which may have had none.
    */
-  private boolean isSuspectBranch(TransactionId id, TransactionWork work) {
-    return id.isXATransaction() && work.mayHaveLostAcknowledgements() && replicated.getAsBoolean();
+  private boolean isSuspectBranch(
+      ConnectionContext context, TransactionId id, TransactionWork work) {
+    if (!id.isXATransaction() || !replicated.getAsBoolean()) {
+      return false;
+    }
+    ClientHistory client = clientOf(context);
+    return work.mayHaveLostAcknowledgements()
+        || (client != null && client.mustResetConsumers(work));
+  }
+
+  /** Stops tracking a transaction. Returns null if it was not tracked. */
+  private TransactionWork close(ConnectionContext context, TransactionId id) {
+    ClientHistory client = clientOf(context);
+    if (client != null) {
+      client.completing(id);
+    }
+    return open.remove(id);
   }
 
   private Optional<TransactionWork> workOf(TransactionId id) {

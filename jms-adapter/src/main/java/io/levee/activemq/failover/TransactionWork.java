@@ -50,6 +50,10 @@ final class TransactionWork {
     acknowledged.add(consumer);
   }
 
+  synchronized Set<ConsumerId> acknowledgingConsumers() {
+    return Set.copyOf(acknowledged);
+  }
+
   /** Whether the broker saw work on a lost connection that has not arrived again. */
   synchronized boolean isIncomplete() {
     return (sentBefore && !sent) || !acknowledged.containsAll(acknowledgedBefore);

@@ -284,6 +284,44 @@ final class ReplayedTransactionsTest extends FailoverCase {
         .isEqualTo(XAException.XAER_NOTA);
   }
 
+  @Test
+  void aNewLeaderConfirmsTheReplayOfACompletedRollback() throws Exception {
+    startReplicated();
+    connectXaClient();
+    MessageConsumer consumer = session.createConsumer(A);
+    receiveInBranch(consumer, A);
+    end();
+    resource.prepare(xid);
+    try (XAConnection other = (XAConnection) connect(new ActiveMQXAConnectionFactory(url()))) {
+      other.createXASession().getXAResource().rollback(xid);
+    }
+    startReplicated();
+    roundTrip(client);
+    resource.rollback(xid);
+    assertThat(stored(A)).isEqualTo(1);
+  }
+
+  @Test
+  void aBranchDoesNotAcknowledgeTheMessagesOfAnAbandonedOne() throws Exception {
+    startReplicated();
+    connectXaClient();
+    MessageConsumer consumer = session.createConsumer(A);
+    receiveInBranch(consumer, A);
+    end();
+    startReplicated();
+    put(A, "second");
+    begin(); // as after a prepare that failed in the client
+    assertThat(receive(consumer, 1)).containsExactly("second");
+    end();
+    assertRolledBack();
+
+    begin();
+    assertThat(receive(consumer, 2)).containsExactlyInAnyOrder("first", "second");
+    end();
+    commit();
+    assertThat(stored(A)).isZero();
+  }
+
   private void commitOnAnotherConnection(Xid branch) throws Exception {
     try (XAConnection other = (XAConnection) connect(new ActiveMQXAConnectionFactory(url()))) {
       other.createXASession().getXAResource().commit(branch, false);

@@ -13,17 +13,20 @@ import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.util.LRUCache;
 
 /**
- * Confirms a two-phase commit that the previous leader completed without replying.
+ * Confirms a two-phase commit or a rollback that the previous leader completed without replying.
  *
  * <p>A {@code failover:} client replays the whole branch, including its prepare and its commit. The
  * prepare finds nothing left to do, and the commit would fail with {@code XAER_NOTA}, which a
  * transaction manager records as a heuristic hazard. A manager never commits after such a vote, so
  * this sequence can only be a replay.
  *
+ * <p>After a failed rollback, the client would keep the branch's messages as delivered, and
+ * acknowledge them with its next branch.
+ *
  * <p>Only for a replicated store, whose brokers share all prepared branches. Elsewhere the client
  * may come from an unrelated broker, where the branch is still in doubt.
  */
-public final class ReplayedCommits extends BrokerFilter {
+public final class ReplayedOutcomes extends BrokerFilter {
 
   /** Only those of one failover matter. Most others are never followed by a commit. */
   private static final int REMEMBERED_VOTES = 10_000;
@@ -35,7 +38,7 @@ public final class ReplayedCommits extends BrokerFilter {
 
   private final BooleanSupplier replicated;
 
-  public ReplayedCommits(Broker next, BooleanSupplier replicated) {
+  public ReplayedOutcomes(Broker next, BooleanSupplier replicated) {
     super(next);
     this.replicated = replicated;
   }
@@ -60,11 +63,25 @@ public final class ReplayedCommits extends BrokerFilter {
     try {
       super.commitTransaction(context, id, onePhase);
     } catch (XAException e) {
-      if (onePhase
-          || e.errorCode != XAException.XAER_NOTA
-          || !notPrepared.remove(new Branch(context.getConnectionId(), id))) {
+      if (onePhase || !isReplay(context, id, e)) {
         throw e;
       }
     }
+  }
+
+  @Override
+  public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    try {
+      super.rollbackTransaction(context, id);
+    } catch (XAException e) {
+      if (!isReplay(context, id, e)) {
+        throw e;
+      }
+    }
+  }
+
+  private boolean isReplay(ConnectionContext context, TransactionId id, XAException failure) {
+    return failure.errorCode == XAException.XAER_NOTA
+        && notPrepared.remove(new Branch(context.getConnectionId(), id));
   }
 }
