@@ -28,7 +28,7 @@ final class BridgeLoad implements AutoCloseable {
   private static final String NAME = "name";
 
   /** Keeps the backlog short, so that consumers have often taken a message that is resent. */
-  private static final int MAX_BACKLOG = 500;
+  private static final int MAX_BACKLOG = 50;
 
   private final Deliveries deliveries = new Deliveries();
   private final List<Connection> connections = new ArrayList<>();

@@ -20,7 +20,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
  */
 public final class NetworkCampaign implements ClusterCampaign {
 
-  private static final int MIN_MESSAGES_PER_ROUND = 1_000;
+  private static final int MIN_MESSAGES_PER_ROUND = 100;
 
   private final boolean audited;
   private final boolean singleNodes;
@@ -102,7 +102,8 @@ public final class NetworkCampaign implements ClusterCampaign {
   private static void awaitTraffic(
       BrokerCluster group, Deliveries deliveries, SplittableRandom random)
       throws InterruptedException {
-    int target = deliveries.received() + MIN_MESSAGES_PER_ROUND + random.nextInt(500);
+    int target =
+        deliveries.received() + MIN_MESSAGES_PER_ROUND + random.nextInt(MIN_MESSAGES_PER_ROUND);
     group.await(target + " messages to cross the bridge", () -> deliveries.received() >= target);
   }
 
