@@ -9,6 +9,7 @@ import io.levee.faults.cluster.load.Load;
 import io.levee.store.cluster.Verification;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.SplittableRandom;
@@ -25,6 +26,9 @@ public final class SnapshotCampaign implements ClusterCampaign {
 
   /** Purging is periodic and removes whole segments, so the log overshoots its retention. */
   private static final int MAX_LOG_IN_RETENTIONS = 5;
+
+  /** A node that has sent a snapshot does not purge for this long, so the receiver can catch up. */
+  private static final Duration PURGE_DELAY = Duration.ofSeconds(60);
 
   private static final int MISSED_IN_RETENTIONS = 10;
 
@@ -117,6 +121,7 @@ public final class SnapshotCampaign implements ClusterCampaign {
       LongSummaryStatistics logBytes)
       throws Exception {
     follower.kill();
+    Thread.sleep(PURGE_DELAY.toMillis());
     List<BrokerProcess> running = cluster.others(follower);
     backlog.append(
         cluster.awaitActive(),
