@@ -56,7 +56,7 @@
              A container usually needs 0.0.0.0. -->
         <!-- <property name="replicationBindAddress" value="0.0.0.0"/> -->
 
-        <!-- An election starts after one to two times this long without a leader.
+        <!-- An election starts after one to three times this long without a leader.
              Keep it above the longest GC pause, and the same on all nodes. -->
         <!-- <property name="electionTimeoutMillis" value="1000"/> -->
 

@@ -32,7 +32,7 @@ abstract class ReplicationSettings extends KahaDbAttributes {
   }
 
   /**
-   * A standby starts an election after one to two times this long without word from the leader.
+   * A standby starts an election after one to three times this long without word from the leader.
    * From 100 to 60,000; default: 1,000.
    */
   public void setElectionTimeoutMillis(long millis) {

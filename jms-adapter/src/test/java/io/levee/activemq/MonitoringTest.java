@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import jakarta.jms.Connection;
 import jakarta.jms.Session;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -118,11 +117,7 @@ class MonitoringTest {
 
   /** The names in the first column of the table under "Metrics". */
   private static Set<String> documentedAttributes() throws IOException {
-    Path root = Path.of("").toAbsolutePath();
-    while (!Files.isDirectory(root.resolve("docs"))) {
-      root = root.getParent();
-    }
-    String document = Files.readString(root.resolve("docs/monitor.md"));
+    String document = ManualPages.read("monitor.md");
     String section = document.substring(document.indexOf("\n## Metrics\n"));
     return section
         .lines()

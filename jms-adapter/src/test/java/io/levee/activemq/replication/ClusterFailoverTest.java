@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.activemq.ManualPages;
 import io.levee.activemq.replication.Tripwire.Point;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreBackup;
@@ -31,7 +32,6 @@ import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -408,7 +408,7 @@ final class ClusterFailoverTest {
                     .containsExactlyElementsOf(nodes.stream().map(TestNode::peer).toList());
               });
     }
-    String manual = Files.readString(Path.of("../docs/monitor.md"));
+    String manual = ManualPages.read("monitor.md");
     assertThat(JMX.getMBeanInfo(leader.mbean("Replication")).getAttributes())
         .allSatisfy(each -> assertThat(manual).contains("`" + each.getName() + "`"));
   }
