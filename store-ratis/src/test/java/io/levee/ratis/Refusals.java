@@ -17,7 +17,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /** Checks that bad input is refused and that no file is changed by it. */
 final class Refusals {
 
-  /** Written by whoever takes a directory's lock. They hold no data. */
+  /** Locking a directory writes these files. They hold no data. */
   private static final String LOCK_FILES = "levee\\.(lock|epoch\\..*)";
 
   private Refusals() {}
