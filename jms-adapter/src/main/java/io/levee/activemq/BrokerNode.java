@@ -76,6 +76,10 @@ final class BrokerNode implements LeaderFence.Leader {
     Optional.ofNullable(locker).ifPresent(LeaderLocker::cancelWait);
   }
 
+  void beforeStop() {
+    Optional.ofNullable(locker).ifPresent(LeaderLocker::beforeStop);
+  }
+
   void cancelRestart() {
     Optional.ofNullable(locker).ifPresent(LeaderLocker::cancelRestart);
   }

@@ -228,6 +228,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   /** Closes the store and gives its lock back before it returns. */
   @Override
   protected void doStop(ServiceStopper stopper) throws Exception {
+    node.beforeStop(); // an adapter that fails to start stops before its broker does
     try {
       lifecycle.close();
     } finally {

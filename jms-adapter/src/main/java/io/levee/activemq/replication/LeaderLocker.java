@@ -117,6 +117,13 @@ public final class LeaderLocker extends AbstractLocker {
     node.closeIfParked();
   }
 
+  /** Call before closing the store. See {@link StepDown#beforeStop}. */
+  public void beforeStop() {
+    if (stepDown != null) {
+      stepDown.beforeStop();
+    }
+  }
+
   @Override
   protected void doStop(ServiceStopper stopper) {
     release(broker != null && broker.isRestartRequested());
@@ -128,9 +135,6 @@ public final class LeaderLocker extends AbstractLocker {
       return false;
     }
     released = true;
-    if (stepDown != null) {
-      stepDown.cancel();
-    }
     if (restart && leadership != null) {
       leadership.close();
       node.park();

@@ -78,17 +78,15 @@ final class StepDown {
         failure);
   }
 
-  /** Ignores the end of the leadership that the broker's own stop causes. */
-  void cancel() {
-    stopCalled = true;
-  }
-
-  /** A start that failed for the loss of the leadership is repeated too. */
-  private void beforeStop() {
-    stopCalled = true;
-    if (!broker.isStarted() && !leadership.isValid()) {
+  /**
+   * Requests a restart if the broker is deposed, so that a start that has failed for this reason is
+   * repeated. Only the first call counts, because the stop itself ends the leadership.
+   */
+  synchronized void beforeStop() {
+    if (!stopCalled && isDeposed()) {
       requestRestart();
     }
+    stopCalled = true;
   }
 
   private void begin(String reason) {

@@ -16,14 +16,20 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.store.cluster.ReplicaRole;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import javax.management.InstanceAlreadyExistsException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import javax.management.timer.Timer;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
+import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.SharedFileLocker;
 import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
@@ -182,6 +188,23 @@ final class ReplicatedBrokerTest {
     node.close();
     node.supervisor().awaitTermination();
     assertThat(node.status().role()).isEqualTo(ReplicaRole.STOPPED);
+  }
+
+  /** The adapter then ends the leadership itself, which must not count as losing it. */
+  @Test
+  void aFailedStartOfTheAdapterRequestsNoRestart() throws Exception {
+    BrokerService broker = node.newBroker();
+    ObjectName taken =
+        BrokerMBeanSupport.createPersistenceAdapterName(
+            broker.getBrokerObjectName().toString(), adapter(broker).toString());
+    MBeanServer jmx = ManagementFactory.getPlatformMBeanServer();
+    jmx.registerMBean(new Timer(), taken);
+    try {
+      assertThatThrownBy(broker::start).isInstanceOf(InstanceAlreadyExistsException.class);
+    } finally {
+      jmx.unregisterMBean(taken);
+    }
+    assertThat(broker.isRestartRequested()).isFalse();
   }
 
   /** The loop of {@code bin/activemq}, which reads its configuration again. */
