@@ -22,7 +22,7 @@
   <!-- All nodes of a cluster have the same brokerName. In a network of brokers, each cluster needs its own.
        With start="false", the launcher starts the broker, and restarts it as a standby when it loses the leadership. -->
   <broker xmlns="http://activemq.apache.org/schema/core"
-          id="broker" brokerName="localhost" dataDirectory="${activemq.data}" start="false">
+          id="replicatedBroker" brokerName="localhost" dataDirectory="${activemq.data}" start="false">
 
     <persistenceAdapter>
       <bean xmlns="http://www.springframework.org/schema/beans"
@@ -122,6 +122,12 @@
       <bean xmlns="http://www.springframework.org/schema/beans" class="org.apache.activemq.hooks.SpringContextHook"/>
     </shutdownHooks>
   </broker>
+
+  <!-- The launcher runs the bean named "broker". Without this one, it can exit if the node loses the leadership while
+       its broker is starting. Your own beans must refer to replicatedBroker. -->
+  <bean id="broker" class="io.levee.activemq.LauncherBroker">
+    <constructor-arg ref="replicatedBroker"/>
+  </bean>
 
   <!-- The web console: jetty-spring.xml from ActiveMQ 6.3 on, jetty.xml before. A missing file is skipped. -->
   <import resource="classpath*:jetty-spring.xml"/>

@@ -59,17 +59,21 @@ final class TestNode implements AutoCloseable {
     plugins = List.of(plugin);
   }
 
-  BrokerService newBroker() throws Exception {
+  LeveePersistenceAdapter newAdapter() {
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
     adapter.setDirectory(directory.toFile());
     adapter.setNodeId(id);
     adapter.setPeers(peers);
     adapter.setElectionTimeoutMillis(3_000);
     settings.accept(adapter);
+    return adapter;
+  }
+
+  BrokerService newBroker() throws Exception {
     BrokerService broker = new BrokerService();
     broker.setBrokerName("node-" + id);
     broker.setDataDirectoryFile(data.toFile());
-    broker.setPersistenceAdapter(adapter);
+    broker.setPersistenceAdapter(newAdapter());
     broker.setSchedulerSupport(true);
     broker.setUseShutdownHook(false);
     broker.addConnector(url());

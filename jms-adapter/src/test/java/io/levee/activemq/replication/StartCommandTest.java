@@ -1,0 +1,120 @@
+package io.levee.activemq.replication;
+
+import static io.levee.activemq.replication.TestNode.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.replication.LaunchedNode.Point;
+import io.levee.leveldb.cluster.Cluster;
+import io.levee.store.cluster.ClusterAdmin;
+import io.levee.store.cluster.ClusterOptions;
+import io.levee.store.cluster.ReplicaRole;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.apache.activemq.broker.BrokerService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node under the start command of {@code bin/activemq}, in a cluster of two. */
+@Timeout(300)
+final class StartCommandTest {
+
+  private TestNode node;
+  private TestNode peer;
+  private LaunchedNode launched;
+  private ClusterAdmin admin;
+
+  @BeforeEach
+  void startCluster(@TempDir Path root) throws Exception {
+    node = new TestNode(root, "launched");
+    peer = new TestNode(root, "peer");
+    String peers = node.peer() + "," + peer.peer();
+    node.setPeers(peers);
+    peer.setPeers(peers);
+    peer.start();
+    admin = Cluster.admin(ClusterOptions.of(peers));
+    launched = new LaunchedNode(node, root);
+    launched.pauseAt(Point.ADAPTER_START);
+    launched.start();
+    waitUntil(() -> peer.isActive() || launched.isPaused());
+  }
+
+  @AfterEach
+  void stopCluster() throws Exception {
+    admin.close();
+    try {
+      launched.stop();
+    } finally {
+      peer.close();
+    }
+  }
+
+  @Test
+  void itBecomesAStandbyAtEveryPointOfTheStartButEndsIfItsPortIsInUse() throws Exception {
+    List<String> sent = new ArrayList<>();
+    for (Point point : Point.values()) {
+      leadUntil(point);
+      LeveePersistenceAdapter deposed = launched.adapter();
+      BrokerService broker = deposed.getBrokerService();
+      admin.transfer(peer.id, PATIENCE);
+      peer.awaitBroker();
+      if (point == Point.STARTED) {
+        waitUntil(broker::isStopped); // before the start command has added its shutdown hook
+      }
+      launched.resume();
+
+      waitUntil(() -> !launched.adapter().equals(deposed));
+      waitUntil(() -> launched.adapter().replicaStatus().isPresent());
+      assertThat(deposed.replicaStatus().orElseThrow().role())
+          .as("the node, which keeps running, after %s", point)
+          .isEqualTo(ReplicaRole.FOLLOWER);
+      Clients.send(peer.url(), LaunchedNode.QUEUE, point.name());
+      sent.add(point.name());
+    }
+
+    leadUntil(Point.STARTED);
+    launched.resume();
+    assertThat(Clients.drain(node.url(), LaunchedNode.QUEUE)).isEqualTo(sent);
+
+    launched.pauseAt(Point.CONNECTORS);
+    launched.adapter().getBrokerService().getAdminView().restart();
+    waitUntil(() -> launched.isPaused() || peer.isActive()); // a slow restart hands over
+    leadUntil(Point.CONNECTORS);
+    int port = URI.create(node.url()).getPort();
+    try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      launched.resume();
+      assertThatThrownBy(launched::awaitExit)
+          .hasRootCauseInstanceOf(BindException.class)
+          .hasMessageContaining(":" + taken.getLocalPort());
+    }
+  }
+
+  private void leadUntil(Point point) throws Exception {
+    if (!launched.isPaused()) {
+      launched.pauseAt(point);
+      admin.transfer(node.id, PATIENCE);
+    }
+    waitUntil(() -> launched.isPaused() && !peer.isActive());
+  }
+
+  private void waitUntil(Callable<Boolean> condition) {
+    await()
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofMillis(10))
+        .dontCatchUncaughtExceptions()
+        .failFast(launched::assertRunning)
+        .until(condition);
+  }
+}
