@@ -27,6 +27,8 @@ final class RatisSettings {
     GrpcConfigKeys.Server.setPort(properties, options.self().port());
     setTimeouts(properties, options.electionTimeout());
     setLog(properties, options.logRetentionBytes());
+    // The committer batches already, so a pause between two appends only adds latency.
+    Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
     // Nothing retries a request, so replies need not be kept.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, time(Duration.ofSeconds(5)));
     return properties;
