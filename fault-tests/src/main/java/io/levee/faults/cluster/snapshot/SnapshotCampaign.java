@@ -71,6 +71,7 @@ public final class SnapshotCampaign implements ClusterCampaign {
     Backlog backlog = new Backlog();
     try (BrokerCluster cluster =
         BrokerCluster.in(run.directory())
+            .defaultJvm() // without C2, hashing gigabytes for verify takes minutes
             .adapter("electionTimeoutMillis", 3_000)
             .adapter("raftLogRetention", retentionBytes)
             .customizer(DuplicatesToDeadLetters.class)
