@@ -361,7 +361,12 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
       return false;
     }
     markHandedOut(message.get());
-    return listener.recoverMessage(message.get());
+    return offer(message.get(), listener);
+  }
+
+  /** Offers a message from the store to {@code listener}, and returns whether it took it. */
+  protected boolean offer(Message message, MessageRecoveryListener listener) throws Exception {
+    return listener.recoverMessage(message);
   }
 
   public final Page<StoredMessage> page(PageRequest request) throws IOException {

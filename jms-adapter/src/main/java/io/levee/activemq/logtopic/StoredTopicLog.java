@@ -36,7 +36,6 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
-import org.apache.activemq.store.InlineListenableFuture;
 import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.ProxyTopicMessageStore;
 import org.apache.activemq.store.TopicMessageStore;
@@ -141,17 +140,18 @@ public final class StoredTopicLog implements MessageLog {
           throw e;
         }
         AtomicBoolean joined = new AtomicBoolean();
-        topic.addMessage(
-            context,
-            message,
-            tx -> {
-              tx.join(more -> more.append(name(message.getDestination()), entry));
-              joined.set(true);
-            });
+        ListenableFuture<Object> send =
+            topic.addForDispatch(
+                context,
+                message,
+                tx -> {
+                  tx.join(more -> more.append(name(message.getDestination()), entry));
+                  joined.set(true);
+                });
         if (joined.get()) {
           appended.accept(message);
         }
-        return new InlineListenableFuture();
+        return send;
       }
     };
   }

@@ -7,6 +7,7 @@ import io.levee.activemq.cursor.SubscriptionCursor;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.expiry.ExpiredPending;
+import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.activemq.xa.DurableAck;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;
@@ -20,12 +21,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.SubscriptionInfo;
+import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStoreSubscriptionStatistics;
 import org.apache.activemq.store.TopicMessageStore;
@@ -46,6 +49,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private final Map<Bytes, SubscriptionCursor> cursors = new ConcurrentHashMap<>();
   private volatile Optional<Boolean> subscribed = Optional.empty(); // by anybody; empty: not known
   private final SubscriptionStatistics statistics = new SubscriptionStatistics(this::listIfAny);
+  private final UndispatchedMessages undispatched = new UndispatchedMessages();
 
   public TopicStoreAdapter(ActiveMQTopic topic, DestinationInfo declared, StoreSession session) {
     super(topic, declared, session);
@@ -70,6 +74,33 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     boolean any = !gate().ask(store -> store.subscriptions().list(place())).isEmpty();
     subscribed = Optional.of(any);
     return any;
+  }
+
+  @Override
+  public ListenableFuture<Object> asyncAddTopicMessage(
+      ConnectionContext context, Message message, boolean canOptimize) throws IOException {
+    return addForDispatch(context, message, tx -> {});
+  }
+
+  /**
+   * Like {@link #addMessage(ConnectionContext, Message, Consumer)}, for a message that the topic
+   * dispatches next. Returns a completed future, which the topic must get after the dispatch.
+   */
+  public ListenableFuture<Object> addForDispatch(
+      ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
+      throws IOException {
+    ListenableFuture<Object> send = undispatched.add(context, message);
+    addMessage(context, message, also);
+    return send;
+  }
+
+  @Override
+  protected boolean offer(Message message, MessageRecoveryListener listener) throws Exception {
+    boolean taken = super.offer(message, listener);
+    if (taken) {
+      undispatched.pagedIn(message.getMessageId(), listener);
+    }
+    return taken;
   }
 
   /** Nobody waits: the broker dispatches a message to the subscriptions by itself. */
