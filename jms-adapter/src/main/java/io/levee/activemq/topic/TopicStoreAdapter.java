@@ -50,6 +50,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private volatile Optional<Boolean> subscribed = Optional.empty(); // by anybody; empty: not known
   private final SubscriptionStatistics statistics = new SubscriptionStatistics(this::listIfAny);
   private final UndispatchedMessages undispatched = new UndispatchedMessages();
+  private final CursorAudits audits = new CursorAudits();
 
   public TopicStoreAdapter(ActiveMQTopic topic, DestinationInfo declared, StoreSession session) {
     super(topic, declared, session);
@@ -89,6 +90,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   public ListenableFuture<Object> addForDispatch(
       ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
       throws IOException {
+    audits.beforeSend(context, message);
     ListenableFuture<Object> send = undispatched.add(context, message);
     addMessage(context, message, also);
     return send;
@@ -165,7 +167,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     // A settlement on a topic that is gone would refuse the whole transaction.
     if (position.isEmpty()
         || !isSubscribed(name)
-        || isDuplicateOfPaged(ack, name, position.get().sequence())) {
+        || dropsOnlyACopy(ack, name, id, position.get().sequence())) {
       return;
     }
     if (ack != null && isOneWay(ack)) {
@@ -187,17 +189,17 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   }
 
   /**
-   * Whether the broker gives up a message as a duplicate of one that it had from a page just before
-   * it was told of it: the subscription still waits for that one. One that was sent twice and
-   * stored twice lies ahead of the pages.
+   * Whether the broker discards a duplicate whose original is the stored message, for which the
+   * subscription still waits. Either a page had the message before its dispatch, or the store has
+   * refused a resend. A message that was sent twice and stored twice is ahead of the pages.
    */
-  private boolean isDuplicateOfPaged(MessageAck ack, Bytes name, long sequence) {
+  private boolean dropsOnlyACopy(MessageAck ack, Bytes name, MessageId id, long sequence) {
     SubscriptionCursor cursor = cursors.get(name);
     return ack != null
         && ack.isPoisonAck()
         && ack.getConsumerId() == null
-        && cursor != null
-        && cursor.hasPassed(sequence);
+        && (Long.valueOf(SEQUENCE_OF_DUPLICATE).equals(id.getFutureOrSequenceLong())
+            || (cursor != null && cursor.hasPassed(sequence)));
   }
 
   @Override
@@ -231,7 +233,8 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
     SubscriptionCursor cursor =
         cursors.computeIfAbsent(name, fresh -> new SubscriptionCursor(isPrioritizedMessages()));
-    cursor.pageIn(after -> pending(name, after), maxReturned, listener, this::handOut);
+    // After a reset on an empty store, the broker's page size stays 0. KahaDB returns one message.
+    cursor.pageIn(after -> pending(name, after), Math.max(1, maxReturned), listener, this::handOut);
   }
 
   /** What a subscription waits for behind the message of the sequence {@code after}. */
