@@ -33,6 +33,7 @@ final class InstalledCluster implements AutoCloseable {
   private final Path directory;
   private final List<String> ids;
   private final Map<String, InstalledBroker> brokers = new TreeMap<>();
+  private final Map<String, Path> dataOf = new TreeMap<>();
   private final List<String> sent = new ArrayList<>();
   private final Instant began = Instant.now();
   private final Archive zip;
@@ -71,6 +72,7 @@ final class InstalledCluster implements AutoCloseable {
           zip.text("conf/log4j2-replication.properties"),
           APPEND);
       brokers.put(id, InstalledBroker.launch(installation, "activemq.xml"));
+      dataOf.put(id, installation.data());
       terminal = new Terminal(directory, installation.home().resolve("bin/levee"));
     }
   }
@@ -125,6 +127,12 @@ final class InstalledCluster implements AutoCloseable {
     assertThat(result.err()).isEmpty();
     assertThat(result.status()).as(result.out()).isZero();
     return result.out();
+  }
+
+  /** Kills a node and detaches its directory with {@code bin/levee}. Returns the output. */
+  String killAndDetach(String id) throws Exception {
+    brokers.get(id).kill();
+    return terminal.output("levee cluster detach '" + dataOf.get(id).resolve("levee") + "'");
   }
 
   void transfer(String id) throws Exception {

@@ -24,6 +24,7 @@ final class InstalledNodeTest {
 
       assertThat(cluster.levee("status --json")).contains("\"leader\" : \"a\"");
       cluster.assertQuietLogs();
+      assertThat(cluster.killAndDetach("a")).contains("is now the directory of a single store");
     }
   }
 }

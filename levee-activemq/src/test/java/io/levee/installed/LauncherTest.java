@@ -1,11 +1,13 @@
 package io.levee.installed;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +52,18 @@ final class LauncherTest {
         .contains("\n" + home + "/levee/lib/*:" + home + "/lib/extra/levee-")
         .contains("\n--enable-native-access=ALL-UNNAMED\n-Xmx256m\n")
         .endsWith("\nio.levee.cli.Main\nx  y\n\n*\n");
+  }
+
+  @Test
+  void everyJarThatAZipAddsToTheBrokerIsOnTheClassPath() throws Exception {
+    Zip.BROKER_REPLICATION.unpackInto(home, REPLACE_EXISTING);
+    Zip.BROKER_ROCKSDB.unpackInto(home, REPLACE_EXISTING);
+    java("jdk", "17");
+
+    try (Stream<Path> jars = Files.list(home.resolve("lib/extra"))) {
+      assertThat(terminal.output("export JAVA_HOME=jdk; levee").split("[:\n]"))
+          .containsAll(jars.map(Path::toString).toList());
+    }
   }
 
   @Test
