@@ -1,12 +1,20 @@
 package io.levee.faults.cluster.fault;
 
 import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
 import io.levee.faults.cluster.load.Load;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.SubscriptionInfo;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -77,7 +85,29 @@ public final class FaultCampaign implements ClusterCampaign {
         long keys = cluster.verify().nodes().get(0).digest().orElseThrow().keys();
         String counts = load.finish();
         cluster.verify();
+        requireNothingLeft(cluster);
         return "rounds=%d %s %s equal-keys=%d".formatted(run.rounds(), variants, counts, keys);
+      }
+    }
+  }
+
+  /** The broker silently skips the second copy of a topic's message, so no client would see it. */
+  private static void requireNothingLeft(BrokerCluster cluster) {
+    cluster.kill();
+    Path directory = cluster.nodes().get(0).directory().resolve("store");
+    try (MessageStore store = LevelDbMessageStore.openReadOnly(directory, StoreOptions.DEFAULT)) {
+      for (DestinationInfo info : store.destinations()) {
+        long left =
+            info.destination().kind() == Destination.Kind.TOPIC
+                ? store.subscriptions().list(info.destination()).stream()
+                    .mapToLong(SubscriptionInfo::pendingCount)
+                    .sum()
+                : info.messageCount();
+        if (left > 0) {
+          throw new CampaignFailure(
+              "%s still has %d messages after the consumers got all that was sent"
+                  .formatted(info.destination(), left));
+        }
       }
     }
   }
