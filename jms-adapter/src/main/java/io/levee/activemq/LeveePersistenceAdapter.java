@@ -134,6 +134,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       return;
     }
     ReplicationRules.checkSingle(place().getParent());
+    StoreOpening.requireNotAStore(place());
     StoreOpening.requireWritable(getDirectory().toPath().toAbsolutePath());
     if (isUseLock()) {
       getLocker().configure(this);

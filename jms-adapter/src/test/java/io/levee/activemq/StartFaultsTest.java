@@ -62,6 +62,20 @@ final class StartFaultsTest extends FaultCase {
     assertNothingIsLost();
   }
 
+  @Test
+  void aStoreAsTheAdaptersDirectoryIsRefusedAndLeftAsItIs() throws Exception {
+    sendBefore();
+    Path right = place();
+    Path wrong = store();
+    moveTo(wrong);
+
+    assertThat(refusal()).hasStackTraceContaining(wrong + " is itself a store");
+    assertThat(wrong.resolve("store")).doesNotExist();
+
+    moveTo(right);
+    assertNothingIsLost();
+  }
+
   private byte[] replace(byte[] key, byte[] value) {
     EngineOptions options = EngineOptions.defaults().withDiskReserve(0, 0);
     try (Engine engine = LevelDbEngine.openExisting(store(), options).engine()) {

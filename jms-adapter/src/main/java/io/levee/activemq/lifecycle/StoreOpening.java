@@ -34,6 +34,19 @@ public final class StoreOpening {
   }
 
   /**
+   * Refuses a directory that is itself a store, where the broker would start with a new, empty one.
+   * A broker that has its store there already keeps it.
+   */
+  public static void requireNotAStore(Path place) throws IOException {
+    if (Files.exists(place.resolveSibling("CURRENT")) && !Files.exists(place)) {
+      throw new IOException(
+          ("%s is itself a store, but a broker keeps its store in the subdirectory 'store'. Set"
+                  + " directory to the parent of 'store'.")
+              .formatted(place.getParent()));
+    }
+  }
+
+  /**
    * Refuses a directory that cannot be written. ActiveMQ's locker takes that for a lock that
    * another broker has, and waits for ever.
    */

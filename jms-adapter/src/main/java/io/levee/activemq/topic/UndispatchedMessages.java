@@ -24,7 +24,8 @@ import org.apache.activemq.transaction.Transaction;
  */
 final class UndispatchedMessages {
 
-  // Weak keys: the broker does not report a send that is rolled back, expires or fails.
+  // Weak keys: the broker does not report a send that is rolled back, expires or fails. A cursor
+  // that has paged in such a message keeps its cache off, which is slower but safe.
   private final Map<MessageId, List<AbstractStoreCursor>> pagedInBy = new WeakHashMap<>();
   private final Map<AbstractStoreCursor, Integer> awaitedCount = new WeakHashMap<>();
 
