@@ -8,6 +8,7 @@ import io.levee.cli.console.Printable;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -51,14 +52,22 @@ final class DetachCommand implements Callable<Integer> {
       applied = Cluster.detach(directory, StoreOptions.DEFAULT);
     }
     String text =
-        "Applied %s of the Raft log. %s is now the directory of a single store."
-            .formatted(Plural.of(applied, "entry", "entries"), directory);
+        hasStore()
+            ? "Applied %s of the Raft log. %s is now the directory of a single store."
+                .formatted(Plural.of(applied, "entry", "entries"), directory)
+            : "%s is no longer a node's directory. It has no store, because the node never joined."
+                .formatted(directory);
     output.print(
         new Report(directory.toString(), applied),
         out -> {
           out.println(Printable.of(text));
-          out.println("Remove nodeId and peers from the configuration before you start it.");
+          out.println("Before you start it, remove all replication properties, TLS included.");
         });
     return Exit.DONE;
+  }
+
+  /** The argument can be the node's directory or its store. */
+  private boolean hasStore() {
+    return Files.exists(directory.resolve("store")) || Files.exists(directory.resolve("CURRENT"));
   }
 }

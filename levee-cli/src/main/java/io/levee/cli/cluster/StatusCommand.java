@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  levee cluster status --peers a=mq1:61700,b=mq2:61700",
-      "  levee cluster status --timeout 300 && echo safe to restart a node",
+      "  levee cluster status --timeout 300 && echo all members are up to date",
       "",
       "Exit status:",
       "  0  the cluster is healthy",

@@ -63,8 +63,8 @@ final class HealthCheck {
     List<Peer> listed = node.options().cluster().peers();
     if (current.contains(node.self()) && !Set.copyOf(current).equals(Set.copyOf(listed))) {
       log.warn(
-          "Node {} uses the cluster's members {}, which differ from its peer list {}. Update the"
-              + " peer list.",
+          "Node {} uses the cluster's members {}, which differ from its peer list {}. If the change is"
+              + " permanent, update the peer list.",
           node.self().id(),
           current,
           listed);
