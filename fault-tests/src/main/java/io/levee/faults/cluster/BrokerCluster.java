@@ -29,6 +29,9 @@ public final class BrokerCluster implements AutoCloseable {
   /** The limit of each wait. It allows for an overloaded machine. */
   public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+  /** The default of {@code levee cluster verify}: each node hashes its whole store. */
+  private static final Duration VERIFY_TIMEOUT = Duration.ofMinutes(10);
+
   private static final long POLL_MILLIS = 20;
   private static final long STATUS_POLL_MILLIS = 200;
 
@@ -152,7 +155,7 @@ public final class BrokerCluster implements AutoCloseable {
    */
   public Verification verify() throws InterruptedException {
     awaitCaughtUp();
-    Verification verification = admin().verify(TIMEOUT);
+    Verification verification = admin().verify(VERIFY_TIMEOUT);
     if (!verification.equal() || verification.nodes().size() != nodes.size()) {
       throw new CampaignFailure("The replicas are not equal: " + verification);
     }

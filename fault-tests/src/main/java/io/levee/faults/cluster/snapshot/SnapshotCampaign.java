@@ -149,9 +149,14 @@ public final class SnapshotCampaign implements ClusterCampaign {
     interruption.inject(cluster, follower);
     long start = System.nanoTime();
     cluster.awaitCaughtUp();
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+    long caughtUp = System.nanoTime();
     Verification.Digest digest = cluster.verify().nodes().get(0).digest().orElseThrow();
-    return "interrupted at %d MiB, caught up in %d s, equal in %d keys and %d MiB"
-        .formatted(bytes / MIB, seconds, digest.keys(), digest.bytes() / MIB);
+    return "interrupted at %d MiB, caught up in %d s, equal in %d keys and %d MiB after %d s"
+        .formatted(
+            bytes / MIB,
+            TimeUnit.NANOSECONDS.toSeconds(caughtUp - start),
+            digest.keys(),
+            digest.bytes() / MIB,
+            TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - caughtUp));
   }
 }
