@@ -41,7 +41,8 @@ public final class StoreOpening {
     if (Files.exists(place.resolveSibling("CURRENT")) && !Files.exists(place)) {
       throw new IOException(
           ("%s is itself a store, but a broker keeps its store in the subdirectory 'store'. Set"
-                  + " directory to the parent of 'store'.")
+                  + " directory to the parent of 'store', or move this store to NEW/store and set"
+                  + " directory to NEW.")
               .formatted(place.getParent()));
     }
   }
