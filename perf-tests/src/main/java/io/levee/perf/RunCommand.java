@@ -1,6 +1,7 @@
 package io.levee.perf;
 
 import io.levee.perf.contest.Contest;
+import io.levee.perf.contest.Lengths;
 import io.levee.perf.contest.Suites;
 import io.levee.perf.contest.Workload;
 import io.levee.perf.report.Tables;
@@ -28,6 +29,7 @@ import picocli.CommandLine.Parameters;
     name = "run",
     description = {
       "Runs workloads on their peers in interleaved rounds, and compares the peers.",
+      "Exits with status 1 if a required figure is missed; a missed goal is only reported.",
       "Writes one result file per workload, which 'report' and 'compare' read."
     },
     mixinStandardHelpOptions = true,
@@ -113,9 +115,7 @@ final class RunCommand implements Callable<Integer> {
 
   private Workload withLengths(Workload workload) {
     return workload.withLengths(
-        rounds.orElse(workload.rounds()),
-        seconds.orElse(workload.seconds()),
-        warmUp.orElse(workload.warmUpSeconds()));
+        new Lengths(rounds.orElse(null), seconds.orElse(null), warmUp.orElse(null)));
   }
 
   private void announce(Map<String, Workload> workloads) {

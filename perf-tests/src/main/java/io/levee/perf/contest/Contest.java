@@ -9,6 +9,7 @@ import io.levee.perf.result.Run;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 import io.levee.perf.work.StoredFiles;
+import io.levee.perf.work.Works;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -71,12 +72,14 @@ public final class Contest {
     Instant startedAt = Instant.now();
     List<Result> results = new ArrayList<>();
 
-    for (Trial trial : workload.trials()) {
-      for (String each : trial.contestants()) {
-        Participation.obstacle(each).ifPresent(why -> observer.leftOut(trial.name(), each, why));
-      }
-      for (List<Setting> settings : trial.groups()) {
-        results.addAll(sideBySide(trial, settings));
+    try (WorkerPool pool = new WorkerPool()) {
+      for (Trial trial : workload.trials()) {
+        for (String each : trial.contestants()) {
+          Participation.obstacle(each).ifPresent(why -> observer.leftOut(trial.name(), each, why));
+        }
+        for (List<Setting> settings : trial.groups()) {
+          results.addAll(sideBySide(trial, settings, results, pool));
+        }
       }
     }
     return new Run(
@@ -96,21 +99,25 @@ public final class Contest {
     all.put("seed of the bodies", Long.toString(Payload.SEED));
     all.put("seconds of a turn", Double.toString(workload.seconds()));
     all.put("seconds to warm up", Double.toString(workload.warmUpSeconds()));
+    if (workload.reusedWarmUpSeconds() != null) {
+      all.put("seconds to warm up a reused JVM", workload.reusedWarmUpSeconds().toString());
+    }
     return all;
   }
 
-  private List<Result> sideBySide(Trial trial, List<Setting> settings)
+  private List<Result> sideBySide(
+      Trial trial, List<Setting> settings, List<Result> earlier, WorkerPool pool)
       throws IOException, InterruptedException {
     List<Place> contestants = new ArrayList<>();
     try {
       for (Setting setting : settings) {
         for (String contestant : trial.present()) {
-          Place place = new Place(trial, setting, contestant, ++places);
+          Place place = new Place(trial, setting, contestant, ++places, pool);
           contestants.add(place);
-          place.begin();
+          place.begin(withPeak(trial, setting, earlier));
         }
       }
-      for (int round = workload.warmsUp() ? 0 : 1; round <= workload.rounds(); round++) {
+      for (int round = 0; round <= workload.lengths(trial, false).rounds(); round++) {
         // Another one begins each time, so that nobody always follows the same.
         List<Place> order = new ArrayList<>(contestants);
         Collections.rotate(order, -round);
@@ -124,6 +131,12 @@ public final class Contest {
       }
     }
     return settings.stream().map(setting -> result(trial, setting, contestants)).toList();
+  }
+
+  private static Setting withPeak(Trial trial, Setting setting, List<Result> earlier) {
+    return trial.peak() == null
+        ? setting
+        : setting.with(Map.of(Works.PEAK, trial.peak().perSecond(earlier, setting)));
   }
 
   private Result result(Trial trial, Setting setting, List<Place> contestants) {
@@ -146,9 +159,13 @@ public final class Contest {
     private final Path files;
     private final List<Turn> turns = new ArrayList<>();
     private final Random moments = new Random(Payload.SEED); // the same for all contestants
+    private final WorkerPool pool;
+    private Setting workerSetting;
+    private Lengths lengths;
     private WorkerProcess process;
 
-    Place(Trial trial, Setting setting, String contestant, int number) {
+    Place(Trial trial, Setting setting, String contestant, int number, WorkerPool pool) {
+      this.pool = pool;
       this.trial = trial;
       this.setting = setting;
       this.contestant = contestant;
@@ -156,15 +173,22 @@ public final class Contest {
       this.files = directory.resolve(number + "-" + contestant);
     }
 
-    void begin() throws IOException, InterruptedException {
-      process = start();
+    void begin(Setting withPeak) throws IOException, InterruptedException {
+      workerSetting = withPeak;
+      process = workload.reusesJvms(trial) ? pool.take(contestant).orElse(null) : null;
+      lengths = workload.lengths(trial, process != null);
+      if (process == null) {
+        process = start();
+      } else {
+        process.open(trial.work(), files, workerSetting);
+      }
       process.prepare();
       end();
     }
 
     private WorkerProcess start() throws IOException {
       Path log = directory.resolve(number + "-" + contestant + ".log");
-      return new WorkerProcess(trial.work(), contestant, files, setting, jvmOptions, log);
+      return new WorkerProcess(trial.work(), contestant, files, workerSetting, jvmOptions, log);
     }
 
     /** Between turns. */
@@ -174,21 +198,27 @@ public final class Contest {
         case CLOSED -> process.close();
         case KILLED -> process.kill();
         case KILLED_AT_WORK -> {
-          process.workOn(workload.seconds() * moments.nextDouble(0.1, 1));
+          process.workOn(lengths.seconds() * moments.nextDouble(0.1, 1));
           process.kill();
         }
       }
     }
 
     void turn(boolean warmUp) throws IOException, InterruptedException {
+      if (warmUp && lengths.warmUpSeconds() == 0) {
+        return;
+      }
       TimeUnit.MILLISECONDS.sleep((long) (workload.restSeconds() * 1_000));
       observer.begins(trial.name(), setting, contestant);
       if (trial.between() != Between.NOTHING) {
         process = start();
       }
-      Turn turn = process.turn(warmUp ? workload.warmUpSeconds() : workload.seconds());
       if (!warmUp) {
-        turns.add(turn);
+        turns.add(process.turn(lengths.seconds()));
+      } else if (trial.between() == Between.NOTHING) {
+        process.warmUp(lengths.warmUpSeconds());
+      } else {
+        process.turn(lengths.warmUpSeconds()); // a process can open the store only once
       }
       end();
       observer.ended();
@@ -197,7 +227,9 @@ public final class Contest {
     /** What it stored is deleted, for a run may store more than a disk has room for. */
     @Override
     public void close() throws IOException {
-      if (process != null) {
+      if (process != null && workload.reusesJvms(trial)) {
+        pool.release(process);
+      } else if (process != null) {
         process.close();
       }
       StoredFiles.delete(files);

@@ -4,9 +4,13 @@ import io.levee.perf.result.Result;
 import io.levee.perf.result.Spread;
 import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A figure that is judged or told at the end of a run.
@@ -17,9 +21,14 @@ import java.util.Optional;
  * @param to divided by whose; without one the figure itself is meant
  * @param when in which settings: those that have these values; without any, in all
  * @param against divided by the figure in the setting that has these values instead
- * @param atLeast what it must not be below, if anything
- * @param atMost what it must not be above, if anything
+ * @param atLeast the required lower bound, if any
+ * @param atMost the required upper bound, if any
  * @param why what is known of it where it does not hold, and what would be needed; for reports
+ * @param goalAtLeast a lower bound that is aimed for; missing it does not fail the run
+ * @param goalAtMost an upper bound that is aimed for
+ * @param toBestOf instead of {@code to}: the one of these peers with the best median. That is the
+ *     lowest if there is an upper bound, and otherwise the highest
+ * @param title if set, the label of its row in the report's table of results
  */
 public record Goal(
     String name,
@@ -30,13 +39,50 @@ public record Goal(
     Map<String, Long> against,
     Double atLeast,
     Double atMost,
-    String why) {
+    String why,
+    Double goalAtLeast,
+    Double goalAtMost,
+    List<String> toBestOf,
+    String title) {
 
   public Goal {
     figure = figure == null ? Turn.PER_SECOND : figure;
     when = when == null ? Map.of() : Map.copyOf(when);
     against = against == null ? Map.of() : Map.copyOf(against);
     why = why == null ? "" : why;
+    toBestOf = toBestOf == null ? List.of() : List.copyOf(toBestOf);
+    title = title == null ? "" : title;
+    if (name == null || of == null) {
+      throw new IllegalArgumentException("a goal needs 'name' and 'of'");
+    }
+    if (to != null && !toBestOf.isEmpty()) {
+      throw new IllegalArgumentException(
+          "goal '%s' has both 'to' and 'toBestOf'; remove one".formatted(name));
+    }
+  }
+
+  /** One with required bounds only. */
+  public Goal(
+      String name,
+      String figure,
+      String of,
+      String to,
+      Map<String, Long> when,
+      Map<String, Long> against,
+      Double atLeast,
+      Double atMost,
+      String why) {
+    this(name, figure, of, to, when, against, atLeast, atMost, why, null, null, null, null);
+  }
+
+  /** All peers that it names. */
+  List<String> peers() {
+    return Stream.concat(Stream.of(of, to), toBestOf.stream()).filter(Objects::nonNull).toList();
+  }
+
+  /** Whether it has a required figure or a goal. */
+  boolean hasBound() {
+    return atLeast != null || atMost != null || goalAtLeast != null || goalAtMost != null;
   }
 
   /** What came of it in each setting that it is about, and in which nobody needed is missing. */
@@ -52,7 +98,7 @@ public record Goal(
 
   /** Refuses a figure that its contestant's turns lack: the goal would vanish, and seem to hold. */
   private void requireMeasured(Result result) {
-    boolean asked = !bound().isEmpty() && result.setting().has(when);
+    boolean asked = hasBound() && result.setting().has(when);
     if (asked && result.turns().containsKey(of) && result.figure(of, figure).isEmpty()) {
       throw new IllegalArgumentException(
           "goal '%s' uses the metric '%s', which was not measured; available: %s"
@@ -61,35 +107,64 @@ public record Goal(
   }
 
   private Optional<Verdict> judge(Result result, List<Result> all) {
-    String measure = (to == null ? "" : " to " + to) + (against.isEmpty() ? "" : " to " + against);
-    return found(result, all)
-        .map(
-            value ->
-                new Verdict(
-                    result.setting().fill(name),
-                    "%s: %s of %s%s".formatted(result.title(), figure, of, measure),
-                    value,
-                    measure.isEmpty() ? "" : "x",
-                    bound(),
-                    holds(value.median()),
-                    why));
-  }
-
-  private Optional<Spread> found(Result result, List<Result> all) {
-    if (to == null && against.isEmpty()) {
-      return result.figure(of, figure);
+    if (to == null && toBestOf.isEmpty() && against.isEmpty()) {
+      return result.figure(of, figure).map(value -> verdict(result, "", value));
     }
     return all.stream()
         .filter(other -> other.setting().equals(result.setting().with(against)))
         .findFirst()
-        .flatMap(other -> result.ratio(of, other, to == null ? of : to, figure));
+        .flatMap(other -> ratio(result, other));
   }
 
-  private String bound() {
-    return atLeast != null ? ">= " + atLeast : atMost != null ? "<= " + atMost : "";
+  private Optional<Verdict> ratio(Result result, Result other) {
+    String reference = toBestOf.isEmpty() ? Objects.requireNonNullElse(to, "") : best(other);
+    return result
+        .ratio(of, other, reference.isEmpty() ? of : reference, figure)
+        .map(value -> verdict(result, reference, value));
   }
 
-  private boolean holds(double value) {
-    return (atLeast == null || value >= atLeast) && (atMost == null || value <= atMost);
+  /** One peer for all rounds: the best of each round would favour the peers' noise. */
+  private String best(Result result) {
+    Map<String, Double> medians = medians(result);
+    Comparator<String> ascending = Comparator.comparing(medians::get);
+    return toBestOf.stream()
+        .filter(medians::containsKey)
+        .max(atMost != null || goalAtMost != null ? ascending.reversed() : ascending)
+        .orElse(toBestOf.get(0));
+  }
+
+  private Map<String, Double> medians(Result result) {
+    Map<String, Double> medians = new LinkedHashMap<>();
+    for (String peer : result.turns().keySet()) {
+      result.figure(peer, figure).ifPresent(value -> medians.put(peer, value.median()));
+    }
+    return medians;
+  }
+
+  private Verdict verdict(Result result, String reference, Spread value) {
+    String measure =
+        (reference.isEmpty() ? "" : " to " + reference)
+            + (against.isEmpty() ? "" : " to " + against);
+    return new Verdict(
+        result.setting().fill(name),
+        "%s: %s of %s%s".formatted(result.title(), figure, of, measure),
+        value,
+        measure.isEmpty() ? "" : "x",
+        bound(atLeast, atMost),
+        isWithin(value, atLeast, atMost),
+        why,
+        bound(goalAtLeast, goalAtMost),
+        isWithin(value, goalAtLeast, goalAtMost),
+        result.setting().fill(title),
+        reference,
+        medians(result));
+  }
+
+  private static String bound(Double lower, Double upper) {
+    return lower != null ? ">= " + lower : upper != null ? "<= " + upper : "";
+  }
+
+  private static boolean isWithin(Spread value, Double lower, Double upper) {
+    return (lower == null || value.median() >= lower) && (upper == null || value.median() <= upper);
   }
 }

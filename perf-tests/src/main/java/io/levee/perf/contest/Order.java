@@ -1,6 +1,7 @@
 package io.levee.perf.contest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 
 /** What is said to a worker, and what it answers: one line each. */
@@ -13,7 +14,11 @@ final class Order {
 
   /** What is asked. */
   enum Kind {
+    /** Replaces the closed work with that of the request. */
+    OPEN,
     PREPARE,
+    /** Repeats unmeasured rounds for its seconds. */
+    WARM_UP,
     TURN,
     /** Is answered after its seconds, while the work goes on. */
     WORK_ON,
@@ -21,7 +26,15 @@ final class Order {
   }
 
   /** {@code seconds} is how long the work takes; 0 for what is none. */
-  record Request(Kind kind, double seconds) {}
+  record Request(Kind kind, double seconds, Task task) {
+
+    Request(Kind kind, double seconds) {
+      this(kind, seconds, null);
+    }
+  }
+
+  /** A kind of work in a setting, and the directory of its store. */
+  record Task(String work, String directory, Setting setting) {}
 
   /** Either what came of it, or why nothing did; both are missing when there is nothing to tell. */
   @JsonInclude(JsonInclude.Include.NON_NULL)

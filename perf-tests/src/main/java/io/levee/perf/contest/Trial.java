@@ -19,6 +19,8 @@ import java.util.Map;
  * @param contestants who takes part, in their order
  * @param between what happens to a contestant's process between its turns
  * @param goals what must hold, and what is only told
+ * @param lengths those that differ from the workload's
+ * @param peak the reference rate of a paced trial; without one, each peer uses its own peak
  */
 public record Trial(
     String name,
@@ -26,7 +28,9 @@ public record Trial(
     @JsonProperty("settings") Map<String, List<Long>> choices,
     List<String> contestants,
     Between between,
-    List<Goal> goals) {
+    List<Goal> goals,
+    Lengths lengths,
+    Peak peak) {
 
   /** What happens to a contestant's process between its turns. */
   public enum Between {
@@ -55,15 +59,34 @@ public record Trial(
       throw new IllegalArgumentException(
           "work '%s' does not support 'between'; only %s do".formatted(work, Works.REOPENING));
     }
+    if (peak != null && !work.equals(Works.PACED)) {
+      throw new IllegalArgumentException(
+          "work '%s' does not support 'peak'; only %s does".formatted(work, Works.PACED));
+    }
+    lengths = lengths == null ? Lengths.NONE : lengths;
     goals = goals == null ? List.of() : List.copyOf(goals);
     for (Goal goal : goals) {
-      if (!contestants.contains(goal.of())
-          || (goal.to() != null && !contestants.contains(goal.to()))) {
+      if (!contestants.containsAll(goal.peers())) {
         throw new IllegalArgumentException(
             "goal '%s' names a peer that is not in the trial; its peers are %s"
                 .formatted(goal.name(), contestants));
       }
     }
+  }
+
+  /** A trial with the workload's lengths, and without a reference rate. */
+  public Trial(
+      String name,
+      String work,
+      Map<String, List<Long>> choices,
+      List<String> contestants,
+      Between between,
+      List<Goal> goals) {
+    this(name, work, choices, contestants, between, goals, null, null);
+  }
+
+  Trial withLengths(Lengths others) {
+    return new Trial(name, work, choices, contestants, between, goals, others, peak);
   }
 
   /** The contestants that can take part here. */

@@ -3,6 +3,7 @@ package io.levee.perf.contest;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.perf.contest.Order.Answer;
 import io.levee.perf.contest.Order.Request;
+import io.levee.perf.contest.Order.Task;
 import io.levee.perf.peer.Participation;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
@@ -15,6 +16,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -34,14 +36,19 @@ final class Worker {
   /** What is shorter is only tried out. */
   private static final double LEAST_MEASURED_SECONDS = 0.5;
 
-  private final Work work;
-  private final Path directory;
+  private final String contestant;
   private final boolean elsewhere; // whether the store is in another process
+  private Work work;
+  private Path directory;
 
-  private Worker(Work work, Path directory, boolean elsewhere) {
-    this.work = work;
-    this.directory = directory;
-    this.elsewhere = elsewhere;
+  private Worker(String contestant) {
+    this.contestant = contestant;
+    this.elsewhere = Participation.isElsewhere(contestant);
+  }
+
+  private void open(Task task) {
+    directory = Path.of(task.directory());
+    work = Works.open(task.work(), contestant, directory, task.setting());
   }
 
   /** Arguments: the kind of work, the contestant, its directory, the setting. */
@@ -49,15 +56,11 @@ final class Worker {
     endWithParent();
     PrintStream answers = System.out;
     System.setOut(System.err);
-    Path directory = Path.of(arguments[2]);
     Setting setting = JSON.readValue(arguments[3], Setting.class);
     try (BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-      Worker worker =
-          new Worker(
-              Works.open(arguments[0], arguments[1], directory, setting),
-              directory,
-              Participation.isElsewhere(arguments[1]));
+      Worker worker = new Worker(arguments[1]);
+      worker.open(new Task(arguments[0], arguments[2], setting));
       for (String line = requests.readLine(); line != null; line = requests.readLine()) {
         answers.println(Order.ANSWER + JSON.writeValueAsString(worker.answer(line)));
       }
@@ -81,6 +84,14 @@ final class Worker {
     try {
       return new Answer(
           switch (request.kind()) {
+            case OPEN -> {
+              open(request.task());
+              yield null;
+            }
+            case WARM_UP -> {
+              warmUp(request.seconds());
+              yield null;
+            }
             case PREPARE -> {
               work.prepare();
               yield null;
@@ -91,7 +102,7 @@ final class Worker {
               yield null;
             }
             case CLOSE -> {
-              work.close();
+              closeWork();
               yield null;
             }
           },
@@ -100,6 +111,13 @@ final class Worker {
       StringWriter trace = new StringWriter();
       e.printStackTrace(new PrintWriter(trace, true));
       return new Answer(null, trace.toString());
+    }
+  }
+
+  private void closeWork() throws IOException {
+    if (work != null) { // null after an OPEN that failed
+      work.close();
+      work = null;
     }
   }
 
@@ -119,8 +137,33 @@ final class Worker {
     }
   }
 
+  /** Work with an end of its own is repeated, so that a faster peer does not warm up less. */
+  private void warmUp(double seconds) throws Exception {
+    work.ready();
+    long end = System.nanoTime() + (long) (seconds * 1e9);
+    work.turn(seconds);
+    for (double left = secondsUntil(end);
+        left >= LEAST_MEASURED_SECONDS;
+        left = secondsUntil(end)) {
+      work.ready();
+      work.turn(left);
+    }
+    ManagementFactory.getMemoryMXBean().gc(); // as after a measured round
+    if (settles(seconds)) {
+      Usage.awaitQuiet();
+    }
+  }
+
+  private static double secondsUntil(long nanos) {
+    return (nanos - System.nanoTime()) / 1e9;
+  }
+
+  private boolean settles(double seconds) {
+    return seconds >= LEAST_MEASURED_SECONDS && work.rests();
+  }
+
   private Turn turn(double seconds) throws Exception {
-    boolean settles = seconds >= LEAST_MEASURED_SECONDS && work.rests();
+    boolean settles = settles(seconds);
     if (work.ready() && settles) {
       Usage.awaitQuiet();
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.perf.contest.Order.Answer;
 import io.levee.perf.contest.Order.Kind;
 import io.levee.perf.contest.Order.Request;
+import io.levee.perf.contest.Order.Task;
 import io.levee.perf.peer.Participation;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
@@ -58,6 +59,19 @@ final class WorkerProcess implements AutoCloseable {
     answers = process.inputReader(StandardCharsets.UTF_8);
   }
 
+  String contestant() {
+    return contestant;
+  }
+
+  /** Gives the JVM other work, after {@link #closeWork}. */
+  void open(String work, Path directory, Setting setting) throws IOException {
+    ask(new Request(Kind.OPEN, 0, new Task(work, directory.toString(), setting)));
+  }
+
+  void warmUp(double seconds) throws IOException {
+    ask(new Request(Kind.WARM_UP, seconds));
+  }
+
   void prepare() throws IOException {
     ask(new Request(Kind.PREPARE, 0));
   }
@@ -104,12 +118,29 @@ final class WorkerProcess implements AutoCloseable {
     process.destroyForcibly().waitFor();
   }
 
+  /** Stops its broker or store; the JVM stays. */
+  void closeWork() throws IOException {
+    if (process.isAlive()) {
+      ask(new Request(Kind.CLOSE, 0));
+    }
+  }
+
   /** Lets it close what it has open, and end. */
   @Override
   public void close() throws IOException {
     try {
+      closeWork();
+    } catch (IOException e) {
+      process.destroyForcibly();
+      throw e;
+    }
+    exit();
+  }
+
+  /** Ends a JVM whose work is closed. It exits normally, so that a profiler can write its file. */
+  void exit() throws IOException {
+    try {
       if (process.isAlive()) {
-        ask(new Request(Kind.CLOSE, 0));
         requests.close();
         process.waitFor(ENDS_WITHIN_SECONDS, TimeUnit.SECONDS);
       }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
+import io.levee.perf.result.Setting;
 import io.levee.perf.result.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +12,7 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -26,6 +28,9 @@ import java.util.Objects;
  * @param restSeconds without work before each turn, so that nobody pays for what another left
  * @param besideSeconds what starting and filling take beside all turns, about, on two cores
  * @param trials one after the other
+ * @param reusedWarmUpSeconds if set, each peer keeps its JVM from one setting and trial to the
+ *     next, with a new broker and directory. This is then the warm-up of a JVM that has run before,
+ *     unless the trial has its own; neither is longer than {@code warmUpSeconds}
  */
 public record Workload(
     String title,
@@ -35,7 +40,8 @@ public record Workload(
     double warmUpSeconds,
     double restSeconds,
     double besideSeconds,
-    List<Trial> trials) {
+    List<Trial> trials,
+    Double reusedWarmUpSeconds) {
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
@@ -56,6 +62,31 @@ public record Workload(
                   + " and %d rounds of %s s")
               .formatted(trials.size(), rounds, seconds));
     }
+    if (reusedWarmUpSeconds != null && reusedWarmUpSeconds < 0) {
+      throw new IllegalArgumentException(
+          "'reusedWarmUpSeconds' must not be negative, but is " + reusedWarmUpSeconds);
+    }
+    for (int index = 0; index < trials.size(); index++) {
+      Trial trial = trials.get(index);
+      if (trial.peak() != null) {
+        for (Setting setting : trial.settings()) {
+          trial.peak().requireIn(trials.subList(0, index), setting);
+        }
+      }
+    }
+  }
+
+  /** A workload that starts new JVMs for every setting. */
+  public Workload(
+      String title,
+      String about,
+      int rounds,
+      double seconds,
+      double warmUpSeconds,
+      double restSeconds,
+      double besideSeconds,
+      List<Trial> trials) {
+    this(title, about, rounds, seconds, warmUpSeconds, restSeconds, besideSeconds, trials, null);
   }
 
   /** The names of those that come with the program. */
@@ -95,17 +126,47 @@ public record Workload(
     return found;
   }
 
-  /** The same with other lengths, for a quick look or a thorough one. */
-  public Workload withLengths(int newRounds, double newSeconds, double newWarmUpSeconds) {
+  /** The same with other lengths in every trial, for a quick look or a thorough one. */
+  public Workload withLengths(Lengths overrides) {
+    Lengths all = overrides.or(new Lengths(rounds, seconds, warmUpSeconds));
+    boolean keepsWarmUps = reusedWarmUpSeconds != null; // they are capped by the new one instead
+    Lengths replaced =
+        keepsWarmUps ? new Lengths(overrides.rounds(), overrides.seconds(), null) : overrides;
     return new Workload(
-        title, about, newRounds, newSeconds, newWarmUpSeconds, restSeconds, besideSeconds, trials);
+        title,
+        about,
+        all.rounds(),
+        all.seconds(),
+        all.warmUpSeconds(),
+        restSeconds,
+        besideSeconds,
+        trials.stream().map(trial -> trial.withLengths(trial.lengths().without(replaced))).toList(),
+        reusedWarmUpSeconds);
+  }
+
+  /** Whether a peer's JVM is kept after this trial, and may come from an earlier one. */
+  boolean reusesJvms(Trial trial) {
+    return reusedWarmUpSeconds != null && trial.between() == Trial.Between.NOTHING;
+  }
+
+  /** All lengths of a trial, for a peer in a new or a reused JVM. */
+  Lengths lengths(Trial trial, boolean reused) {
+    if (!reusesJvms(trial)) {
+      return trial.lengths().or(new Lengths(rounds, seconds, warmUpSeconds));
+    }
+    Lengths own = trial.lengths().or(new Lengths(rounds, seconds, reusedWarmUpSeconds));
+    double warmUp = reused ? Math.min(own.warmUpSeconds(), warmUpSeconds) : warmUpSeconds;
+    return new Lengths(own.rounds(), own.seconds(), warmUp);
   }
 
   /** About how long it takes. */
   public Duration duration() {
-    double ofEach =
-        rounds * (seconds + restSeconds) + (warmsUp() ? warmUpSeconds + restSeconds : 0);
-    return Duration.ofSeconds((long) (places() * ofEach + besideSeconds));
+    double all = besideSeconds;
+    for (Lengths each : places()) {
+      all += each.rounds() * (each.seconds() + restSeconds);
+      all += each.warmUpSeconds() > 0 ? each.warmUpSeconds() + restSeconds : 0;
+    }
+    return Duration.ofSeconds((long) all);
   }
 
   /**
@@ -122,16 +183,26 @@ public record Workload(
 
   /** How many turns there are, those to warm up included. */
   public int turns() {
-    return places() * (rounds + (warmsUp() ? 1 : 0));
-  }
-
-  private int places() {
-    return trials.stream()
-        .mapToInt(trial -> trial.settings().size() * trial.present().size())
+    return places().stream()
+        .mapToInt(each -> each.rounds() + (each.warmUpSeconds() > 0 ? 1 : 0))
         .sum();
   }
 
-  boolean warmsUp() {
-    return warmUpSeconds > 0;
+  /** The lengths of each peer in each setting of each trial. */
+  private List<Lengths> places() {
+    List<Lengths> places = new ArrayList<>();
+    List<String> idleJvms = new ArrayList<>();
+    for (Trial trial : trials) {
+      for (List<Setting> group : trial.groups()) {
+        List<String> peers = group.stream().flatMap(setting -> trial.present().stream()).toList();
+        for (String peer : peers) {
+          places.add(lengths(trial, reusesJvms(trial) && idleJvms.remove(peer)));
+        }
+        if (reusesJvms(trial)) {
+          idleJvms.addAll(peers);
+        }
+      }
+    }
+    return places;
   }
 }

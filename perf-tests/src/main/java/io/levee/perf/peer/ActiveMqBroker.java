@@ -4,9 +4,15 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import javax.management.ObjectName;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
+import org.apache.activemq.broker.jmx.QueueViewMBean;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.PersistenceAdapter;
 
 /** ActiveMQ with one of its stores. */
@@ -15,13 +21,20 @@ final class ActiveMqBroker implements BrokerPeer {
   private final BrokerService broker = new BrokerService();
   private final String address;
 
-  ActiveMqBroker(String name, PersistenceAdapter store, Path directory, Transport transport)
+  ActiveMqBroker(
+      String name, PersistenceAdapter store, Path directory, Transport transport, BrokerMode mode)
       throws Exception {
     store.setDirectory(directory.resolve("data").toFile());
     broker.setBrokerName(name);
     broker.setDataDirectoryFile(directory.toFile());
     broker.setPersistenceAdapter(store);
-    broker.setUseJmx(false);
+    broker.setUseJmx(mode == BrokerMode.JMX);
+    if (mode == BrokerMode.JMX) {
+      broker.getManagementContext().setCreateConnector(false);
+    }
+    if (mode == BrokerMode.NO_EXPIRY_SCAN) {
+      broker.setDestinationPolicy(withoutExpiryScan());
+    }
     broker.setUseShutdownHook(false);
     broker.setAdvisorySupport(false);
     if (transport == Transport.TCP) {
@@ -33,6 +46,25 @@ final class ActiveMqBroker implements BrokerPeer {
         transport == Transport.TCP
             ? "tcp://127.0.0.1:" + broker.getTransportConnectors().get(0).getConnectUri().getPort()
             : "vm://" + name + "?create=false";
+  }
+
+  private static PolicyMap withoutExpiryScan() {
+    PolicyEntry policy = new PolicyEntry();
+    policy.setExpireMessagesPeriod(0);
+    PolicyMap policies = new PolicyMap();
+    policies.setDefaultEntry(policy);
+    return policies;
+  }
+
+  @Override
+  public int moveAll(String fromQueue, String toQueue) throws Exception {
+    ObjectName name =
+        BrokerMBeanSupport.createDestinationName(
+            broker.getBrokerObjectName(), new ActiveMQQueue(fromQueue));
+    QueueViewMBean queue =
+        (QueueViewMBean)
+            broker.getManagementContext().newProxyInstance(name, QueueViewMBean.class, false);
+    return queue.moveMatchingMessagesTo("", toQueue);
   }
 
   @Override

@@ -17,6 +17,16 @@ public interface BrokerPeer extends AutoCloseable {
    */
   XAConnectionFactory xaClients();
 
+  /**
+   * Moves all messages of a queue through JMX, in {@link BrokerMode#JMX}.
+   *
+   * @return how many were moved
+   * @throws UnsupportedOperationException when the broker is not ActiveMQ Classic
+   */
+  default int moveAll(String fromQueue, String toQueue) throws Exception {
+    throw new UnsupportedOperationException("only ActiveMQ Classic has a QueueView");
+  }
+
   /** Stops it; what it stored can be opened again. */
   @Override
   void close() throws IOException;

@@ -36,12 +36,32 @@ public enum BrokerPeers {
    * @throws UnsupportedOperationException when its clients cannot come this way
    */
   public static BrokerPeer open(String name, Path directory, Transport transport) throws Exception {
+    return open(name, directory, transport, BrokerMode.DEFAULT);
+  }
+
+  /** The same with ActiveMQ in the given mode; the other brokers ignore it. */
+  public static BrokerPeer open(String name, Path directory, Transport transport, BrokerMode mode)
+      throws Exception {
     BrokerPeers peer = Named.find(List.of(values()), name, "broker");
     return switch (peer) {
       case ARTEMIS -> new ArtemisBroker(directory, transport);
       case QPID -> new QpidBroker(directory, transport);
-      default -> new ActiveMqBroker(name, peer.store(directory), directory, transport);
+      default -> new ActiveMqBroker(name, peer.store(directory), directory, transport, mode);
     };
+  }
+
+  /**
+   * Rejects a peer that is another broker.
+   *
+   * @param feature what needs ActiveMQ Classic, for the error message
+   */
+  public static void requireActiveMq(String name, String feature) {
+    BrokerPeers peer = Named.find(List.of(values()), name, "broker");
+    if (peer == ARTEMIS || peer == QPID) {
+      throw new IllegalArgumentException(
+          "%s needs ActiveMQ Classic; remove the peer '%s' from the trial"
+              .formatted(feature, name));
+    }
   }
 
   private PersistenceAdapter store(Path directory) throws SQLException {

@@ -68,19 +68,29 @@ final class Contents {
 
   private void goals(List<Run> runs) {
     List<Verdict> all = runs.stream().flatMap(run -> run.verdicts().stream()).toList();
+    List<Verdict> titled = all.stream().filter(each -> !each.title().isEmpty()).toList();
+    if (!titled.isEmpty()) {
+      blocks.add(new Heading(2, "Results"));
+      String title = "Operations per second, unless the row gives a unit";
+      blocks.add(new Grid(title, ResultTable.rows(titled, contestants), false));
+    }
     List<Verdict> asked = all.stream().filter(Verdict::isAsked).toList();
     if (!asked.isEmpty()) {
       blocks.add(new Heading(2, "Goals"));
-      blocks.add(
-          new Text(
-              "%d of %d goals met."
-                  .formatted(asked.stream().filter(Verdict::held).count(), asked.size())));
-      blocks.add(new Grid("Goals and results", verdicts(runs, true), false));
-      asked.stream().filter(each -> !each.held()).forEach(this::explain);
+      blocks.add(new Text(Tables.tally(asked)));
+      addUnlessEmpty("Goals and results", verdicts(runs, true));
+      asked.stream().filter(each -> !each.held() || !each.goalMet()).forEach(this::explain);
     }
-    if (asked.size() < all.size()) {
+    List<List<String>> others = verdicts(runs, false);
+    if (others.size() > 1) {
       blocks.add(new Heading(2, "Summary"));
-      blocks.add(new Grid("Ratios and key metrics", verdicts(runs, false), false));
+      blocks.add(new Grid("Ratios and key metrics", others, false));
+    }
+  }
+
+  private void addUnlessEmpty(String title, List<List<String>> rows) {
+    if (rows.size() > 1) {
+      blocks.add(new Grid(title, rows, false));
     }
   }
 
@@ -95,11 +105,11 @@ final class Contents {
     List<List<String>> rows = new ArrayList<>();
     rows.add(
         asked
-            ? List.of("Metric", "Measured", "Goal", "Result", "Run")
+            ? List.of("Metric", "Measured", "Required", "Goal", "Result", "Run")
             : List.of("Metric", "Measured", "Run"));
     for (Run run : runs) {
       run.verdicts().stream()
-          .filter(each -> each.isAsked() == asked)
+          .filter(each -> each.title().isEmpty() && each.isAsked() == asked)
           .forEach(each -> rows.add(row(each, run)));
     }
     return rows;
@@ -110,8 +120,7 @@ final class Contents {
     row.add(Words.verdict(verdict.about(), contestants));
     row.add(Tables.spread(verdict.value(), verdict.unit().equals("x") ? "×" : ""));
     if (verdict.isAsked()) {
-      row.add(verdict.bound().replace(">=", "at least").replace("<=", "at most"));
-      row.add(verdict.held() ? HOLDS : FAILS);
+      row.addAll(ResultTable.judgement(verdict));
     }
     row.add(run.label());
     return row;
@@ -128,7 +137,12 @@ final class Contents {
   private void run(Run run) {
     blocks.add(new Heading(2, run.title()));
     String day = run.startedAt().substring(0, "2026-01-01".length());
-    String rounds = Words.setting("rounds", run.rounds());
+    boolean uniform =
+        run.results().stream()
+            .allMatch(
+                result ->
+                    result.turns().values().stream().anyMatch(all -> all.size() == run.rounds()));
+    String rounds = (uniform ? "" : "up to ") + Words.setting("rounds", run.rounds());
     blocks.add(
         new Text(
             "Workload `%s`, measured on %s in %s. %s"

@@ -4,10 +4,12 @@ import io.levee.perf.result.Result;
 import io.levee.perf.result.Spread;
 import io.levee.perf.result.Verdict;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Tables in Markdown, which are as readable on a terminal. */
 public final class Tables {
@@ -33,7 +35,7 @@ public final class Tables {
   /** What was asked of a run, and what was found. */
   public static String verdicts(List<Verdict> verdicts) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("metric", "name", "median", "min", "max", "goal", ""));
+    rows.add(List.of("metric", "name", "median", "min", "max", "required", "", "goal", ""));
     for (Verdict each : verdicts) {
       rows.add(
           List.of(
@@ -43,9 +45,26 @@ public final class Tables {
               number(each.value().min()),
               number(each.value().max()),
               each.bound(),
-              each.bound().isEmpty() ? "" : each.held() ? "met" : "NOT MET"));
+              each.bound().isEmpty() ? "" : each.held() ? "met" : "NOT MET",
+              each.goal(),
+              each.goal().isEmpty() ? "" : each.goalMet() ? "met" : "missed"));
     }
     return table(rows);
+  }
+
+  /** How many required figures and how many goals are met; a kind that has none is left out. */
+  static String tally(List<Verdict> verdicts) {
+    Stream<Verdict> required = verdicts.stream().filter(each -> !each.bound().isEmpty());
+    Stream<Verdict> goals = verdicts.stream().filter(each -> !each.goal().isEmpty());
+    return (tally(required.map(Verdict::held).toList(), "required figures")
+            + tally(goals.map(Verdict::goalMet).toList(), "goals"))
+        .strip();
+  }
+
+  private static String tally(List<Boolean> met, String kind) {
+    return met.isEmpty()
+        ? ""
+        : "%d of %d %s met. ".formatted(Collections.frequency(met, true), met.size(), kind);
   }
 
   /** The median, and behind it the lowest and the highest. */

@@ -62,7 +62,8 @@ final class Words {
       Map.of(
           "seed of the bodies", "payload seed",
           "seconds of a turn", "seconds per round",
-          "seconds to warm up", "seconds of warm-up");
+          "seconds to warm up", "seconds of warm-up",
+          "seconds to warm up a reused JVM", "seconds of warm-up in a reused JVM");
 
   private static final Map<String, String> UNITS =
       Map.of("us", "µs", "ms", "ms", "seconds", "s", "s", "s", "mb", "MB", "bytes", "bytes");
@@ -104,6 +105,12 @@ final class Words {
   static String setting(String name, long value) {
     if (name.equals("vm")) {
       return value == 1 ? "clients over vm://" : "clients over TCP";
+    }
+    if (name.equals("composite")) {
+      return value == 1 ? "a composite destination" : "a virtual topic";
+    }
+    if (name.equals("syncSends")) {
+      return value == 1 ? "a backlog of synchronous sends" : "a backlog of asynchronous sends";
     }
     String one = value == 1 && name.endsWith("s") ? name.substring(0, name.length() - 1) : name;
     return SETTINGS.getOrDefault(name, "%s " + one).formatted(value(name, value));

@@ -1,6 +1,9 @@
 package io.levee.perf.result;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * One thing that was asked of a run.
@@ -9,20 +12,54 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
  * @param about what is compared, for people
  * @param value what was found, with its spread
  * @param unit {@code x} for a ratio; else empty, for the name of a figure has its unit
- * @param bound what was asked, such as {@code >= 2}; empty when it is only told
- * @param held whether it is so; true when nothing was asked
+ * @param bound the required figure, such as {@code >= 2}; empty when there is none
+ * @param held whether the required figure is met; true when there is none
  * @param why what is known of a goal that does not hold; empty when nothing is
+ * @param goal the figure that is aimed for, written like {@code bound}; empty when there is none
+ * @param goalMet whether the goal is met; true when there is none
+ * @param title the label of its row in the table of results; empty when it has no row
+ * @param reference the peer that a ratio is taken against; empty when there is none
+ * @param medians the metric's median for each peer of the trial
  */
 public record Verdict(
-    String name, String about, Spread value, String unit, String bound, boolean held, String why) {
+    String name,
+    String about,
+    Spread value,
+    String unit,
+    String bound,
+    boolean held,
+    String why,
+    String goal,
+    boolean goalMet,
+    String title,
+    String reference,
+    Map<String, Double> medians) {
 
   public Verdict {
     why = why == null ? "" : why;
+    goal = goal == null ? "" : goal;
+    goalMet = goalMet || goal.isEmpty();
+    title = title == null ? "" : title;
+    reference = reference == null ? "" : reference;
+    medians =
+        medians == null ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(medians));
   }
 
-  /** Whether it is a goal, and not only told. */
+  /** One without a goal or a row in the table of results. */
+  public Verdict(
+      String name,
+      String about,
+      Spread value,
+      String unit,
+      String bound,
+      boolean held,
+      String why) {
+    this(name, about, value, unit, bound, held, why, null, true, null, null, null);
+  }
+
+  /** Whether it has a required figure or a goal. */
   @JsonIgnore
   public boolean isAsked() {
-    return !bound.isEmpty();
+    return !bound.isEmpty() || !goal.isEmpty();
   }
 }

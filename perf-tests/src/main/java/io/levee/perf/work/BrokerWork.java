@@ -1,5 +1,6 @@
 package io.levee.perf.work;
 
+import io.levee.perf.peer.BrokerMode;
 import io.levee.perf.peer.BrokerPeer;
 import io.levee.perf.peer.BrokerPeers;
 import io.levee.perf.peer.Payload;
@@ -13,10 +14,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.activemq.ActiveMQConnection;
 
 /**
  * What all work over a broker shares: the broker, its clients' connections, and messages. They come
  * over TCP, as those of users do; with the setting {@code vm} of 1 without a network.
+ *
+ * <p>With the setting {@code syncSends} of 1, the messages of a backlog are sent synchronously, as
+ * persistent messages outside a transaction are. ActiveMQ stores that flag with the message, and
+ * asks the store for a sync when it later moves or dead-letters such a message.
  */
 abstract class BrokerWork implements Work {
 
@@ -39,7 +45,11 @@ abstract class BrokerWork implements Work {
   @Override
   public void prepare() throws Exception {
     Transport transport = setting.get("vm", 0) == 1 ? Transport.VM : Transport.TCP;
-    broker = BrokerPeers.open(contestant, directory, transport);
+    broker = BrokerPeers.open(contestant, directory, transport, mode());
+  }
+
+  BrokerMode mode() {
+    return BrokerMode.DEFAULT;
   }
 
   final BrokerPeer broker() {
@@ -74,16 +84,27 @@ abstract class BrokerWork implements Work {
     return connection;
   }
 
-  /** Sends so many messages to a queue, and a few more when that is no round number. */
-  final void fill(String queue, long messages) throws Exception {
-    try (Connection connection = broker.clients().createConnection()) {
+  /** A connection for sending a backlog; the caller closes it. */
+  final Connection backlogConnection() throws JMSException {
+    Connection connection = broker.clients().createConnection();
+    if (connection instanceof ActiveMQConnection activeMq) {
+      activeMq.setAlwaysSyncSend(setting.get("syncSends", 0) == 1);
+    }
+    return connection;
+  }
+
+  /** Sends at least so many messages to a queue, in whole transactions, and returns how many. */
+  final long fill(String queue, long messages) throws Exception {
+    try (Connection connection = backlogConnection()) {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
       Queue destination = session.createQueue(queue);
       int together = (int) Math.min(messages, FILLED_TOGETHER);
       Sender sender = new Sender(session, List.of(destination), payload, together);
-      for (long sent = 0; sent < messages; sent += together) {
-        sender.work();
+      long sent = 0;
+      while (sent < messages) {
+        sent += sender.work();
       }
+      return sent;
     }
   }
 

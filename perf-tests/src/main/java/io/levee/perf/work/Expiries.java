@@ -1,5 +1,6 @@
 package io.levee.perf.work;
 
+import io.levee.perf.peer.BrokerMode;
 import io.levee.perf.result.Setting;
 import jakarta.jms.Connection;
 import jakarta.jms.Message;
@@ -11,11 +12,15 @@ import java.util.List;
 /**
  * Many messages expire at the same moment, with one behind them that does not. What is measured is
  * how many are passed in a second while a consumer that comes then waits for that one.
+ *
+ * <p>With the setting {@code messages}, so many expire, or as many as can be sent in a second.
+ * Without it, as many as can be sent in the time of a round.
  */
 final class Expiries extends BrokerWork {
 
   private static final String QUEUE = "offers";
   private static final int TOGETHER = 100;
+  private static final double SEND_SECONDS = 1;
   private static final long MARGIN_MILLIS = 500;
   private static final long PATIENCE_MILLIS = 300_000;
 
@@ -23,10 +28,21 @@ final class Expiries extends BrokerWork {
     super(contestant, directory, setting);
   }
 
+  /**
+   * The periodic scan pages messages in while the queue has no consumer. They then expire at
+   * dispatch, which does not wake the queue, and it stalls until the next scan.
+   */
   @Override
-  public Done turn(double seconds) throws Exception {
+  BrokerMode mode() {
+    return BrokerMode.NO_EXPIRY_SCAN;
+  }
+
+  @Override
+  public Done turn(double roundSeconds) throws Exception {
+    int messages = setting().get("messages", 0);
+    double seconds = messages > 0 ? Math.min(roundSeconds, SEND_SECONDS) : roundSeconds;
     long expireAtMillis = System.currentTimeMillis() + (long) (seconds * 1_000) + MARGIN_MILLIS;
-    long expiring = send(seconds, expireAtMillis);
+    long expiring = send(Plan.seconds(seconds).atMost(messages), expireAtMillis);
     Thread.sleep(Math.max(0, expireAtMillis - System.currentTimeMillis()) + 1);
     long begin = System.nanoTime();
     receiveTheOneThatLives();
@@ -40,13 +56,13 @@ final class Expiries extends BrokerWork {
   }
 
   /** Answers how many will expire. */
-  private long send(double seconds, long expireAtMillis) throws Exception {
-    try (Connection connection = broker().clients().createConnection()) {
+  private long send(Plan plan, long expireAtMillis) throws Exception {
+    try (Connection connection = backlogConnection()) {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
       Queue queue = session.createQueue(QUEUE);
       Sender expiring = new Sender(session, List.of(queue), payload(), TOGETHER);
       expiring.expireAt(expireAtMillis);
-      long sent = Clients.run(List.of(expiring), Plan.seconds(seconds), bodyBytes()).operations();
+      long sent = Clients.run(List.of(expiring), plan, bodyBytes()).operations();
       new Sender(session, List.of(queue), payload(), 1).work();
       return sent;
     }

@@ -18,6 +18,11 @@ record Plan(double seconds, long messages, double perSecond, double after) {
     return new Plan(0, messages, 0, 0);
   }
 
+  /** Ends early after so many messages; 0 for no limit. */
+  Plan atMost(long limit) {
+    return new Plan(seconds, limit, perSecond, after);
+  }
+
   Plan atRate(double operationsPerSecond) {
     return new Plan(seconds, messages, operationsPerSecond, 0);
   }
@@ -32,7 +37,8 @@ record Plan(double seconds, long messages, double perSecond, double after) {
   }
 
   boolean isOver(long nanos, long done) {
-    return messages > 0 ? done >= messages : nanos >= seconds * 1e9;
+    boolean timeIsUp = nanos >= seconds * 1e9;
+    return messages > 0 ? done >= messages || (seconds > 0 && timeIsUp) : timeIsUp;
   }
 
   long firstDue(long begin) {

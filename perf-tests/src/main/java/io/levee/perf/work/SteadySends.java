@@ -10,6 +10,8 @@ import org.HdrHistogram.Histogram;
  * {@link Sends} at {@code percent} of the most that the contestant can do, which the second third
  * of the first turn finds out. A message that has to wait for those before it is late from when it
  * was due.
+ *
+ * <p>With the setting {@link Works#PEAK}, that rate replaces the peer's own peak.
  */
 final class SteadySends implements Work {
 
@@ -21,6 +23,7 @@ final class SteadySends implements Work {
   SteadySends(String contestant, Path directory, Setting setting) {
     this.sends = new Sends(contestant, directory, setting);
     this.share = setting.get("percent") / 100.0;
+    this.mostPerSecond = setting.get(Works.PEAK, 0);
   }
 
   @Override
@@ -51,7 +54,7 @@ final class SteadySends implements Work {
 
   private Done tell(Done done) {
     return done.with("most_per_second", mostPerSecond)
-        .with("p999_to_p50", tail(done.nanos(), nanosAtMost))
+        .with("p999_to_p50", tail(done.nanos(), nanosAtMost == null ? done.nanos() : nanosAtMost))
         .with("gap_ms", done.stalls().stream().mapToDouble(Stall::millis).max().orElse(0));
   }
 

@@ -13,6 +13,12 @@ public final class Works {
   /** The kinds whose turn opens what an earlier process stored. */
   public static final List<String> REOPENING = List.of("restarts", "store-backlogs");
 
+  /** The kind that sends at a share of a peak rate. */
+  public static final String PACED = "steady-sends";
+
+  /** The setting that gives {@link #PACED} its peak rate, in operations per second. */
+  public static final String PEAK = "peakPerSecond";
+
   /** Makes the work for a contestant in a directory that does not exist yet, or was worked in. */
   @FunctionalInterface
   private interface Maker {
@@ -25,7 +31,10 @@ public final class Works {
               Map.entry("store-sends", StoreSends::new),
               Map.entry("store-backlogs", StoreBacklogs::new),
               Map.entry("sends", Sends::new),
-              Map.entry("steady-sends", SteadySends::new),
+              Map.entry(PACED, SteadySends::new),
+              Map.entry("durable-topic-sends", DurableTopicSends::new),
+              Map.entry("fan-outs", FanOuts::new),
+              Map.entry("moves", Moves::new),
               Map.entry("disk-use", DiskUse::new),
               Map.entry("drains", Drains::new),
               Map.entry("catch-ups", CatchUps::new),

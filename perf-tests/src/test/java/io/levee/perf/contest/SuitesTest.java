@@ -11,8 +11,9 @@ class SuitesTest {
 
   @Test
   void aSuiteStandsForItsWorkloadsEachOnce() throws IOException {
-    assertThat(Suites.expand(List.of("own.json", "xa", "goals-long", "growth")))
-        .containsExactly("own.json", "xa", "drain", "stored", "topics", "growth", "steady");
+    assertThat(Suites.expand(List.of("own.json", "xa", "goals-long", "expiry")))
+        .containsExactly(
+            "own.json", "xa", "broker", "stored", "durable-topic", "fan-out", "expiry", "latency");
   }
 
   @Test
@@ -24,19 +25,19 @@ class SuitesTest {
       boolean asks =
           Workload.named(name).trials().stream()
               .flatMap(trial -> trial.goals().stream())
-              .anyMatch(goal -> goal.atLeast() != null || goal.atMost() != null);
+              .anyMatch(Goal::hasBound);
       assertThat(inSuites.contains(name)).as(name).isEqualTo(asks);
     }
   }
 
   @Test
-  void theHeadlineSuiteTakesAtMostSeventeenMinutes() throws IOException {
+  void theHeadlineSuiteTakesAtMostTwentySevenMinutes() throws IOException {
     Duration all = Duration.ZERO;
     for (String name : Suites.all().get("headline")) {
       all = all.plus(Workload.named(name).duration());
     }
 
-    assertThat(all).isLessThanOrEqualTo(Duration.ofMinutes(17));
+    assertThat(all).isLessThanOrEqualTo(Duration.ofMinutes(27));
   }
 
   @Test

@@ -18,10 +18,10 @@ class MarkdownTest {
   @Test
   void goalsAreToldInPlainWordsWithWhatCameOfThem() {
     assertThat(markdown)
-        .contains("1 of 2 goals met.")
+        .contains("1 of 2 required figures met.")
         .contains("Throughput (ops/s), Levee against KahaDB; store, 16 threads, 1 KiB messages")
-        .containsPattern("0\\.50× \\(0\\.45–0\\.60\\) *\\| *at least 0\\.4 *\\| *✓ met")
-        .containsPattern("at least 0\\.6 *\\| *✗ not met");
+        .containsPattern("0\\.50× \\(0\\.45–0\\.60\\) *\\| *at least 0\\.4 *\\| *\\| *✓ met")
+        .containsPattern("at least 0\\.6 *\\| *\\| *✗ not met");
   }
 
   @Test

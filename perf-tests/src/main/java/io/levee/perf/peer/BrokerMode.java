@@ -1,0 +1,11 @@
+package io.levee.perf.peer;
+
+/** How a workload needs ActiveMQ to be configured. It is the same for every store. */
+public enum BrokerMode {
+  /** JMX is off, and destinations have their default policy. */
+  DEFAULT,
+  /** JMX is on, without a remote connector. */
+  JMX,
+  /** Queues are not scanned periodically for expired messages. */
+  NO_EXPIRY_SCAN
+}

@@ -1,0 +1,79 @@
+package io.levee.perf.work;
+
+import io.levee.perf.result.Setting;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Producers that send persistent messages, each the next when the last is confirmed, while
+ * consumers receive them. An operation is a send. A round ends when every copy has arrived.
+ *
+ * <p>Settings: {@code threads} that send; {@code together}, the messages in a transaction, none
+ * without; {@code messages} in a round, instead of its time.
+ */
+abstract class MessageFlow extends BrokerWork {
+
+  private final LongAdder received = new LongAdder();
+  private final List<Sender> producers = new ArrayList<>();
+  private int copies;
+  private long sentBefore;
+
+  MessageFlow(String contestant, Path directory, Setting setting) {
+    super(contestant, directory, setting);
+  }
+
+  /**
+   * Starts the consumers, which count each message in {@code received}.
+   *
+   * @return how many times each message will be received
+   */
+  abstract int startConsumers(LongAdder received) throws Exception;
+
+  /** The destinations that each producer sends to in turn. */
+  abstract List<? extends Destination> destinations(Session session) throws JMSException;
+
+  @Override
+  public final void prepare() throws Exception {
+    super.prepare();
+    copies = startConsumers(received);
+    for (int number = 0; number < setting().get("threads"); number++) {
+      Session session = session(acknowledgeMode());
+      producers.add(new Sender(session, destinations(session), payload(), together()));
+    }
+  }
+
+  final int together() {
+    return setting().get("together", 0);
+  }
+
+  final int acknowledgeMode() {
+    return together() > 0 ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE;
+  }
+
+  /** The deliveries of all rounds so far. */
+  final long received() {
+    return received.sum();
+  }
+
+  @Override
+  public final Done turn(double seconds) throws Exception {
+    int messages = setting().get("messages", 0);
+    return turn(messages > 0 ? Plan.messages(messages) : Plan.seconds(seconds));
+  }
+
+  final Done turn(Plan plan) throws Exception {
+    long begin = System.nanoTime();
+    Done sent = Clients.run(producers, plan, bodyBytes());
+    if (copies == 0) {
+      return sent;
+    }
+    sentBefore += sent.operations();
+    Receiver.await(received, sentBefore * copies);
+    return sent.lasting((System.nanoTime() - begin) / 1e9);
+  }
+}
