@@ -2,6 +2,7 @@ package io.levee.activemq.ack;
 
 import io.levee.activemq.codec.MessageKey;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
@@ -25,7 +26,12 @@ public final class DeadLetterSends extends BrokerFilter {
 
   /** A copy on its way to a dead-letter queue. */
   private static final class Copy {
+    private final MessageReference original;
     private boolean refused;
+
+    Copy(MessageReference original) {
+      this.original = original;
+    }
   }
 
   private static final ThreadLocal<Copy> UNDER_WAY = new ThreadLocal<>();
@@ -41,6 +47,11 @@ public final class DeadLetterSends extends BrokerFilter {
    */
   public static boolean isUnderWay() {
     return UNDER_WAY.get() != null;
+  }
+
+  /** The message that this thread is copying to a dead-letter queue, if any. */
+  public static Optional<MessageReference> original() {
+    return Optional.ofNullable(UNDER_WAY.get()).map(copy -> copy.original);
   }
 
   /** Notes that something that this thread needed for its copy was refused. */
@@ -75,7 +86,7 @@ public final class DeadLetterSends extends BrokerFilter {
       MessageReference message,
       Subscription subscription,
       Throwable reason) {
-    Copy copy = new Copy();
+    Copy copy = new Copy(message);
     STAYS.remove();
     UNDER_WAY.set(copy);
     try {

@@ -3,12 +3,8 @@ package io.levee.activemq.destination;
 import io.levee.activemq.access.CommitsInFlight;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.Acknowledgements;
-import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.LaneScan;
-import io.levee.activemq.expiry.DroppedMessages;
-import io.levee.activemq.limit.RefusalFilter;
-import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.activemq.transaction.SendTarget;
 import io.levee.store.Bytes;
@@ -20,9 +16,6 @@ import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.Receipt.Status;
-import io.levee.store.StoreException;
-import io.levee.store.StoreException.Code;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.List;
@@ -30,7 +23,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.SuppressReplyException;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
@@ -42,8 +34,8 @@ import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStoreStatistics;
 
 /**
- * What the broker's queues and topics share: adding, finding, updating and removing the messages of
- * one destination, and its exact figures.
+ * The broker's {@code MessageStore} for one destination, as far as queues and topics share it.
+ * Reads are done here, and writes by {@link MessageAdditions} and {@link MessageRemovals}.
  */
 public abstract class DestinationStore extends AbstractMessageStore implements SendTarget {
 
@@ -56,7 +48,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   private final StoreSession session;
   private final CommitsInFlight inFlight;
   private final Acknowledgements acknowledgements;
-  private final DroppedMessages dropped;
+  private final MessageAdditions additions;
+  private final MessageRemovals removals;
   private final MessageStoreStatistics statistics = new LiveStatistics(this::figuresIfAny);
 
   public DestinationStore(
@@ -66,9 +59,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     this.session = session;
     this.inFlight = new CommitsInFlight(session.gate());
     this.acknowledgements = new Acknowledgements(session.gate(), inFlight);
-    this.dropped =
-        new DroppedMessages(
-            acknowledgements, held -> session.transactions().prepared().dismiss(held));
+    this.additions = new MessageAdditions(this);
+    this.removals = new MessageRemovals(session.transactions(), acknowledgements);
   }
 
   /** Whether anybody may ever take a new message. */
@@ -87,7 +79,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   @Override
   public void beforeStoring() {
-    dropped.write(); // one of them may come back
+    removals.writeDropped(); // one of them may come back
     acknowledgements.retryPostponedIfPossible();
   }
 
@@ -117,7 +109,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   /** What the store answers when all that the broker did here before is written. */
   public <T> T read(Function<io.levee.store.MessageStore, T> question) throws IOException {
-    dropped.write();
+    removals.writeDropped();
     return inFlight.ask(question);
   }
 
@@ -134,71 +126,13 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   public final void addMessage(
       ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
       throws IOException {
-    try {
-      addByOrigin(context, message, also);
-    } catch (IOException | SuppressReplyException e) {
-      RefusalFilter.reportIfDeferred(context, message, e);
-      throw e;
-    }
-  }
-
-  private void addByOrigin(
-      ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
-      throws IOException {
-    Optional<FiredJob> job = FiredJob.of(context, message);
-    if (job.isPresent() && message.getTransactionId() == null) {
-      synchronized (job.get()) {
-        addOf(job.get(), context, message, also);
-      }
-    } else if (DeadLetterSends.isUnderWay()) {
-      add(null, context, message, also.andThen(tx -> tx.join(StoreTransaction::useReserve)));
-    } else if (!addWithoutWaiting(context, message)) {
-      add(message.getTransactionId(), context, message, also);
-    }
+    additions.add(context, message, also);
   }
 
   /** Starts to store a client's message and returns true, or leaves that to the caller. */
   protected boolean addWithoutWaiting(ConnectionContext context, Message message)
       throws IOException {
     return false;
-  }
-
-  /** Adds the message of a scheduled job, once however often the job is fired. */
-  private void addOf(
-      FiredJob job, ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
-      throws IOException {
-    if (job.wasStoredIn(id())) {
-      message.getMessageId().setFutureOrSequenceLong(SEQUENCE_OF_DUPLICATE);
-      added(context, message, true);
-      return;
-    }
-    try {
-      if (!job.hasRoom()) {
-        throw new IOException(
-            "The store has reached the storeUsage limit. Consume messages, or raise the limit.");
-      }
-      add(
-          null,
-          context,
-          message,
-          also.andThen(tx -> tx.join(more -> job.noteStoredIn(id(), more))));
-      job.storedIn(id());
-    } catch (IOException | RuntimeException e) {
-      job.refused(e);
-      throw e;
-    }
-  }
-
-  private void add(
-      TransactionId transaction,
-      ConnectionContext context,
-      Message message,
-      Consumer<BrokerTransaction> more)
-      throws IOException {
-    if (!isNeeded()) {
-      return;
-    }
-    add(transaction, context, message, toStored(message), more);
   }
 
   /** Checks the size of {@code message} and converts it to its stored form. */
@@ -216,19 +150,18 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
       io.levee.store.Message stored,
       Consumer<BrokerTransaction> more)
       throws IOException {
-    session
-        .transactions()
-        .perform(
-            transaction,
-            durability(message.isResponseRequired()),
-            tx -> {
-              tx.add(
-                  this,
-                  message.getMessageId(),
-                  stored,
-                  outcome -> announce(context, message, outcome));
-              more.accept(tx);
-            });
+    additions.commit(
+        transaction, durability(message.isResponseRequired()), context, message, stored, more);
+  }
+
+  /** Adds a message to {@code transaction}, and announces it at the commit. */
+  public final void addTo(
+      BrokerTransaction transaction,
+      ConnectionContext context,
+      Message message,
+      io.levee.store.Message stored) {
+    transaction.add(
+        this, message.getMessageId(), stored, outcome -> announce(context, message, outcome));
   }
 
   /** Tells the broker where {@code message} was stored. Runs on the store's committing thread. */
@@ -251,45 +184,14 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   @Override
   public void removeMessage(ConnectionContext context, MessageAck ack) throws IOException {
     Optional<Position> position = locate(ack.getLastMessageId());
-    if (position.isEmpty()) {
-      return;
-    }
-    if (isOneWay(ack)) {
-      if (ack.getConsumerId() == null) {
-        dropped.add(position.get());
-      } else {
-        acknowledgements.take(tx -> tx.acknowledge(position.get()));
-      }
-      return;
-    }
-    try {
-      session
-          .transactions()
-          .perform(
-              ack.getTransactionId(),
-              durability(ack.isResponseRequired()),
-              tx -> tx.remove(position.get()));
-    } catch (IOException e) {
-      if (ack.getConsumerId() != null || !isHeld(e)) {
-        throw e;
-      }
-      // The broker itself drops it, and a purge would try again for ever.
-      session.transactions().prepared().dismiss(position.get());
+    if (position.isPresent()) {
+      removals.remove(position.get(), ack);
     }
   }
 
-  /**
-   * Whether an acknowledgement counts at once, and nobody waits until it is written. What the
-   * broker drops by itself may be held by a prepared branch, and has to be tried then.
-   */
+  /** Whether {@code ack} takes effect without waiting for its write. */
   public final boolean isOneWay(MessageAck ack) {
-    return !ack.isInTransaction()
-        && !ack.isResponseRequired()
-        && (ack.getConsumerId() != null || session.transactions().prepared().isEmpty());
-  }
-
-  private static boolean isHeld(IOException e) {
-    return e.getCause() instanceof StoreException refusal && refusal.code() == Code.MESSAGE_HELD;
+    return removals.isOneWay(ack);
   }
 
   @Override
@@ -298,7 +200,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     if (stored.isEmpty()) {
       if (!wasStored(message.getMessageId())) {
         // Without the transaction that it was sent in, which the message still names.
-        add(null, null, message, tx -> {});
+        additions.addOutsideTransaction(message);
       }
       return;
     }
@@ -311,6 +213,11 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   /** One that was here and is not was removed since, and must not come back. */
   protected boolean wasStored(MessageId id) {
+    return hasPositionHere(id);
+  }
+
+  /** Whether the commit that stored {@code id} in this destination has been written. */
+  final boolean hasPositionHere(MessageId id) {
     return id.getEntryLocator() instanceof Position position
         && position.destinationId() == declared.id();
   }

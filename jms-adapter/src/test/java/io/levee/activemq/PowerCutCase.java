@@ -1,0 +1,178 @@
+package io.levee.activemq;
+
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.ForwardingEngine;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
+import io.levee.testkit.MemoryDisk;
+import io.levee.testkit.MemoryEngine;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.PolicyMap;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.junit.jupiter.api.AfterEach;
+
+/** A broker with TCP clients on a simulated disk, which can stall in a sync, fill or lose power. */
+public abstract class PowerCutCase extends FaultCase {
+
+  private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(1 << 20);
+
+  private final MemoryDisk disk = new MemoryDisk();
+  private final List<Connection> connections = new CopyOnWriteArrayList<>();
+  private final PolicyMap policies = new PolicyMap();
+  private volatile CompletableFuture<Void> syncAllowed = CompletableFuture.completedFuture(null);
+  private volatile boolean full;
+  private StoreGate gate;
+
+  private final class SimulatedDisk extends ForwardingEngine {
+    SimulatedDisk() {
+      super(MemoryEngine.open(disk));
+    }
+
+    @Override
+    public void write(Batch batch, Durability durability) {
+      if (durability == Durability.SYNC) {
+        syncAllowed.join();
+      }
+      super.write(batch, durability);
+    }
+
+    @Override
+    public long usableDiskBytes() {
+      return full && isCommitting() ? 0 : Long.MAX_VALUE;
+    }
+
+    /** Only a commit finds the disk full, so flow control does not stop the send before it. */
+    private boolean isCommitting() {
+      return StackWalker.getInstance()
+          .walk(
+              frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".CommitPlanner")));
+    }
+  }
+
+  /** The policy of {@code destination}, to be set up before the start. */
+  public final PolicyEntry policy(ActiveMQDestination destination) {
+    PolicyEntry policy = new PolicyEntry();
+    policies.put(destination, policy);
+    return policy;
+  }
+
+  /** Starts the broker, and replaces its empty store with one on the simulated disk. */
+  public final void startOnSimulatedDisk() throws Exception {
+    broker.setDestinationPolicy(policies);
+    start();
+    gate = AdapterInternals.handle(adapter).gate();
+    gate.tell(MessageStore::close);
+    gate.resume(() -> LevelDbMessageStore.open(new SimulatedDisk(), OPTIONS));
+  }
+
+  public final long syncs() {
+    return gate.metrics().orElseThrow().syncs().count();
+  }
+
+  public final void stallSyncs() {
+    syncAllowed = new CompletableFuture<>();
+  }
+
+  public final void awaitStalledSync() {
+    until(() -> syncAllowed.getNumberOfDependents() > 0);
+  }
+
+  /** Waits until so many broker threads wait for a commit that they have submitted. */
+  public final void awaitSendersBlocked(int count) {
+    awaitStalledSync();
+    until(
+        () ->
+            Thread.getAllStackTraces().entrySet().stream()
+                    .filter(thread -> thread.getKey().getName().startsWith("ActiveMQ Transport"))
+                    .filter(thread -> thread.getKey().getState() == Thread.State.WAITING)
+                    .filter(thread -> isInStoreOrFanOut(thread.getValue()))
+                    .count()
+                == count);
+  }
+
+  private static boolean isInStoreOrFanOut(StackTraceElement[] stack) {
+    return Arrays.stream(stack)
+        .anyMatch(
+            frame ->
+                frame.getClassName().startsWith("io.levee.leveldb.")
+                    || frame.getClassName().endsWith(".ProducerAnswer"));
+  }
+
+  public final void resumeSyncs() {
+    syncAllowed.complete(null);
+  }
+
+  public final void setDiskFull(boolean isFull) {
+    full = isFull;
+  }
+
+  /** Loses what is not synced, and returns the number of surviving messages by destination name. */
+  public final Map<String, Long> cutPower() {
+    disk.cutPower();
+    Map<String, Long> counts = new HashMap<>();
+    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
+      store.destinations().stream()
+          .filter(info -> info.messageCount() > 0)
+          .forEach(info -> counts.put(info.destination().name(), info.messageCount()));
+    }
+    return counts;
+  }
+
+  /** A started connection, which is closed after the test. */
+  public final ActiveMQConnection connect() throws JMSException {
+    ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(address());
+    factory.setWatchTopicAdvisories(false);
+    factory.setClientID("client-" + connections.size());
+    ActiveMQConnection connection = (ActiveMQConnection) factory.createConnection();
+    connections.add(connection);
+    connection.start();
+    return connection;
+  }
+
+  public final Session session() throws JMSException {
+    return connect().createSession(Session.AUTO_ACKNOWLEDGE);
+  }
+
+  public static Future<Void> inBackground(Session session, Work work) {
+    FutureTask<Void> task =
+        new FutureTask<>(
+            () -> {
+              work.on(session);
+              return null;
+            });
+    new Thread(task).start();
+    return task;
+  }
+
+  public static void until(Callable<Boolean> condition) {
+    await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofSeconds(60)).until(condition);
+  }
+
+  @AfterEach
+  final void disconnect() throws JMSException {
+    resumeSyncs();
+    for (Connection connection : connections) {
+      connection.close();
+    }
+  }
+}
