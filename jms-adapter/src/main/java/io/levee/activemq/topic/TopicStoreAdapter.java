@@ -80,7 +80,12 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   @Override
   public ListenableFuture<Object> asyncAddTopicMessage(
       ConnectionContext context, Message message, boolean canOptimize) throws IOException {
-    return addForDispatch(context, message, tx -> {});
+    if (!StoreAtDispatch.prepare(context, message)) {
+      return addForDispatch(context, message, tx -> {});
+    }
+    audits.beforeSend(context, message);
+    return StoreAtDispatch.defer(
+        message, () -> addMessage(context, message), undispatched.add(context, message));
   }
 
   /**

@@ -1,0 +1,123 @@
+package io.levee.activemq.topic;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.activemq.PowerCutCase;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.ResourceAllocationException;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.policy.FixedCountSubscriptionRecoveryPolicy;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Test;
+
+/** The producers of a durable topic share syncs, and subscribers get only synced messages. */
+final class TopicGroupCommitTest extends PowerCutCase {
+
+  private static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
+  private static final int PRODUCERS = 8;
+
+  private MessageConsumer subscribe(int mode) throws Exception {
+    return connect().createSession(mode).createDurableSubscriber(TOPIC, "s");
+  }
+
+  private static void publish(Session session, String... texts) throws Exception {
+    MessageProducer producer = session.createProducer(TOPIC);
+    for (String text : texts) {
+      producer.send(session.createTextMessage(text));
+    }
+  }
+
+  private static String receive(MessageConsumer consumer) throws Exception {
+    return ((TextMessage) consumer.receive(60_000)).getText();
+  }
+
+  @Test
+  void producersShareASyncAndNobodyIsAheadOfIt() throws Exception {
+    startOnSimulatedDisk();
+    MessageConsumer subscriber = subscribe(Session.CLIENT_ACKNOWLEDGE);
+    long before = syncs();
+    stallSyncs();
+
+    List<Future<Void>> sends = new ArrayList<>();
+    for (int i = 0; i < PRODUCERS; i++) {
+      sends.add(inBackground(session(), session -> publish(session, "price")));
+    }
+    awaitSendersBlocked(PRODUCERS);
+
+    assertThat(sends).noneMatch(Future::isDone);
+    assertThat(broker.getDestination(TOPIC).getConsumers().get(0).getEnqueueCounter()).isZero();
+    resumeSyncs();
+    for (Future<Void> send : sends) {
+      send.get(60, SECONDS);
+      assertThat(receive(subscriber)).isEqualTo("price");
+    }
+    assertThat(syncs() - before).isBetween(1L, 2L);
+    assertThat(cutPower()).isEqualTo(Map.of("prices", (long) PRODUCERS));
+  }
+
+  @Test
+  void aRefusedMessageIsNeitherDispatchedNorKeptForRetroactiveConsumers() throws Exception {
+    policy(TOPIC).setSubscriptionRecoveryPolicy(new FixedCountSubscriptionRecoveryPolicy());
+    startOnSimulatedDisk();
+    MessageConsumer subscriber = subscribe(Session.CLIENT_ACKNOWLEDGE);
+    Session session = session();
+    publish(session, "first");
+
+    setDiskFull(true);
+    assertThatThrownBy(() -> publish(session, "refused"))
+        .isInstanceOf(ResourceAllocationException.class);
+    setDiskFull(false);
+    publish(session, "second");
+
+    MessageConsumer retroactive =
+        session.createConsumer(new ActiveMQTopic("prices?consumer.retroactive=true"));
+    for (MessageConsumer consumer : List.of(subscriber, retroactive)) {
+      assertThat(List.of(receive(consumer), receive(consumer))).containsExactly("first", "second");
+    }
+    assertThat(broker.getDestination(TOPIC).getDestinationStatistics().getEnqueues().getCount())
+        .isEqualTo(2);
+    assertThat(cutPower()).isEqualTo(Map.of("prices", 2L));
+  }
+
+  /** The small memory limit makes the subscription switch between its cache and the store. */
+  @Test
+  void eachProducersMessagesArriveOnceAndInOrder() throws Exception {
+    PolicyEntry policy = policy(TOPIC);
+    policy.setMemoryLimit(32 << 10);
+    policy.setProducerFlowControl(false);
+    policy.setDurableTopicPrefetch(5);
+    startOnSimulatedDisk();
+    MessageConsumer subscriber = subscribe(Session.AUTO_ACKNOWLEDGE);
+    int each = 100;
+
+    List<Future<Void>> sends = new ArrayList<>();
+    for (int i = 0; i < PRODUCERS; i++) {
+      String[] texts = new String[each];
+      for (int number = 0; number < each; number++) {
+        texts[number] = i + " " + number;
+      }
+      sends.add(inBackground(session(), session -> publish(session, texts)));
+    }
+
+    int[] next = new int[PRODUCERS];
+    for (int i = 0; i < PRODUCERS * each; i++) {
+      String[] parts = receive(subscriber).split(" ", 2);
+      assertThat(Integer.parseInt(parts[1])).isEqualTo(next[Integer.parseInt(parts[0])]++);
+    }
+    for (Future<Void> send : sends) {
+      send.get(60, SECONDS);
+    }
+    Destination topic = broker.getDestination(TOPIC);
+    until(() -> topic.getMessageStore().getMessageCount() == 0);
+  }
+}
