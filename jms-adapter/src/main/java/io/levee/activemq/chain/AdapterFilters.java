@@ -4,6 +4,8 @@ import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.ReplayedOutcomes;
 import io.levee.activemq.failover.ReplayedTransactions;
+import io.levee.activemq.fanout.FanOutFilter;
+import io.levee.activemq.fanout.FullDestinationFilter;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.limit.WholeTransactions;
@@ -64,7 +66,7 @@ public final class AdapterFilters {
 
   /** These filters act on requests, so security plug-ins must see each request first. */
   private static Broker belowPlugins(Broker next, StoreHandle handle, BooleanSupplier replicated) {
-    Broker chain = new BrokerChain(next);
+    Broker chain = new BrokerChain(new FanOutFilter(next));
     chain = new JobsAfterStart(chain);
     if (next.getBrokerService().isSchedulerSupport()) {
       chain = new ScheduledSendLimits(chain, handle, handle::options, handle::limits);
@@ -78,8 +80,8 @@ public final class AdapterFilters {
     return new ReplayedOutcomes(chain, replicated);
   }
 
-  /** These filters only react to failures, and must see those of plug-ins too. */
+  /** These filters only react to failures and events, and must see them before plug-ins do. */
   private static Broker abovePlugins(Broker next) {
-    return new RefusalFilter(new DeadLetterSends(next));
+    return new RefusalFilter(new DeadLetterSends(new FullDestinationFilter(next)));
   }
 }

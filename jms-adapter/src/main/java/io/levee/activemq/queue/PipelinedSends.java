@@ -1,6 +1,7 @@
 package io.levee.activemq.queue;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.cursor.CursorUpdate;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.store.CommitDurability;
@@ -8,8 +9,6 @@ import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import java.io.IOException;
-import java.lang.reflect.Method;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -35,12 +34,6 @@ final class PipelinedSends {
   /** Below the size from which a body is streamed ahead and would need cleaning up. */
   private static final int MAX_MESSAGE_BYTES = 256 << 10;
 
-  /**
-   * Moves the announced messages into the queue's cursor. The queue calls it only at the end of a
-   * send, which is too early for the last sends of a burst, and has no public way to it.
-   */
-  private static final Optional<Method> UPDATE_CURSOR = findCursorUpdate();
-
   /** The update takes the queue's locks, for which the committing thread must not wait. */
   private static final Executor UPDATERS =
       Executors.newCachedThreadPool(
@@ -58,17 +51,6 @@ final class PipelinedSends {
   PipelinedSends(DestinationStore store, SendsInFlight sends) {
     this.store = store;
     this.sends = sends;
-  }
-
-  private static Optional<Method> findCursorUpdate() {
-    try {
-      Method method = Queue.class.getDeclaredMethod("doPendingCursorAdditions");
-      method.setAccessible(true);
-      return Optional.of(method);
-    } catch (NoSuchMethodException | RuntimeException e) {
-      LOG.warn("With this ActiveMQ, a replicated store commits asynchronous sends one by one", e);
-      return Optional.empty();
-    }
   }
 
   /** Starts the commit of {@code message}, or returns false if its sender has to wait for it. */
@@ -111,7 +93,7 @@ final class PipelinedSends {
   }
 
   private boolean fits(int bytes) {
-    return UPDATE_CURSOR.isPresent()
+    return CursorUpdate.isAvailable()
         && bytes <= MAX_MESSAGE_BYTES
         && bytesInFlight.get() + bytes <= WINDOW_BYTES
         && store.session().room().isThere();
@@ -125,11 +107,7 @@ final class PipelinedSends {
 
   private void update(Queue queue) {
     updateScheduled.set(false);
-    try {
-      UPDATE_CURSOR.orElseThrow().invoke(queue);
-    } catch (ReflectiveOperationException e) {
-      LOG.warn("Cannot add stored messages to the cursor of {}", store.place(), e);
-    }
+    CursorUpdate.run(queue);
   }
 
   /** The producer hears of a refusal. Any other failure ends the leadership, which is logged. */

@@ -6,6 +6,7 @@ import io.levee.activemq.cursor.PriorityBand;
 import io.levee.activemq.cursor.QueueCursor;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreSession;
+import io.levee.activemq.fanout.FanOut;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
@@ -145,9 +146,9 @@ public final class QueueStoreAdapter extends DestinationStore {
   @Override
   protected boolean addWithoutWaiting(ConnectionContext context, Message message)
       throws IOException {
-    return session().replicated()
-        && indexListener instanceof Queue queue
-        && pipelined.tryAdd(queue, context, message);
+    return indexListener instanceof Queue queue
+        && (FanOut.tryJoin(queue, this, context, message)
+            || (session().replicated() && pipelined.tryAdd(queue, context, message)));
   }
 
   /**

@@ -1,0 +1,174 @@
+package io.levee.activemq.fanout;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.cursor.CursorUpdate;
+import io.levee.activemq.destination.DestinationStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One synchronous send, while the broker copies it to queues one after another. A queue's send
+ * returns before its copy is durable, and {@link #finish} waits for all copies. Confined to the
+ * sending thread: copies that other threads send wait for their own syncs.
+ */
+public final class FanOut {
+
+  /** A step that may fail. */
+  interface Step {
+    void run() throws Exception;
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final ThreadLocal<FanOut> CURRENT = new ThreadLocal<>();
+
+  private final ConnectionContext context;
+  private final MessageId id;
+  private final ActiveMQDestination addressed;
+  private final List<PendingCopy> pending = new ArrayList<>();
+  private JointCommit joint; // null until the first copy
+  private boolean finished;
+  private Exception failure;
+
+  private FanOut(ConnectionContext context, Message message) {
+    this.context = context;
+    this.id = message.getMessageId();
+    this.addressed = message.getDestination();
+  }
+
+  /** Runs the send of {@code message}, and returns when all its copies are durable. */
+  static void run(ConnectionContext context, Message message, Step send) throws Exception {
+    FanOut outer = CURRENT.get();
+    FanOut fanOut = new FanOut(context, message);
+    CURRENT.set(fanOut);
+    try {
+      fanOut.attempt(send);
+    } finally {
+      CURRENT.set(outer);
+      fanOut.finish(); // also after a failure, which leaves the earlier copies in their queues
+    }
+    if (fanOut.failure != null) {
+      throw fanOut.failure;
+    }
+  }
+
+  /**
+   * The fan-out that {@code message} is a copy in, if any. A thread also stores other messages
+   * during a send, such as those that flow control had postponed.
+   */
+  public static Optional<FanOut> of(ConnectionContext context, Message message) {
+    FanOut current = CURRENT.get();
+    return current != null && current.accepts(context, message)
+        ? Optional.of(current)
+        : Optional.empty();
+  }
+
+  /** The addressed queue comes after its copies, so an ordinary send never begins a fan-out. */
+  private boolean accepts(ConnectionContext sender, Message message) {
+    if (joint == null && isInAddressedQueue(message)) {
+      return false;
+    }
+    return !finished
+        && context.equals(sender)
+        && id.equals(message.getMessageId())
+        && message.isResponseRequired()
+        && !message.isInTransaction();
+  }
+
+  private boolean isInAddressedQueue(Message message) {
+    return message.getRegionDestination() instanceof Queue queue
+        && queue.getActiveMQDestination().equals(addressed);
+  }
+
+  /** Takes over the wait for {@code copy}, or returns false if the caller has to wait. */
+  public boolean tryAwaitLater(PendingCopy copy) {
+    if (!finished) {
+      begin();
+      pending.add(copy);
+    }
+    return !finished;
+  }
+
+  /**
+   * Takes over a copy that must be stored before its dispatch, or returns false if the caller has
+   * to store it.
+   */
+  public static boolean tryJoin(
+      Queue queue, DestinationStore store, ConnectionContext context, Message message)
+      throws IOException {
+    Optional<FanOut> fanOut = of(context, message);
+    if (fanOut.isEmpty() || !CursorUpdate.isAvailable() || !JointCommit.isSmall(message)) {
+      return false;
+    }
+    fanOut.get().join(queue, store, message);
+    return true;
+  }
+
+  private void join(Queue queue, DestinationStore store, Message message) throws IOException {
+    begin();
+    try {
+      joint.add(queue, store, message);
+    } catch (IOException | RuntimeException e) {
+      fail(e); // it may concern earlier copies, whatever this queue's caller makes of it
+      throw e;
+    }
+  }
+
+  private void begin() {
+    if (joint == null) {
+      joint = new JointCommit(context);
+    }
+  }
+
+  /**
+   * Makes the copies of this thread's send durable now. Later copies wait for their own syncs.
+   *
+   * @throws IllegalStateException to abort the send if a copy has failed; {@link #run} reports the
+   *     failure itself
+   */
+  static void finishCurrent(ConnectionContext sender) {
+    FanOut current = CURRENT.get();
+    if (current != null && current.context.equals(sender)) {
+      current.finish();
+      if (current.failure != null) {
+        throw new IllegalStateException("Cannot store a copy of " + current.id);
+      }
+    }
+  }
+
+  private void finish() {
+    finished = true;
+    if (joint != null) {
+      List<PendingCopy> due = List.copyOf(pending);
+      pending.clear();
+      due.forEach(copy -> attempt(copy::start));
+      attempt(joint::commit);
+      due.forEach(copy -> attempt(copy::await));
+    }
+  }
+
+  private void attempt(Step step) {
+    try {
+      step.run();
+    } catch (Exception e) {
+      fail(e);
+    }
+  }
+
+  /** The producer gets the first failure. */
+  private void fail(Exception e) {
+    if (failure == null) {
+      failure = e;
+    } else if (!failure.equals(e)) {
+      LOG.debug("A further copy of {} has failed", id, e);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package io.levee.activemq.fanout;
+
+import io.levee.activemq.cursor.CursorUpdate;
+import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.StoreSession;
+import io.levee.store.CommitDurability;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.Message;
+
+/** Copies that are stored in one transaction, and that their queues get only after it. */
+final class JointCommit {
+
+  /** Well below the lowest {@code maxTransactionSize}. */
+  private static final long MAX_BYTES = 2 << 20;
+
+  /** More than a transaction counts for a message besides its header and body. */
+  private static final long OVERHEAD_BYTES = 1 << 10;
+
+  private record Copy(
+      Queue queue, DestinationStore store, Message message, io.levee.store.Message stored) {}
+
+  private final ConnectionContext context;
+  private final List<Copy> copies = new ArrayList<>();
+  private StoreSession session;
+  private long bytes;
+
+  JointCommit(ConnectionContext context) {
+    this.context = context;
+  }
+
+  /** Adds a copy. Commits the earlier ones first if it does not fit into their transaction. */
+  void add(Queue queue, DestinationStore store, Message message) throws IOException {
+    io.levee.store.Message stored = store.toStored(message);
+    long size = OVERHEAD_BYTES + stored.header().size() + stored.body().size();
+    if (!store.session().equals(session) || bytes + size > MAX_BYTES) {
+      commit();
+    }
+    session = store.session();
+    bytes += size;
+    copies.add(new Copy(queue, store, message, stored));
+  }
+
+  /** Larger bodies may be written ahead, and would have to be deleted if their turn never came. */
+  static boolean isSmall(Message message) {
+    return message.getSize() <= MAX_BYTES / 4;
+  }
+
+  /** Stores and syncs the copies that were added since the last call. */
+  void commit() throws IOException {
+    if (copies.isEmpty()) {
+      return;
+    }
+    List<Copy> due = List.copyOf(copies); // a cursor update can send advisories, and come back here
+    copies.clear();
+    bytes = 0;
+    session
+        .transactions()
+        .perform(
+            null,
+            CommitDurability.SYNC,
+            tx -> due.forEach(copy -> copy.store.addTo(tx, context, copy.message, copy.stored)));
+    due.forEach(copy -> CursorUpdate.run(copy.queue));
+  }
+}
