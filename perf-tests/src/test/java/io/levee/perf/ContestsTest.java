@@ -1,10 +1,12 @@
 package io.levee.perf;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Turn;
+import io.levee.perf.result.Verdict;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -16,6 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Contests run as a user starts them; that they tell their figures, not what these are. */
 class ContestsTest {
@@ -96,6 +100,23 @@ class ContestsTest {
         .contains("unknown store 'postgres95'", "raw-log", "right took 0 min");
     assertThat(directory.resolve("kept/wrong.json")).doesNotExist();
     assertThat(run("run", right, "--resume", kept)).doesNotContain("right took", "right  ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"goalAtMost, true", "atMost, false"})
+  void onlyAMissedRequiredFigureFailsTheRun(String bound, boolean passes) throws IOException {
+    Path workload = Path.of(workload("own", "raw-log"));
+    Files.writeString(
+        workload, Files.readString(workload).replace("\"of\"", "\"" + bound + "\": -1, \"of\""));
+
+    int status =
+        Main.run(
+            withDirectory("run", workload.toString(), "--results=" + directory.resolve("kept")));
+
+    assertThat(status).isEqualTo(passes ? 0 : Scenario.NOT_HELD);
+    assertThat(Run.read(directory.resolve("kept/own.json")).verdicts())
+        .extracting(Verdict::held, Verdict::goalMet)
+        .containsExactly(tuple(passes, !passes));
   }
 
   private String workload(String name, String contestant) throws IOException {

@@ -2,11 +2,13 @@ package io.levee.perf.contest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.levee.perf.result.Environment;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Setting;
+import io.levee.perf.result.Spread;
 import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
 import java.util.List;
@@ -40,6 +42,50 @@ class GoalTest {
     assertThat(verdicts).extracting(Verdict::name).containsExactly("goal1", "goal16", "goal64");
     assertThat(verdicts).extracting(verdict -> verdict.value().median()).contains(2.0, 10.0, 15.0);
     assertThat(verdicts).extracting(Verdict::held).containsExactly(false, true, true);
+  }
+
+  @Test
+  void aGoalIsJudgedApartFromTheRequiredFigure() {
+    Goal goal =
+        new Goal(
+            "goal", null, "levee", "kahadb", null, null, 5.0, null, null, 12.0, null, null, null);
+
+    assertThat(goal.judge(RESULTS))
+        .extracting(Verdict::held, Verdict::goalMet)
+        .containsExactly(tuple(false, false), tuple(true, false), tuple(true, true));
+  }
+
+  @Test
+  void theBetterPeerIsChosenByItsMedianForAllRounds() {
+    Result result =
+        new Result(
+            "flow",
+            new Setting(Map.of()),
+            Map.of(
+                "levee", List.of(turn(400), turn(400), turn(400)),
+                "erratic", List.of(turn(100), turn(800), turn(100)),
+                "steady", List.of(turn(200), turn(200), turn(200))));
+
+    Verdict higherIsBetter = againstTheBetter(1.0, null).judge(List.of(result)).get(0);
+    Verdict lowerIsBetter = againstTheBetter(null, 1.0).judge(List.of(result)).get(0);
+
+    assertThat(higherIsBetter.reference()).isEqualTo("steady");
+    assertThat(higherIsBetter.value()).isEqualTo(new Spread(2, 2, 2));
+    assertThat(higherIsBetter.medians()).containsEntry("erratic", 100.0).hasSize(3);
+    assertThat(lowerIsBetter.reference()).isEqualTo("erratic");
+  }
+
+  @Test
+  void theBetterPeerMustBeInTheTrial() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> trial(againstTheBetter(1.0, null)))
+        .withMessageContaining("names a peer that is not in the trial");
+  }
+
+  private static Goal againstTheBetter(Double atLeast, Double atMost) {
+    List<String> peers = List.of("erratic", "steady");
+    return new Goal(
+        "best", null, "levee", null, null, null, atLeast, atMost, null, null, null, peers, null);
   }
 
   @Test

@@ -1,0 +1,116 @@
+package io.levee.perf.contest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.levee.perf.result.Result;
+import io.levee.perf.result.Run;
+import io.levee.perf.result.Setting;
+import io.levee.perf.result.Turn;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Trials that share their peers' JVMs, have their own lengths, and pace by an earlier trial. */
+class ReusedJvmsTest {
+
+  private static final String WORKLOAD =
+      """
+      {"title": "own", "rounds": 1, "seconds": 10, "warmUpSeconds": 100, "reusedWarmUpSeconds": 5,
+       "restSeconds": 0,
+       "trials": [{"name": "flow", "work": "sends", "contestants": ["levee", "memory"],
+                   "settings": {"threads": [1]}},
+                  {"name": "paced", "work": "steady-sends", "contestants": ["levee", "memory"],
+                   "peak": {"trial": "flow", "of": "levee"}, "lengths": {"rounds": 2},
+                   "settings": {"threads": [1], "percent": [70]}}]}
+      """;
+
+  @TempDir private Path directory;
+
+  @Test
+  void eachPeerHasOneJvmAndAllArePacedByTheReference() throws Exception {
+    Workload workload = workload(WORKLOAD).withLengths(new Lengths(null, 0.05, 0.05));
+    Path place = Files.createDirectory(directory.resolve("contest"));
+    Rounds rounds = new Rounds();
+    List<String> jvm = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
+    Run run = new Contest(workload, place, jvm, rounds).run("own", Map.of());
+
+    try (Stream<Path> left = Files.list(place)) {
+      assertThat(left.map(file -> file.getFileName().toString()))
+          .as("one log per JVM, and no store")
+          .containsExactlyInAnyOrder("1-levee.log", "2-memory.log");
+    }
+    assertThat(rounds.peers).hasSize(10).hasSize(workload.turns());
+    double peak = run.results().get(0).figure("levee", Turn.PER_SECOND).orElseThrow().median();
+    assertThat(run.results().get(1).turns().values().stream().flatMap(List::stream))
+        .extracting(turn -> turn.figures().get("most_per_second"))
+        .hasSize(4)
+        .containsOnly(Math.ceil(peak));
+  }
+
+  @Test
+  void onlyANewJvmHasTheLongWarmUp() throws IOException {
+    assertThat(workload(WORKLOAD).duration())
+        .isEqualTo(Duration.ofSeconds(2 * (100 + 10) + 2 * (5 + 2 * 10)));
+  }
+
+  @Test
+  void theCommandLineOverridesRoundsAndCapsWarmUps() throws IOException {
+    Workload workload = workload(WORKLOAD).withLengths(new Lengths(1, null, 2.0));
+
+    assertThat(workload.lengths(workload.trials().get(1), true))
+        .isEqualTo(new Lengths(1, 10.0, 2.0));
+  }
+
+  @Test
+  void aPeakThatWillNotBeMeasuredIsRejectedBeforeTheRun() {
+    assertRejected("\"trial\": \"flow\"", "\"trial\": \"paced\"", "an earlier trial 'paced'");
+    assertRejected("\"of\": \"levee\"", "\"of\": \"kahadb\"", "the peer 'kahadb'");
+    assertRejected("[1], \"percent\"", "[2], \"percent\"", "part of 'threads=2 percent=70'");
+    assertRejected("steady-sends", "sends", "does not support 'peak'");
+  }
+
+  @Test
+  void impossibleLengthsAreRejected() {
+    assertRejected("\"rounds\": 2", "\"rounds\": 0", "rounds=0");
+    assertRejected("UpSeconds\": 5", "UpSeconds\": -5", "must not be negative");
+  }
+
+  private void assertRejected(String valid, String invalid, String message) {
+    assertThatIOException()
+        .isThrownBy(() -> workload(WORKLOAD.replace(valid, invalid)))
+        .withMessageContaining(message);
+  }
+
+  private Workload workload(String json) throws IOException {
+    return Workload.named(Files.writeString(directory.resolve("own.json"), json).toString());
+  }
+
+  private static final class Rounds implements Contest.Observer {
+    final List<String> peers = new ArrayList<>();
+
+    @Override
+    public void begins(String trial, Setting setting, String contestant) {
+      peers.add(contestant);
+    }
+
+    @Override
+    public void leftOut(String trial, String contestant, String why) {
+      throw new AssertionError(contestant + " was left out: " + why);
+    }
+
+    @Override
+    public void ended() {}
+
+    @Override
+    public void result(Result result) {}
+  }
+}

@@ -1,0 +1,87 @@
+package io.levee.perf.work;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.levee.perf.result.Setting;
+import jakarta.jms.Session;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.activemq.command.ActiveMQMessage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the kinds of work count as operations, through a real broker. */
+class BrokerWorkTest {
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void aFanOutCountsSendsAndWaitsForEveryCopy(long composite) throws Exception {
+    Setting setting =
+        new Setting(Map.of("threads", 2L, "messages", 6L, "queues", 10L, "composite", composite));
+    try (FanOuts work = new FanOuts("memory", directory, setting)) {
+      work.prepare();
+
+      assertThat(work.turn(0).operations()).isEqualTo(6);
+      assertThat(work.received()).isEqualTo(60);
+    }
+  }
+
+  @Test
+  void aDurableSubscriberReceivesFromEveryProducer() throws Exception {
+    Setting setting = new Setting(Map.of("threads", 4L, "messages", 12L));
+    try (DurableTopicSends work = new DurableTopicSends("memory", directory, setting)) {
+      work.prepare();
+
+      assertThat(work.turn(0).operations()).isEqualTo(12);
+      assertThat(work.received()).isEqualTo(12);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1})
+  void aMoveTakesTheWholeBacklogAsItWasSent(long syncSends) throws Exception {
+    Setting setting = new Setting(Map.of("waiting", 450L, "syncSends", syncSends));
+    try (Moves work = new Moves("memory", directory, setting)) {
+      work.prepare();
+      for (int round = 0; round < 2; round++) {
+        work.ready();
+        assertThat(work.turn(0).operations()).isEqualTo(450);
+      }
+
+      Session session = work.session(Session.AUTO_ACKNOWLEDGE);
+      ActiveMQMessage moved =
+          (ActiveMQMessage) session.createConsumer(session.createQueue("orders")).receive(60_000);
+      assertThat(moved.isResponseRequired()).isEqualTo(syncSends == 1);
+    }
+  }
+
+  @Test
+  void aPlanWithBothLimitsEndsAtTheFirst() {
+    Plan plan = Plan.seconds(1).atMost(100);
+
+    assertThat(plan.isOver(0, 99)).isFalse();
+    assertThat(plan.isOver(0, 100)).isTrue();
+    assertThat(plan.isOver(1_000_000_000, 1)).isTrue();
+    assertThat(Plan.messages(100).isOver(1_000_000_000, 1)).isFalse();
+  }
+
+  @Test
+  void unusablePeersAndSettingsAreRejected() {
+    assertRejected("fan-outs", "artemis", Map.of("queues", 10L), "remove the peer 'artemis'");
+    assertRejected("fan-outs", "levee", Map.of("queues", 0L), "queues=0");
+    assertRejected("fan-outs", "levee", Map.of("queues", 1L, "composite", 2L), "composite=2");
+    assertRejected("moves", "qpid", Map.of("waiting", 1L), "remove the peer 'qpid'");
+    assertRejected("moves", "levee", Map.of("waiting", 0L), "at least 1");
+  }
+
+  private void assertRejected(String work, String peer, Map<String, Long> setting, String message) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Works.open(work, peer, directory, new Setting(setting)))
+        .withMessageContaining(message);
+  }
+}
