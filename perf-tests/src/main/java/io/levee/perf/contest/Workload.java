@@ -129,7 +129,8 @@ public record Workload(
   /** The same with other lengths in every trial, for a quick look or a thorough one. */
   public Workload withLengths(Lengths overrides) {
     Lengths all = overrides.or(new Lengths(rounds, seconds, warmUpSeconds));
-    boolean keepsWarmUps = reusedWarmUpSeconds != null; // they are capped by the new one instead
+    // With reused JVMs, the new warm-up caps those of the trials and does not replace them.
+    boolean keepsWarmUps = reusedWarmUpSeconds != null;
     Lengths replaced =
         keepsWarmUps ? new Lengths(overrides.rounds(), overrides.seconds(), null) : overrides;
     return new Workload(
