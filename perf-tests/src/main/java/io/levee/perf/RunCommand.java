@@ -85,7 +85,10 @@ final class RunCommand implements Callable<Integer> {
       paramLabel = "OPTION",
       split = " ",
       description = "JVM options for each peer.",
-      defaultValue = "-Xms1g -Xmx1g -XX:+AlwaysPreTouch")
+      // With two cores, the JVM has one C2 thread, which starves beside a busy broker's threads.
+      defaultValue =
+          "-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:CICompilerCount=6"
+              + " -XX:-UseDynamicNumberOfCompilerThreads")
   private List<String> jvmOptions;
 
   @Override

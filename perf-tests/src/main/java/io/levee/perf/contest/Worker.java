@@ -168,7 +168,8 @@ final class Worker {
       Usage.awaitQuiet();
     }
     Usage before = Usage.now(directory);
-    Done done = work.turn(seconds);
+    JitTime jit = JitTime.now();
+    Done done = work.turn(seconds).with(JitTime.PERCENT, jit.percentSince());
     double settlingSeconds = settles ? Usage.awaitQuiet() : 0;
     Usage used = Usage.now(directory).since(before);
     done = done.with(Memory.figures());

@@ -18,6 +18,7 @@ final class Words {
           Map.entry("p999_ms", "p99.9 latency (ms)"),
           Map.entry("max_ms", "Maximum latency (ms)"),
           Map.entry("processor_us", "CPU time per operation (µs)"),
+          Map.entry("jit_percent", "JIT compilation time (% of the round)"),
           Map.entry("written_per_byte", "Write amplification (disk bytes per body byte)"),
           Map.entry("flushes_per_operation", "Fsyncs per operation"),
           Map.entry("settling_ms", "Background work after a round, up to 10 s (ms)"),

@@ -49,6 +49,7 @@ class ReusedJvmsTest {
           .containsExactlyInAnyOrder("1-levee.log", "2-memory.log");
     }
     assertThat(rounds.peers).hasSize(10).hasSize(workload.turns());
+    assertThat(run.results().get(0).figure("levee", JitTime.PERCENT)).isPresent();
     double peak = run.results().get(0).figure("levee", Turn.PER_SECOND).orElseThrow().median();
     assertThat(run.results().get(1).turns().values().stream().flatMap(List::stream))
         .extracting(turn -> turn.figures().get("most_per_second"))
