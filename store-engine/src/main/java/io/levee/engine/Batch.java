@@ -1,6 +1,7 @@
 package io.levee.engine;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,14 @@ public final class Batch {
   private static final byte PUT = 'P';
   private static final byte DELETE = 'D';
 
+  /** In memory only: a put whose value is the next of {@link #shared}. */
+  private static final byte PUT_SHARED = 'S';
+
+  /** Copying a smaller value costs less than keeping it apart. */
+  private static final int MIN_SHARED_BYTES = 4 << 10;
+
+  private final List<byte[]> shared = new ArrayList<>();
+  private int sharedBytes;
   private byte[] bytes;
   private int length;
   private int operations;
@@ -91,6 +100,29 @@ public final class Batch {
     operations++;
   }
 
+  /**
+   * Adds a put that may keep {@code value} instead of copying it. The caller must not change the
+   * array afterwards.
+   */
+  public void putShared(byte[] key, byte[] value) {
+    if (value.length < MIN_SHARED_BYTES) {
+      put(key, value);
+      return;
+    }
+    reserve(bufferBytes(key.length, value.length));
+    bytes[length++] = PUT_SHARED;
+    append(key, key.length);
+    appendLength(value.length);
+    shared.add(value);
+    sharedBytes = Math.addExact(sharedBytes, value.length);
+    operations++;
+  }
+
+  /** The room to {@link #reserve} for a {@link #putShared} of a key and a value of that length. */
+  public static int bufferBytes(int keyLength, int valueLength) {
+    return putBytes(keyLength, valueLength) - (valueLength < MIN_SHARED_BYTES ? 0 : valueLength);
+  }
+
   /** Adds a delete of {@code key}; deleting what is not there is not an error. */
   public void delete(byte[] key) {
     reserve(deleteBytes(key.length));
@@ -121,7 +153,7 @@ public final class Batch {
 
   /** The size of this batch in bytes, close to what its write adds to a write-ahead log. */
   public int sizeBytes() {
-    return length;
+    return Math.addExact(length, sharedBytes);
   }
 
   /** Whether nothing was added. */
@@ -137,16 +169,39 @@ public final class Batch {
     bytes[0] = VERSION;
     length = HEADER_BYTES;
     operations = 0;
+    shared.clear();
+    sharedBytes = 0;
   }
 
   /** The bytes of this batch, as drawn above; a copy. */
   public byte[] toBytes() {
+    inlineShared();
     return Arrays.copyOf(bytes, length);
   }
 
-  /** The bytes of this batch without a copy; valid until the batch changes. */
+  /** The bytes of this batch, for which only shared values are copied; valid until it changes. */
   public ByteBuffer view() {
+    inlineShared();
     return ByteBuffer.wrap(bytes, 0, length).asReadOnlyBuffer();
+  }
+
+  private void inlineShared() {
+    if (shared.isEmpty()) {
+      return;
+    }
+    ByteBuffer whole = ByteBuffer.allocate(sizeBytes());
+    int copied = 0;
+    for (Cursor cursor = cursor(); cursor.next(); ) {
+      if (cursor.sharedValue != null) {
+        int kindAt = whole.position() + cursor.start - copied;
+        whole.put(bytes, copied, cursor.at - copied).put(kindAt, PUT).put(cursor.sharedValue);
+        copied = cursor.at;
+      }
+    }
+    bytes = whole.put(bytes, copied, length - copied).array();
+    length = bytes.length;
+    shared.clear();
+    sharedBytes = 0;
   }
 
   /** Hands every operation to {@code visitor}, in order. */
@@ -166,14 +221,18 @@ public final class Batch {
   }
 
   private void append(byte[] part, int partLength) {
+    appendLength(partLength);
+    System.arraycopy(part, 0, bytes, length, partLength);
+    length += partLength;
+  }
+
+  private void appendLength(int partLength) {
     int rest = partLength;
     while (rest > 0x7F) {
       bytes[length++] = (byte) (rest | 0x80);
       rest >>>= 7;
     }
     bytes[length++] = (byte) rest;
-    System.arraycopy(part, 0, bytes, length, partLength);
-    length += partLength;
   }
 
   /** Makes room for {@code more} bytes, so that a large batch is allocated once. */
@@ -186,6 +245,9 @@ public final class Batch {
   /** Steps through the operations in order, and copies only what is asked for. */
   public final class Cursor {
     private int at = HEADER_BYTES;
+    private int start;
+    private int nextShared;
+    private byte[] sharedValue; // null if the value is in the buffer
     private boolean put;
     private int keyOffset;
     private int keyLength;
@@ -198,15 +260,18 @@ public final class Batch {
       if (at >= length) {
         return false;
       }
+      start = at;
       byte kind = bytes[at++];
-      if (kind != PUT && kind != DELETE) {
+      boolean isShared = kind == PUT_SHARED && nextShared < shared.size();
+      if (kind != PUT && kind != DELETE && !isShared) {
         throw new IllegalArgumentException(
             "Invalid batch: unknown operation " + kind + " at byte " + (at - 1));
       }
-      put = kind == PUT;
+      put = kind != DELETE;
       keyLength = skipPart();
       keyOffset = at - keyLength;
-      valueLength = put ? skipPart() : 0;
+      sharedValue = isShared ? shared.get(nextShared++) : null;
+      valueLength = isShared ? readLength() : put ? skipPart() : 0;
       return true;
     }
 
@@ -227,15 +292,19 @@ public final class Batch {
 
     /** A copy of the value. */
     public byte[] value() {
-      return Arrays.copyOfRange(bytes, at - valueLength, at);
+      return sharedValue != null
+          ? sharedValue.clone()
+          : Arrays.copyOfRange(bytes, at - valueLength, at);
     }
 
     /** The value without a copy. Its bytes must not be changed. */
     public ByteBuffer valueView() {
-      return ByteBuffer.wrap(bytes, at - valueLength, valueLength);
+      return sharedValue != null
+          ? ByteBuffer.wrap(sharedValue)
+          : ByteBuffer.wrap(bytes, at - valueLength, valueLength);
     }
 
-    private int skipPart() {
+    private int readLength() {
       int size = 0;
       int shift = 0;
       byte part;
@@ -247,6 +316,11 @@ public final class Batch {
         size |= (part & 0x7F) << shift;
         shift += 7;
       } while (part < 0);
+      return size;
+    }
+
+    private int skipPart() {
+      int size = readLength();
       if (size < 0 || size > length - at) {
         throw new IllegalArgumentException(
             "Invalid batch: a field of %d bytes at byte %d does not fit its length of %d"

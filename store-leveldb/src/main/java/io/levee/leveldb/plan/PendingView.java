@@ -91,7 +91,7 @@ public final class PendingView implements WriteSet {
       Optional<byte[]> value = entry.getValue();
       size +=
           value.isPresent()
-              ? Batch.putBytes(keyLength, value.get().length)
+              ? Batch.bufferBytes(keyLength, value.get().length)
               : Batch.deleteBytes(keyLength);
     }
     batch.reserve(Math.toIntExact(size));
@@ -99,7 +99,7 @@ public final class PendingView implements WriteSet {
     while (entries.hasNext()) {
       Map.Entry<Bytes, Optional<byte[]>> entry = entries.next();
       byte[] key = entry.getKey().toArray();
-      entry.getValue().ifPresentOrElse(bytes -> batch.put(key, bytes), () -> batch.delete(key));
+      entry.getValue().ifPresentOrElse(bytes -> batch.putShared(key, bytes), () -> batch.delete(key));
       observer.written(key, entry.getValue().isEmpty());
       entries.remove(); // a large transaction is not held twice
     }
