@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.PairedBroker;
+import io.levee.activemq.access.StoreGate;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.store.cluster.ReplicaRole;
@@ -205,6 +207,22 @@ final class ReplicatedBrokerTest {
       jmx.unregisterMBean(taken);
     }
     assertThat(broker.isRestartRequested()).isFalse();
+  }
+
+  @Test
+  void theCopiesOfAFanOutShareOneCommit() throws Exception {
+    node.start();
+    node.awaitBroker();
+    Clients.send(node.url(), "a,b,c", "first");
+    StoreGate gate = AdapterInternals.handle(node.adapter()).gate();
+    long before = gate.metrics().orElseThrow().syncs().count();
+
+    Clients.send(node.url(), "a,b,c", "second");
+
+    assertThat(gate.metrics().orElseThrow().syncs().count()).isEqualTo(before + 1);
+    for (String queue : List.of("a", "b", "c")) {
+      assertThat(drain(node.url(), queue)).containsExactly("first", "second");
+    }
   }
 
   /** The loop of {@code bin/activemq}, which reads its configuration again. */
