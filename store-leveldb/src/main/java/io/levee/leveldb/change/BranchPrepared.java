@@ -44,6 +44,7 @@ public record BranchPrepared(
   @Override
   public void applyTo(Image image) {
     image.addBranch(branch);
+    image.branches().prepared().add(branch, messages);
     for (PromiseRecord promise : promises.values()) {
       if (promise.kind() == Kind.APPEND_LATER) {
         image.usedContentId(promise.due().number());

@@ -34,7 +34,13 @@ public final class BranchTable {
   private final Map<Integer, NavigableMap<Long, BranchImage>> needing = new HashMap<>();
   private final Map<Bytes, BranchImage> writers = new HashMap<>();
   private final Map<Bytes, NavigableMap<Long, BranchImage>> readers = new HashMap<>();
+  private final PreparedCache prepared = new PreparedCache();
   private long nextNumber = 1;
+
+  /** The messages of recently prepared branches. */
+  public PreparedCache prepared() {
+    return prepared;
+  }
 
   /** The branch of that name. */
   public Optional<BranchImage> find(BranchId id) {
@@ -138,6 +144,7 @@ public final class BranchTable {
 
   void remove(BranchImage branch) {
     byNumber.remove(branch.number());
+    prepared.remove(branch);
     byId.remove(branch.record().id());
     for (int destinationId : branch.record().destinations()) {
       removeFrom(needing, destinationId, branch);

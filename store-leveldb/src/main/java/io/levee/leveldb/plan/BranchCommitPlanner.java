@@ -45,7 +45,15 @@ final class BranchCommitPlanner {
   }
 
   private static PreparedRecord prepared(BranchImage branch, int ordinal, Draft draft) {
-    byte[] key = Keys.prepared(branch.number(), ordinal);
+    return draft
+        .image()
+        .branches()
+        .prepared()
+        .find(branch, ordinal)
+        .orElseGet(() -> read(Keys.prepared(branch.number(), ordinal), draft));
+  }
+
+  private static PreparedRecord read(byte[] key, Draft draft) {
     return draft
         .get(key)
         .map(stored -> PreparedRecord.fromBytes(key, stored))
