@@ -2,12 +2,12 @@ package io.levee.activemq.access;
 
 import io.levee.store.MessageStore;
 import java.io.IOException;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -17,24 +17,36 @@ import java.util.function.Function;
 public final class CommitsInFlight {
 
   private final StoreGate gate;
-  private final Map<Long, CompletableFuture<?>> running = new ConcurrentHashMap<>();
-  private final AtomicLong last = new AtomicLong();
+
+  /** Commits end nearly in order. A hash table would keep the size of the largest burst. */
+  private final Queue<CompletableFuture<?>> running = new ArrayDeque<>();
 
   public CommitsInFlight(StoreGate gate) {
     this.gate = gate;
   }
 
   public void add(CompletableFuture<?> commit) {
-    Long number = last.incrementAndGet();
-    running.put(number, commit);
-    CompletableFuture<?> unused = commit.whenComplete((done, failure) -> running.remove(number));
+    synchronized (running) {
+      running.add(commit);
+    }
+    CompletableFuture<?> unused = commit.whenComplete((done, failure) -> dropEnded());
+  }
+
+  private void dropEnded() {
+    synchronized (running) {
+      while (!running.isEmpty() && running.peek().isDone()) {
+        running.remove();
+      }
+    }
   }
 
   /** What the store answers when all that is in flight now is written. */
   public <T> T ask(Function<MessageStore, T> question) throws IOException {
-    for (CompletableFuture<?> commit : running.values()) {
-      awaitEnd(commit);
+    List<CompletableFuture<?>> awaited;
+    synchronized (running) {
+      awaited = running.stream().filter(commit -> !commit.isDone()).toList();
     }
+    awaited.forEach(CommitsInFlight::awaitEnd);
     return gate.ask(question);
   }
 

@@ -8,7 +8,6 @@ import io.levee.store.Message.Body;
 import io.levee.store.Message.Inline;
 import io.levee.store.MessageIdentity;
 import io.levee.store.StoredMessage;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -183,7 +182,7 @@ public final class JmsMessages {
   /** Empty when the message was removed meanwhile. */
   private Optional<InputStream> openBody(StoredMessage stored) throws IOException {
     return stored.body().isPresent()
-        ? Optional.of(new ByteArrayInputStream(stored.body().get().toArray()))
+        ? Optional.of(SplitInput.of(stored.body().get()))
         : gate.ask(store -> store.openBody(stored.position()));
   }
 
