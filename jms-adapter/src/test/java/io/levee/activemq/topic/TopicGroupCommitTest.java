@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.Topic;
@@ -100,6 +101,46 @@ final class TopicGroupCommitTest extends PowerCutCase {
     assertThat(broker.getDestination(TOPIC).getDestinationStatistics().getEnqueues().getCount())
         .isEqualTo(2);
     assertThat(cutPower()).isEqualTo(Map.of("prices", 2L));
+  }
+
+  @Test
+  void receivedMessagesAreMarkedAsRedeliveredInAnyDispatchOrder() throws Exception {
+    startOnSimulatedDisk();
+    ActiveMQConnection connection = connect();
+    int producers = concurrentSends();
+    List<Session> senders = new ArrayList<>();
+    for (int i = 0; i < producers; i++) {
+      senders.add(session());
+    }
+    for (int round = 0; round < 3 * producers; round++) {
+      Session first = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+      MessageConsumer subscriber = first.createDurableSubscriber(TOPIC, "s");
+      stallSyncs();
+      List<Future<Void>> sends =
+          senders.stream().map(sender -> inBackground(sender, on -> publish(on, "price"))).toList();
+      awaitSendersBlocked(producers);
+      resumeSyncs();
+      for (Future<Void> send : sends) {
+        send.get(60, SECONDS);
+      }
+      List<String> received = new ArrayList<>();
+      for (int i = 0; i <= round % producers; i++) {
+        received.add(subscriber.receive(60_000).getJMSMessageID());
+      }
+      first.close();
+
+      List<String> marked = new ArrayList<>();
+      try (Session second = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
+        subscriber = second.createDurableSubscriber(TOPIC, "s");
+        for (int i = 0; i < producers; i++) {
+          jakarta.jms.Message again = subscriber.receive(60_000);
+          if (again.getJMSRedelivered()) {
+            marked.add(again.getJMSMessageID());
+          }
+        }
+      }
+      assertThat(marked).containsAll(received);
+    }
   }
 
   /** The small memory limit makes the subscription switch between its cache and the store. */
