@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQDestination;
@@ -151,7 +152,20 @@ public final class FanOut {
       pending.clear();
       due.forEach(copy -> attempt(copy::start));
       attempt(joint::commit);
-      due.forEach(copy -> attempt(copy::await));
+      due.forEach(copy -> attempt(() -> awaitUnlessQueueIsRemoved(copy)));
+    }
+  }
+
+  /** The other queues have their copies, and would get them twice if the producer sent again. */
+  private void awaitUnlessQueueIsRemoved(PendingCopy copy)
+      throws InterruptedException, ExecutionException {
+    try {
+      copy.await();
+    } catch (ExecutionException e) {
+      if (!(e.getCause() instanceof IOException cause && RemovedQueues.caused(cause))) {
+        throw e;
+      }
+      RemovedQueues.logSkipped(id, cause);
     }
   }
 

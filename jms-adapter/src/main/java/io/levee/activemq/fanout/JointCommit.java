@@ -57,12 +57,35 @@ final class JointCommit {
     List<Copy> due = List.copyOf(copies); // a cursor update can send advisories, and come back here
     copies.clear();
     bytes = 0;
-    session
-        .transactions()
-        .perform(
-            null,
-            CommitDurability.SYNC,
-            tx -> due.forEach(copy -> copy.store.addTo(tx, context, copy.message, copy.stored)));
+    store(due);
+  }
+
+  /** A queue that was removed meanwhile loses its own copy, and not those of the other queues. */
+  private void store(List<Copy> due) throws IOException {
+    try {
+      session
+          .transactions()
+          .perform(
+              null,
+              CommitDurability.SYNC,
+              tx -> due.forEach(copy -> copy.store.addTo(tx, context, copy.message, copy.stored)));
+    } catch (IOException e) {
+      List<Copy> left = RemovedQueues.caused(e) ? withoutRemovedQueues(due) : due;
+      if (left.size() == due.size()) {
+        throw e;
+      }
+      RemovedQueues.logSkipped(due.get(0).message.getMessageId(), e);
+      store(left);
+      return;
+    }
     due.forEach(copy -> CursorUpdate.run(copy.queue));
+  }
+
+  private List<Copy> withoutRemovedQueues(List<Copy> due) throws IOException {
+    return session
+        .gate()
+        .ask(
+            store ->
+                due.stream().filter(copy -> store.find(copy.store.place()).isPresent()).toList());
   }
 }

@@ -2,6 +2,7 @@ package io.levee.activemq.fanout;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.PowerCutCase;
@@ -168,6 +169,23 @@ final class FanOutTest extends PowerCutCase {
     publish(session, VIRTUAL, 1);
 
     assertThat(cutPower()).isEqualTo(inEachQueue(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aQueueThatIsRemovedDuringTheSendLosesOnlyItsOwnCopy(boolean concurrentDispatch)
+      throws Exception {
+    ActiveMQQueue removed = QUEUES.get(0);
+    policy(QUEUES.get(9))
+        .setMessageInterceptorStrategy(
+            (producer, message) ->
+                assertThatCode(() -> broker.removeDestination(removed)).doesNotThrowAnyException());
+    startWithQueues(concurrentDispatch);
+
+    publish(session(), COMPOSITE, 1);
+
+    assertThat(enqueued(QUEUES.get(1))).isOne();
+    assertThat(cutPower()).hasSize(9).doesNotContainKey(removed.getPhysicalName());
   }
 
   @Test
