@@ -1,6 +1,7 @@
 package io.levee.perf.contest;
 
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
@@ -111,7 +112,11 @@ public record Workload(
       }
     }
     if (Files.isRegularFile(Path.of(name))) {
-      return JSON.readValue(Path.of(name).toFile(), Workload.class);
+      try {
+        return JSON.readValue(Path.of(name).toFile(), Workload.class);
+      } catch (JsonMappingException e) {
+        throw new IOException(WorkloadErrors.describe(name, e), e);
+      }
     }
     throw new IllegalArgumentException(
         "no workload or file named '%s'; available: %s"
