@@ -104,7 +104,7 @@ public abstract class PowerCutCase extends FaultCase {
         () ->
             Thread.getAllStackTraces().entrySet().stream()
                     .filter(thread -> thread.getKey().getName().startsWith("ActiveMQ Transport"))
-                    .filter(thread -> thread.getKey().getState() == Thread.State.WAITING)
+                    .filter(thread -> thread.getKey().getState().name().endsWith("WAITING"))
                     .filter(thread -> isInStoreOrFanOut(thread.getValue()))
                     .count()
                 == count);
@@ -115,6 +115,7 @@ public abstract class PowerCutCase extends FaultCase {
         .anyMatch(
             frame ->
                 frame.getClassName().startsWith("io.levee.leveldb.")
+                    || frame.getClassName().endsWith(".SendPipeline$Send")
                     || frame.getClassName().endsWith(".ProducerAnswer"));
   }
 

@@ -12,7 +12,6 @@ import io.levee.activemq.limit.WholeTransactions;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
-import io.levee.activemq.topic.RedeliveryMarks;
 import io.levee.activemq.xa.NeededDestinations;
 import io.levee.activemq.xa.OverlappingAcks;
 import io.levee.activemq.xa.XaOutcomes;
@@ -68,7 +67,6 @@ public final class AdapterFilters {
   /** These filters act on requests, so security plug-ins must see each request first. */
   private static Broker belowPlugins(Broker next, StoreHandle handle, BooleanSupplier replicated) {
     Broker chain = new BrokerChain(new FanOutFilter(next));
-    chain = new RedeliveryMarks(chain);
     chain = new JobsAfterStart(chain);
     if (next.getBrokerService().isSchedulerSupport()) {
       chain = new ScheduledSendLimits(chain, handle, handle::options, handle::limits);

@@ -51,6 +51,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private final SubscriptionStatistics statistics = new SubscriptionStatistics(this::listIfAny);
   private final UndispatchedMessages undispatched = new UndispatchedMessages();
   private final CursorAudits audits = new CursorAudits();
+  private final SendPipeline pipeline = new SendPipeline(this);
 
   public TopicStoreAdapter(ActiveMQTopic topic, DestinationInfo declared, StoreSession session) {
     super(topic, declared, session);
@@ -80,12 +81,12 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   @Override
   public ListenableFuture<Object> asyncAddTopicMessage(
       ConnectionContext context, Message message, boolean canOptimize) throws IOException {
-    if (!StoreAtDispatch.prepare(context, message)) {
+    if (!DispatchBarrier.prepare(context, message)) {
       return addForDispatch(context, message, tx -> {});
     }
     audits.beforeSend(context, message);
-    return StoreAtDispatch.defer(
-        message, () -> addMessage(context, message), undispatched.add(context, message));
+    ListenableFuture<Object> dispatched = undispatched.add(context, message);
+    return DispatchBarrier.hold(pipeline.add(context, message), dispatched);
   }
 
   /**

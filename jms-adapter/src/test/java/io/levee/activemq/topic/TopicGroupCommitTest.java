@@ -104,7 +104,7 @@ final class TopicGroupCommitTest extends PowerCutCase {
   }
 
   @Test
-  void receivedMessagesAreMarkedAsRedeliveredInAnyDispatchOrder() throws Exception {
+  void exactlyTheReceivedMessagesAreMarkedAsRedelivered() throws Exception {
     startOnSimulatedDisk();
     ActiveMQConnection connection = connect();
     int producers = concurrentSends();
@@ -139,7 +139,7 @@ final class TopicGroupCommitTest extends PowerCutCase {
           }
         }
       }
-      assertThat(marked).containsAll(received);
+      assertThat(marked).isEqualTo(received);
     }
   }
 

@@ -17,27 +17,18 @@ import org.apache.activemq.store.InlineListenableFuture;
 import org.apache.activemq.store.ListenableFuture;
 
 /**
- * Commits a topic's synchronous send as the first step of its dispatch. The topic calls its store
- * under a lock, where each producer would need a sync of its own. The dispatch runs outside that
- * lock, so producers share a group commit, and subscribers still get only synced messages.
- *
- * <p>That first step is a call to the subscription recovery policy, which this class decorates.
+ * Holds back a topic's dispatch until the {@link SendPipeline} allows it, so that subscribers get
+ * only stored messages. The first step of a dispatch, outside the topic's send lock, is a call to
+ * the subscription recovery policy, which this class decorates.
  */
-final class StoreAtDispatch implements SubscriptionRecoveryPolicy {
-
-  /** Stores a message and returns when it is durable. */
-  interface Commit {
-    void run() throws IOException;
-  }
-
-  private record Deferred(Message message, Commit commit) {}
+final class DispatchBarrier implements SubscriptionRecoveryPolicy {
 
   /** A topic adds and dispatches a message on one thread. */
-  private static final ThreadLocal<Deferred> DEFERRED = new ThreadLocal<>();
+  private static final ThreadLocal<SendPipeline.Send> NEXT = new ThreadLocal<>();
 
   private final SubscriptionRecoveryPolicy next;
 
-  private StoreAtDispatch(SubscriptionRecoveryPolicy next) {
+  private DispatchBarrier(SubscriptionRecoveryPolicy next) {
     this.next = next;
   }
 
@@ -47,8 +38,8 @@ final class StoreAtDispatch implements SubscriptionRecoveryPolicy {
    * @return false if the message must be stored at once
    */
   static boolean prepare(ConnectionContext context, Message message) {
-    if (message.isResponseRequired()
-        && !message.isInTransaction()
+    if (!message.isInTransaction()
+        && context != null
         && message.getRegionDestination() instanceof Topic topic
         && !context.isInTransaction()
         && allowsIt(topic)
@@ -56,18 +47,16 @@ final class StoreAtDispatch implements SubscriptionRecoveryPolicy {
             instanceof RetainedMessageSubscriptionRecoveryPolicy outer
         && passesThrough(message)) {
       SubscriptionRecoveryPolicy policy = outer.getWrapped();
-      if (!(policy instanceof StoreAtDispatch)) {
+      if (!(policy instanceof DispatchBarrier)) {
         outer.setWrapped(
-            new StoreAtDispatch(policy == null ? new NoSubscriptionRecoveryPolicy() : policy));
+            new DispatchBarrier(policy == null ? new NoSubscriptionRecoveryPolicy() : policy));
       }
       return true;
     }
     return false;
   }
 
-  /**
-   * A subclass may dispatch differently, and strict order needs the commits in the lock's order.
-   */
+  /** A subclass may dispatch differently, and strict order allows no exception to the order. */
   private static boolean allowsIt(Topic topic) {
     return topic.getClass() == Topic.class
         && !(topic.getDispatchPolicy() instanceof StrictOrderDispatchPolicy);
@@ -83,39 +72,40 @@ final class StoreAtDispatch implements SubscriptionRecoveryPolicy {
   }
 
   /**
-   * Leaves {@code commit} to the dispatch of {@code message}.
+   * Makes the dispatch of {@code send} wait for its turn.
    *
    * @param dispatched what the topic would get after the dispatch
-   * @return what it gets instead, which commits if the policy was replaced meanwhile
+   * @return what it gets instead, which waits if the policy was replaced meanwhile
    */
-  static ListenableFuture<Object> defer(
-      Message message, Commit commit, ListenableFuture<Object> dispatched) {
-    DEFERRED.set(new Deferred(message, commit));
+  static ListenableFuture<Object> hold(
+      SendPipeline.Send send, ListenableFuture<Object> dispatched) {
+    NEXT.set(send);
     return new InlineListenableFuture() {
       @Override
       public Object get() throws InterruptedException, ExecutionException {
         try {
-          commitIfDeferred(message);
+          awaitTurn(send.message());
         } catch (IOException e) {
           throw new ExecutionException(e);
         }
+        send.end();
         return dispatched.get();
       }
     };
   }
 
-  private static void commitIfDeferred(MessageReference message) throws IOException {
-    Deferred deferred = DEFERRED.get();
-    if (deferred != null && deferred.message.getMessageId().equals(message.getMessageId())) {
-      DEFERRED.set(null);
-      deferred.commit.run();
+  private static void awaitTurn(MessageReference message) throws IOException {
+    SendPipeline.Send send = NEXT.get();
+    if (send != null && send.message().getMessageId().equals(message.getMessageId())) {
+      NEXT.set(null);
+      send.awaitTurn();
     }
   }
 
   @Override
   public boolean add(ConnectionContext context, MessageReference message) throws Exception {
     try {
-      commitIfDeferred(message);
+      awaitTurn(message);
     } catch (IOException | RuntimeException e) {
       // The topic has counted the message, and now aborts its dispatch.
       ((Topic) message.getRegionDestination()).getDestinationStatistics().getEnqueues().decrement();
