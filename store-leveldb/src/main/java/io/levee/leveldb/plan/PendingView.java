@@ -99,7 +99,9 @@ public final class PendingView implements WriteSet {
     while (entries.hasNext()) {
       Map.Entry<Bytes, Optional<byte[]>> entry = entries.next();
       byte[] key = entry.getKey().toArray();
-      entry.getValue().ifPresentOrElse(bytes -> batch.putShared(key, bytes), () -> batch.delete(key));
+      entry
+          .getValue()
+          .ifPresentOrElse(bytes -> batch.putShared(key, bytes), () -> batch.delete(key));
       observer.written(key, entry.getValue().isEmpty());
       entries.remove(); // a large transaction is not held twice
     }
