@@ -109,6 +109,7 @@ final class ReplayReconnectTest extends ReplayCase {
         Session own = lost.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
       MessageConsumer consumer = own.createConsumer(own.createTopic(TOPIC), FROM_BEGINNING);
       receive(consumer, 2);
+      await().untilAsserted(() -> assertThat(places()).containsExactly(2L)); // acks have no reply
       restart();
       assertThat(places()).containsExactly(2L);
     }
