@@ -2,7 +2,6 @@ package io.levee.activemq.fanout;
 
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.PowerCutCase;
@@ -23,6 +22,7 @@ import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
@@ -55,11 +55,15 @@ final class FanOutTest extends PowerCutCase {
   private final VirtualTopic virtualTopic = new VirtualTopic();
 
   private void startWithQueues(boolean concurrentDispatch) throws Exception {
+    startWithQueues(concurrentDispatch, new VirtualDestinationInterceptor());
+  }
+
+  private void startWithQueues(
+      boolean concurrentDispatch, VirtualDestinationInterceptor interceptor) throws Exception {
     virtualTopic.setName("VirtualTopic.>");
     CompositeQueue composite = new CompositeQueue();
     composite.setName(COMPOSITE.getPhysicalName());
     composite.setForwardTo(QUEUES);
-    VirtualDestinationInterceptor interceptor = new VirtualDestinationInterceptor();
     interceptor.setVirtualDestinations(new VirtualDestination[] {virtualTopic, composite});
     broker.setDestinationInterceptors(new DestinationInterceptor[] {interceptor});
     adapter.setConcurrentStoreAndDispatchQueues(concurrentDispatch);
@@ -176,11 +180,24 @@ final class FanOutTest extends PowerCutCase {
   void aQueueThatIsRemovedDuringTheSendLosesOnlyItsOwnCopy(boolean concurrentDispatch)
       throws Exception {
     ActiveMQQueue removed = QUEUES.get(0);
-    policy(QUEUES.get(9))
-        .setMessageInterceptorStrategy(
-            (producer, message) ->
-                assertThatCode(() -> broker.removeDestination(removed)).doesNotThrowAnyException());
-    startWithQueues(concurrentDispatch);
+    startWithQueues(
+        concurrentDispatch,
+        new VirtualDestinationInterceptor() {
+          @Override
+          public Destination intercept(Destination queue) {
+            return new DestinationFilter(super.intercept(queue)) {
+              @Override
+              public void send(
+                  ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
+                  throws Exception {
+                if (getActiveMQDestination().equals(QUEUES.get(9))) {
+                  FanOutTest.this.broker.removeDestination(removed);
+                }
+                super.send(producer, message);
+              }
+            };
+          }
+        });
 
     publish(session(), COMPOSITE, 1);
 
