@@ -5,7 +5,6 @@ import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.ReplayedOutcomes;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.fanout.FanOutFilter;
-import io.levee.activemq.fanout.FullDestinationFilter;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.limit.WholeTransactions;
@@ -82,6 +81,6 @@ public final class AdapterFilters {
 
   /** These filters only react to failures and events, and must see them before plug-ins do. */
   private static Broker abovePlugins(Broker next) {
-    return new RefusalFilter(new DeadLetterSends(new FullDestinationFilter(next)));
+    return new RefusalFilter(new DeadLetterSends(next));
   }
 }

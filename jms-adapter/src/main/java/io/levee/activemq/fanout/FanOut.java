@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
@@ -18,8 +19,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One synchronous send, while the broker copies it to queues one after another. A queue's send
- * returns before its copy is durable, and {@link #finish} waits for all copies. Confined to the
- * sending thread: copies that other threads send wait for their own syncs.
+ * returns before its copy is durable, and {@link #run} waits for all copies. Copies that other
+ * threads send wait for their own syncs.
+ *
+ * <p>Any thread may call {@link #beforeFlowControl}. The monitor's holder waits only for the store,
+ * never for a destination's lock.
  */
 public final class FanOut {
 
@@ -31,30 +35,33 @@ public final class FanOut {
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final ThreadLocal<FanOut> CURRENT = new ThreadLocal<>();
 
+  private final ProducerBrokerExchange producer;
   private final ConnectionContext context;
   private final MessageId id;
   private final ActiveMQDestination addressed;
   private final List<PendingCopy> pending = new ArrayList<>();
-  private JointCommit joint; // null until the first copy
-  private boolean finished;
+  private JointCommit joint; // null until the first copy; only the sending thread sets it
+  private boolean synced;
+  private boolean ended;
   private Exception failure;
 
-  private FanOut(ConnectionContext context, Message message) {
-    this.context = context;
+  private FanOut(ProducerBrokerExchange producer, Message message) {
+    this.producer = producer;
+    this.context = producer.getConnectionContext();
     this.id = message.getMessageId();
     this.addressed = message.getDestination();
   }
 
   /** Runs the send of {@code message}, and returns when all its copies are durable. */
-  static void run(ConnectionContext context, Message message, Step send) throws Exception {
+  static void run(ProducerBrokerExchange producer, Message message, Step send) throws Exception {
     FanOut outer = CURRENT.get();
-    FanOut fanOut = new FanOut(context, message);
+    FanOut fanOut = new FanOut(producer, message);
     CURRENT.set(fanOut);
     try {
       fanOut.attempt(send);
     } finally {
       CURRENT.set(outer);
-      fanOut.finish(); // also after a failure, which leaves the earlier copies in their queues
+      fanOut.end(); // also after a failure, which leaves the earlier copies in their queues
     }
     if (fanOut.failure != null) {
       throw fanOut.failure;
@@ -77,8 +84,7 @@ public final class FanOut {
     if (joint == null && isInAddressedQueue(message)) {
       return false;
     }
-    return !finished
-        && context.equals(sender)
+    return producer.getConnectionContext().equals(sender)
         && id.equals(message.getMessageId())
         && message.isResponseRequired()
         && !message.isInTransaction();
@@ -90,12 +96,12 @@ public final class FanOut {
   }
 
   /** Takes over the wait for {@code copy}, or returns false if the caller has to wait. */
-  public boolean tryAwaitLater(PendingCopy copy) {
-    if (!finished) {
+  public synchronized boolean tryAwaitLater(PendingCopy copy) {
+    if (!synced) {
       begin();
       pending.add(copy);
     }
-    return !finished;
+    return !synced;
   }
 
   /**
@@ -106,53 +112,65 @@ public final class FanOut {
       Queue queue, DestinationStore store, ConnectionContext context, Message message)
       throws IOException {
     Optional<FanOut> fanOut = of(context, message);
-    if (fanOut.isEmpty() || !CursorUpdate.isAvailable() || !JointCommit.isSmall(message)) {
-      return false;
-    }
-    fanOut.get().join(queue, store, message);
-    return true;
+    return fanOut.isPresent()
+        && CursorUpdate.isAvailable()
+        && JointCommit.isSmall(message)
+        && fanOut.get().join(queue, store, message);
   }
 
-  private void join(Queue queue, DestinationStore store, Message message) throws IOException {
+  private synchronized boolean join(Queue queue, DestinationStore store, Message message)
+      throws IOException {
+    if (synced) {
+      return false;
+    }
     begin();
     try {
       joint.add(queue, store, message);
+      return true;
     } catch (IOException | RuntimeException e) {
       fail(e); // it may concern earlier copies, whatever this queue's caller makes of it
       throw e;
     }
   }
 
+  /** Each later copy reads its context from the exchange. */
   private void begin() {
     if (joint == null) {
       joint = new JointCommit(context);
+      producer.setConnectionContext(new FanOutContext(context, this));
     }
   }
 
   /**
-   * Makes the copies of this thread's send durable now. Later copies wait for their own syncs.
+   * Makes the copies so far durable. Later copies wait for their own syncs.
    *
    * @throws IllegalStateException to abort the send if a copy has failed; {@link #run} reports the
    *     failure itself
    */
-  static void finishCurrent(ConnectionContext sender) {
-    FanOut current = CURRENT.get();
-    if (current != null && current.context.equals(sender)) {
-      current.finish();
-      if (current.failure != null) {
-        throw new IllegalStateException("Cannot store a copy of " + current.id);
-      }
+  synchronized void beforeFlowControl() {
+    sync();
+    if (failure != null && !ended) {
+      throw new IllegalStateException("Cannot store a copy of " + id);
     }
   }
 
-  private void finish() {
-    finished = true;
+  private void end() {
     if (joint != null) {
-      List<PendingCopy> due = List.copyOf(pending);
-      pending.clear();
-      due.forEach(copy -> attempt(copy::start));
+      producer.setConnectionContext(context);
+      synchronized (this) {
+        sync();
+        ended = true;
+      }
+      joint.updateCursors();
+    }
+  }
+
+  private void sync() {
+    if (!synced) {
+      synced = true;
+      pending.forEach(copy -> attempt(copy::start));
       attempt(joint::commit);
-      due.forEach(copy -> attempt(() -> awaitUnlessQueueIsRemoved(copy)));
+      pending.forEach(copy -> attempt(() -> awaitUnlessQueueIsRemoved(copy)));
     }
   }
 
@@ -178,7 +196,7 @@ public final class FanOut {
   }
 
   /** The producer gets the first failure. */
-  private void fail(Exception e) {
+  private synchronized void fail(Exception e) {
     if (failure == null) {
       failure = e;
     } else if (!failure.equals(e)) {

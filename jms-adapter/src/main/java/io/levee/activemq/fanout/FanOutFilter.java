@@ -18,7 +18,7 @@ public final class FanOutFilter extends BrokerFilter {
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     if (message.isPersistent() && message.isResponseRequired() && !message.isInTransaction()) {
-      FanOut.run(producer.getConnectionContext(), message, () -> super.send(producer, message));
+      FanOut.run(producer, message, () -> super.send(producer, message));
     } else {
       super.send(producer, message);
     }

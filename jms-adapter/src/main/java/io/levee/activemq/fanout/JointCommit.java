@@ -2,6 +2,7 @@ package io.levee.activemq.fanout;
 
 import io.levee.activemq.cursor.CursorUpdate;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.PendingSends;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.store.CommitDurability;
 import java.io.IOException;
@@ -25,6 +26,7 @@ final class JointCommit {
 
   private final ConnectionContext context;
   private final List<Copy> copies = new ArrayList<>();
+  private final List<Queue> storedIn = new ArrayList<>();
   private StoreSession session;
   private long bytes;
 
@@ -54,10 +56,20 @@ final class JointCommit {
     if (copies.isEmpty()) {
       return;
     }
-    List<Copy> due = List.copyOf(copies); // a cursor update can send advisories, and come back here
-    copies.clear();
-    bytes = 0;
-    store(due);
+    try {
+      store(copies);
+    } catch (IOException | RuntimeException e) {
+      copies.forEach(copy -> PendingSends.abandon(copy.queue, copy.message));
+      throw e;
+    } finally {
+      copies.clear();
+      bytes = 0;
+    }
+  }
+
+  /** Gives the stored copies to their queues. Takes the queues' locks. */
+  void updateCursors() {
+    storedIn.forEach(CursorUpdate::run);
   }
 
   /** A queue that was removed meanwhile loses its own copy, and not those of the other queues. */
@@ -78,7 +90,7 @@ final class JointCommit {
       store(left);
       return;
     }
-    due.forEach(copy -> CursorUpdate.run(copy.queue));
+    due.forEach(copy -> storedIn.add(copy.queue));
   }
 
   private List<Copy> withoutRemovedQueues(List<Copy> due) throws IOException {

@@ -17,6 +17,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.ConnectionContext;
@@ -24,6 +26,9 @@ import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
@@ -48,11 +53,14 @@ final class FanOutTest extends PowerCutCase {
           .toList();
   private static final ActiveMQTopic VIRTUAL = new ActiveMQTopic("VirtualTopic.events");
   private static final ActiveMQQueue COMPOSITE = new ActiveMQQueue("composite");
+  private static final ActiveMQQueue CONCURRENT = new ActiveMQQueue("concurrent");
+  private static final ActiveMQTopic CONCURRENT_TARGET = new ActiveMQTopic("target");
   private static final ActiveMQQueue LIST =
       new ActiveMQQueue(
           QUEUES.stream().map(ActiveMQQueue::getPhysicalName).collect(Collectors.joining(",")));
 
   private final VirtualTopic virtualTopic = new VirtualTopic();
+  private final CompositeQueue composite = new CompositeQueue();
 
   private void startWithQueues(boolean concurrentDispatch) throws Exception {
     startWithQueues(concurrentDispatch, new VirtualDestinationInterceptor());
@@ -61,10 +69,14 @@ final class FanOutTest extends PowerCutCase {
   private void startWithQueues(
       boolean concurrentDispatch, VirtualDestinationInterceptor interceptor) throws Exception {
     virtualTopic.setName("VirtualTopic.>");
-    CompositeQueue composite = new CompositeQueue();
     composite.setName(COMPOSITE.getPhysicalName());
     composite.setForwardTo(QUEUES);
-    interceptor.setVirtualDestinations(new VirtualDestination[] {virtualTopic, composite});
+    CompositeQueue concurrent = new CompositeQueue();
+    concurrent.setName(CONCURRENT.getPhysicalName());
+    concurrent.setForwardTo(List.of(CONCURRENT_TARGET));
+    concurrent.setConcurrentSend(true);
+    interceptor.setVirtualDestinations(
+        new VirtualDestination[] {virtualTopic, composite, concurrent});
     broker.setDestinationInterceptors(new DestinationInterceptor[] {interceptor});
     adapter.setConcurrentStoreAndDispatchQueues(concurrentDispatch);
     startOnSimulatedDisk();
@@ -166,12 +178,17 @@ final class FanOutTest extends PowerCutCase {
     publish(session, VIRTUAL, 1);
 
     setDiskFull(true);
-    assertThatThrownBy(() -> publish(session, VIRTUAL, 1))
-        .isInstanceOf(ResourceAllocationException.class)
-        .hasMessageContaining("DISK_");
+    for (int i = 0; i < 2; i++) {
+      assertThatThrownBy(() -> publish(session, VIRTUAL, 1))
+          .isInstanceOf(ResourceAllocationException.class)
+          .hasMessageContaining("DISK_");
+    }
     setDiskFull(false);
     publish(session, VIRTUAL, 1);
 
+    for (ActiveMQQueue queue : QUEUES) {
+      assertThat(unwrap(queue, Queue.class).singlePendingSend()).as("may use its cache").isTrue();
+    }
     assertThat(cutPower()).isEqualTo(inEachQueue(2));
   }
 
@@ -239,23 +256,83 @@ final class FanOutTest extends PowerCutCase {
             reportedFull.add(destination);
           }
         });
-    policy(VIRTUAL).setAdvisoryWhenFull(advisory);
+    PolicyEntry policy = policy(VIRTUAL);
+    policy.setAdvisoryWhenFull(advisory);
     startWithQueues(true);
-    Destination topic = broker.getDestination(VIRTUAL);
-    topic.getMemoryUsage().setLimit(1_000);
-    topic.getMemoryUsage().increaseUsage(1_000);
+    Topic topic = unwrap(VIRTUAL, Topic.class);
+    Session session = session();
+    MessageProducer producer = session.createProducer(VIRTUAL);
+    producer.send(session.createTextMessage("first"));
+    policy.update(topic); // as at run time
+    fill(topic);
     stallSyncs();
 
-    Future<Void> send = inBackground(session(), session -> publish(session, VIRTUAL, 1));
+    Future<Void> send = inBackground(session, own -> producer.send(own.createTextMessage("m")));
     awaitStalledSync();
     topic.getMemoryUsage().decreaseUsage(1_000);
     topic.iterate(); // runs the sends that were postponed
 
-    assertThat(topic.getDestinationStatistics().getEnqueues().getCount()).isZero();
+    assertThat(topic.getDestinationStatistics().getEnqueues().getCount()).isOne();
     resumeSyncs();
     send.get(60, SECONDS);
     assertThat(reportedFull).hasSize(advisory ? 1 : 0);
+    assertThat(cutPower()).isEqualTo(inEachQueue(2));
+  }
+
+  /** The composite sends to the full topic on another thread, with a copy of the context. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theCopiesAreDurableBeforeAConcurrentSendIsPostponed(boolean concurrentDispatch)
+      throws Exception {
+    startWithQueues(concurrentDispatch);
+    composite.setForwardTo(Stream.concat(QUEUES.stream(), Stream.of(CONCURRENT)).toList());
+    Topic topic = unwrap(CONCURRENT_TARGET, Topic.class);
+    fill(topic);
+    broker.getDestination(COMPOSITE);
+    broker.getDestination(CONCURRENT);
+    stallSyncs();
+
+    Future<Void> send = inBackground(session(), session -> publish(session, COMPOSITE, 1));
+    awaitStalledSync();
+    topic.getMemoryUsage().decreaseUsage(1_000);
+    topic.iterate();
+
+    assertThat(topic.getDestinationStatistics().getEnqueues().getCount()).isZero();
+    resumeSyncs();
+    send.get(60, SECONDS);
     assertThat(cutPower()).isEqualTo(inEachQueue(1));
+  }
+
+  @Test
+  void aPostponedCopyHoldsBackTheReplyButNotTheConnection() throws Exception {
+    startWithQueues(false);
+    Queue last = unwrap(QUEUES.get(9), Queue.class);
+    fill(last);
+    ActiveMQConnection connection = connect();
+
+    Future<Void> send =
+        inBackground(
+            connection.createSession(Session.AUTO_ACKNOWLEDGE),
+            session -> publish(session, COMPOSITE, 1));
+    until(() -> enqueued(QUEUES.get(0)) == 1);
+    connection.createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(QUEUES.get(9)).close();
+
+    assertThat(send).isNotDone();
+    last.getMemoryUsage().setLimit(1 << 20);
+    send.get(60, SECONDS);
+    assertThat(cutPower()).isEqualTo(inEachQueue(1));
+  }
+
+  private static void fill(Destination destination) {
+    destination.getMemoryUsage().setLimit(1_000);
+    destination.getMemoryUsage().increaseUsage(1_000);
+  }
+
+  private <T> T unwrap(ActiveMQDestination name, Class<T> type) throws Exception {
+    Destination destination = broker.getDestination(name);
+    return destination instanceof DestinationFilter filter
+        ? filter.getAdaptor(type)
+        : type.cast(destination);
   }
 
   private void install(BrokerPlugin plugin) {
