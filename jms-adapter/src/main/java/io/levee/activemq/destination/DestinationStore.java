@@ -20,6 +20,7 @@ import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.activemq.broker.ConnectionContext;
@@ -152,6 +153,17 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
       throws IOException {
     additions.commit(
         transaction, durability(message.isResponseRequired()), context, message, stored, more);
+  }
+
+  /** Whether {@code message} is small enough for {@link #submit}. */
+  public static boolean canSubmit(Message message) {
+    return message.getSize() <= MessageAdditions.MAX_SUBMITTED_BYTES;
+  }
+
+  /** Starts to store a message. The result completes when its producer may be answered. */
+  public final CompletableFuture<?> submit(ConnectionContext context, Message message)
+      throws IOException {
+    return additions.submit(context, message);
   }
 
   /** Adds a message to {@code transaction}, and announces it at the commit. */

@@ -5,9 +5,12 @@ import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.CommitDurability;
+import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
+import io.levee.store.StoreTransaction.OnDuplicate;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.SuppressReplyException;
@@ -21,6 +24,9 @@ import org.apache.activemq.command.TransactionId;
  * scheduled job, or the broker's dead-letter handling.
  */
 final class MessageAdditions {
+
+  /** Below the size from which a body is streamed ahead and would need cleaning up. */
+  static final int MAX_SUBMITTED_BYTES = 256 << 10;
 
   private final DestinationStore store;
 
@@ -145,6 +151,16 @@ final class MessageAdditions {
               store.addTo(tx, context, message, stored);
               more.accept(tx);
             });
+  }
+
+  /** Starts a commit of only this message, and does not wait for it. */
+  CompletableFuture<?> submit(ConnectionContext context, Message message) throws IOException {
+    io.levee.store.Message stored = store.toStored(message);
+    store.beforeStoring();
+    StoreTransaction tx = store.gate().ask(MessageStore::begin);
+    store.gate().tell(open -> tx.enqueue(store.place(), stored, OnDuplicate.KEEP_STORED));
+    tx.beforeVisible(receipt -> store.announce(context, message, receipt.outcomes().get(0)));
+    return tx.commitAsync(requested(message));
   }
 
   private static CommitDurability requested(Message message) {

@@ -3,11 +3,8 @@ package io.levee.activemq.queue;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.cursor.CursorUpdate;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.PendingSends;
 import io.levee.activemq.limit.RefusalFilter;
-import io.levee.store.CommitDurability;
-import io.levee.store.MessageStore;
-import io.levee.store.StoreTransaction;
-import io.levee.store.StoreTransaction.OnDuplicate;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -31,9 +28,6 @@ final class PipelinedSends {
   /** Beyond this a send waits for its commit. Flow control does not see what is in flight. */
   private static final long WINDOW_BYTES = 2 << 20;
 
-  /** Below the size from which a body is streamed ahead and would need cleaning up. */
-  private static final int MAX_MESSAGE_BYTES = 256 << 10;
-
   /** The update takes the queue's locks, for which the committing thread must not wait. */
   private static final Executor UPDATERS =
       Executors.newCachedThreadPool(
@@ -55,29 +49,23 @@ final class PipelinedSends {
 
   /** Starts the commit of {@code message}, or returns false if its sender has to wait for it. */
   boolean tryAdd(Queue queue, ConnectionContext context, Message message) throws IOException {
-    if (!isAsyncSendOfClient(context, message) || !fits(message.getSize())) {
+    if (!isAsyncSendOfClient(context, message) || !fits(message)) {
       return false;
     }
     int bytes = message.getSize();
-    io.levee.store.Message stored = store.toStored(message);
-    store.beforeStoring();
-    StoreTransaction transaction = store.gate().ask(MessageStore::begin);
-    store.gate().tell(open -> transaction.enqueue(store.place(), stored, OnDuplicate.KEEP_STORED));
-    transaction.beforeVisible(
-        receipt -> store.announce(context, message, receipt.outcomes().get(0)));
+    CompletableFuture<?> submitted = store.submit(context, message);
     bytesInFlight.addAndGet(bytes);
     CompletableFuture<?> commit =
-        transaction
-            .commitAsync(CommitDurability.BUFFERED)
-            .whenComplete(
-                (receipt, failure) -> {
-                  bytesInFlight.addAndGet(-bytes);
-                  if (failure == null) {
-                    scheduleUpdate(queue);
-                  } else {
-                    UPDATERS.execute(() -> reportFailure(context, message, failure));
-                  }
-                });
+        submitted.whenComplete(
+            (receipt, failure) -> {
+              bytesInFlight.addAndGet(-bytes);
+              if (failure == null) {
+                scheduleUpdate(queue);
+              } else {
+                PendingSends.abandon(queue, message);
+                UPDATERS.execute(() -> reportFailure(context, message, failure));
+              }
+            });
     sends.add(message.getMessageId().getProducerId(), commit);
     return true;
   }
@@ -92,10 +80,10 @@ final class PipelinedSends {
         && !EarlyAdditions.isOfBroker(context);
   }
 
-  private boolean fits(int bytes) {
+  private boolean fits(Message message) {
     return CursorUpdate.isAvailable()
-        && bytes <= MAX_MESSAGE_BYTES
-        && bytesInFlight.get() + bytes <= WINDOW_BYTES
+        && DestinationStore.canSubmit(message)
+        && bytesInFlight.get() + message.getSize() <= WINDOW_BYTES
         && store.session().room().isThere();
   }
 

@@ -83,8 +83,9 @@ final class DispatchBarrier implements SubscriptionRecoveryPolicy {
     return new InlineListenableFuture() {
       @Override
       public Object get() throws InterruptedException, ExecutionException {
+        NEXT.set(null);
         try {
-          awaitTurn(send.message());
+          send.awaitTurn();
         } catch (IOException e) {
           throw new ExecutionException(e);
         }

@@ -5,11 +5,7 @@ import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.scheduler.FiredJob;
-import io.levee.store.CommitDurability;
-import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
-import io.levee.store.StoreTransaction;
-import io.levee.store.StoreTransaction.OnDuplicate;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -29,9 +25,6 @@ import org.slf4j.LoggerFactory;
 final class SendPipeline {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-
-  /** Below the size from which a body is streamed ahead and would need cleaning up. */
-  private static final int MAX_MESSAGE_BYTES = 256 << 10;
 
   /** After so many sends in a row a producer commits on its own thread, which is faster alone. */
   private static final int SENDS_UNTIL_ALONE = 8;
@@ -70,7 +63,7 @@ final class SendPipeline {
 
   private boolean mayWaitLater(ConnectionContext context, Message message) throws IOException {
     return message.isResponseRequired()
-        && message.getSize() <= MAX_MESSAGE_BYTES
+        && DestinationStore.canSubmit(message)
         && !DeadLetterSends.isUnderWay()
         && FiredJob.of(context, message).isEmpty()
         && store.isNeeded();
@@ -79,12 +72,7 @@ final class SendPipeline {
   private CompletableFuture<?> submit(ConnectionContext context, Message message)
       throws IOException {
     try {
-      io.levee.store.Message stored = store.toStored(message);
-      store.beforeStoring();
-      StoreTransaction tx = store.gate().ask(MessageStore::begin);
-      store.gate().tell(open -> tx.enqueue(store.place(), stored, OnDuplicate.KEEP_STORED));
-      tx.beforeVisible(receipt -> store.announce(context, message, receipt.outcomes().get(0)));
-      return tx.commitAsync(CommitDurability.SYNC);
+      return store.submit(context, message);
     } catch (IOException e) {
       RefusalFilter.reportIfDeferred(context, message, e);
       throw e;
@@ -98,6 +86,7 @@ final class SendPipeline {
     private final CompletableFuture<?> commit;
     private final CountDownLatch previous;
     private final CountDownLatch dispatched = new CountDownLatch(1);
+    private boolean hasTurn;
 
     private Send(
         ConnectionContext context,
@@ -116,6 +105,9 @@ final class SendPipeline {
 
     /** Returns when the message is stored and the previous one is dispatched. */
     void awaitTurn() throws IOException {
+      if (hasTurn) {
+        return;
+      }
       boolean inOrder = awaitPrevious(); // first, so that most sends are woken only once
       boolean diskIsSlow = !inOrder && !commit.isDone();
       try {
@@ -132,6 +124,7 @@ final class SendPipeline {
       if (!inOrder && !(diskIsSlow && awaitPrevious())) {
         LOG.debug("Dispatching {} before an earlier send to its topic", message.getMessageId());
       }
+      hasTurn = true;
     }
 
     private boolean awaitPrevious() {
