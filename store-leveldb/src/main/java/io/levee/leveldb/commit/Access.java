@@ -68,7 +68,7 @@ public final class Access {
       if (!commitHere(commit)) {
         interrupted |= handOverThroughInterrupts(commit);
       }
-      commit.answer().handle((receipt, refusal) -> receipt).join();
+      commit.answer().awaitUninterruptibly();
       return await(commit.answer());
     } finally {
       if (interrupted) {

@@ -44,7 +44,27 @@ final class CommitPublisher {
     visible.listener().ifPresent(queues -> writtenKeys.forEach(queues::keyWritten));
     writtenKeys.clear();
     measure(planned);
-    answers.forEach(Runnable::run);
+    if (isLargeAndAwaited(planned)
+        && planned.get(0).commit().answer().delegate(answers.subList(1, answers.size()))) {
+      answers.get(0).run();
+    } else {
+      answers.forEach(Runnable::run);
+    }
+  }
+
+  /**
+   * Each woken thread can preempt the writer. After a large group that leaves the disk idle, so the
+   * first caller wakes the others. Callbacks of asynchronous commits stay on the writer, in order.
+   */
+  private static boolean isLargeAndAwaited(List<PlannedCommit> planned) {
+    long bytes = 0;
+    for (PlannedCommit each : planned) {
+      if (!each.commit().answer().isAwaited()) {
+        return false;
+      }
+      bytes += each.commit().weightBytes();
+    }
+    return bytes >= CommitQueue.LARGE_GROUP_BYTES;
   }
 
   private void measure(List<PlannedCommit> planned) {

@@ -16,6 +16,9 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class CommitQueue {
 
+  /** From this size, a group's time depends on its bytes, so sharing its fsync saves little. */
+  static final long LARGE_GROUP_BYTES = 256 << 10;
+
   private static final long MAX_WAITING_BYTES = 64L << 20;
   private static final long MAX_GROUP_BYTES = 4L << 20;
   private static final int MAX_GROUP_COMMITS = 4096;

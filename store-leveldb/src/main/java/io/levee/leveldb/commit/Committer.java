@@ -217,8 +217,16 @@ public final class Committer implements Runnable {
       process(group);
     } finally {
       boolean synced = group.get(0).durability() == CommitDurability.SYNC;
-      queue.answered(synced ? group.size() : 0, System.nanoTime() - begin);
+      queue.answered(synced && !isLarge(group) ? group.size() : 0, System.nanoTime() - begin);
     }
+  }
+
+  private static boolean isLarge(List<Commit> group) {
+    long bytes = 0;
+    for (Commit commit : group) {
+      bytes += commit.weightBytes();
+    }
+    return bytes >= CommitQueue.LARGE_GROUP_BYTES;
   }
 
   /** When nothing came in time, what was written is forced. */
