@@ -853,6 +853,8 @@
       <id>ci</id>
       <properties>
         <levee.test.excludedTags />
+        <!-- Saves CPU time on two cores. A plain "mvn verify" keeps the JVM's default collector. -->
+        <levee.test.jvmArgs>-XX:+UseSerialGC</levee.test.jvmArgs>
       </properties>
     </profile>
   </profiles>
