@@ -3,6 +3,7 @@ package io.levee.activemq.topic;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.levee.activemq.PowerCutCase;
 import jakarta.jms.MessageConsumer;
@@ -15,15 +16,22 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.policy.FixedCountSubscriptionRecoveryPolicy;
+import org.apache.activemq.broker.region.policy.NoSubscriptionRecoveryPolicy;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.SubscriptionRecoveryPolicy;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.usage.MemoryUsage;
+import org.apache.activemq.util.BrokerSupport;
 import org.junit.jupiter.api.Test;
 
 /** The producers of a durable topic share syncs, and subscribers get only synced messages. */
@@ -101,6 +109,49 @@ final class TopicGroupCommitTest extends PowerCutCase {
     assertThat(broker.getDestination(TOPIC).getDestinationStatistics().getEnqueues().getCount())
         .isEqualTo(2);
     assertThat(cutPower()).isEqualTo(Map.of("prices", 2L));
+  }
+
+  /**
+   * Only a reply that waits for its own commit can report the refusal. A stalled sync would prove
+   * nothing, because the nested send waits behind it.
+   */
+  @Test
+  void theReplyWaitsForItsCommitAfterAPolicyChangeAndANestedSend() throws Exception {
+    startOnSimulatedDisk();
+    subscribe(Session.CLIENT_ACKNOWLEDGE);
+    ActiveMQTopic audit = new ActiveMQTopic("audit");
+    Session session = session();
+    session.createDurableSubscriber(audit, "s");
+    List<Throwable> nestedFailures = new CopyOnWriteArrayList<>();
+    replacePolicyBeforeDispatch(
+        new NoSubscriptionRecoveryPolicy() {
+          @Override
+          public boolean add(ConnectionContext context, MessageReference node) {
+            nestedFailures.add(
+                catchThrowable(() -> BrokerSupport.resend(context, node.getMessage(), audit)));
+            return true;
+          }
+        });
+    setDiskFull(true);
+
+    assertThatThrownBy(() -> publish(session, "refused"))
+        .isInstanceOf(ResourceAllocationException.class);
+
+    assertThat(nestedFailures).singleElement().isInstanceOf(ResourceAllocationException.class);
+    assertThat(cutPower()).isEmpty();
+  }
+
+  /** A topic counts a message's memory after the call to its store and before the dispatch. */
+  private void replacePolicyBeforeDispatch(SubscriptionRecoveryPolicy policy) throws Exception {
+    Topic topic = (Topic) broker.getRegionBroker().getDestinationMap().get(TOPIC);
+    topic.setMemoryUsage(
+        new MemoryUsage(topic.getMemoryUsage(), "replacing") {
+          @Override
+          public void increaseUsage(long bytes) {
+            topic.setSubscriptionRecoveryPolicy(policy);
+            super.increaseUsage(bytes);
+          }
+        });
   }
 
   @Test
