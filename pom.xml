@@ -93,6 +93,8 @@
     <narayana.version>7.3.4.Final</narayana.version>
     <netty.version>4.1.141.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
+    <!-- 2.16.2 has Java 17 class files, in which Maven 3.8 finds no components. -->
+    <plexus-compiler.version>2.15.0</plexus-compiler.version>
     <progressbar.version>0.10.2</progressbar.version>
     <postgresql.version>42.7.13</postgresql.version>
     <qpid-broker.version>9.2.0</qpid-broker.version>
@@ -593,6 +595,10 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.15.0</version>
           <configuration>
+            <!-- Loads Error Prone once. As a javac plugin it is loaded again for each compilation. -->
+            <compilerId>javac-with-errorprone</compilerId>
+            <!-- Otherwise javac runs any annotation processor that it finds on the class path. -->
+            <proc>none</proc>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <showDeprecation>true</showDeprecation>
@@ -603,16 +609,29 @@
               <!-- Else the first use of each joined text has a class made for it while a broker starts. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
+              <arg>-XepDisableWarningsInGeneratedCode</arg>
+              <arg>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
+          <dependencies>
+            <dependency>
+              <groupId>org.codehaus.plexus</groupId>
+              <artifactId>plexus-compiler-javac-errorprone</artifactId>
+              <version>${plexus-compiler.version}</version>
+              <!-- The compiler plugin brings the rest of Plexus Compiler. -->
+              <exclusions>
+                <exclusion>
+                  <groupId>*</groupId>
+                  <artifactId>*</artifactId>
+                </exclusion>
+              </exclusions>
+            </dependency>
+            <dependency>
+              <groupId>com.google.errorprone</groupId>
+              <artifactId>error_prone_core</artifactId>
+              <version>${errorprone.version}</version>
+            </dependency>
+          </dependencies>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
