@@ -245,6 +245,10 @@
                 <mkdir dir="${project.build.directory}/fork-1/activemq-data" />
                 <mkdir dir="${project.build.directory}/fork-2/activemq-data" />
                 <mkdir dir="${project.build.directory}/fork-3/activemq-data" />
+                <mkdir dir="${project.build.directory}/fork-4/activemq-data" />
+                <!-- A parallel build numbers the JVMs of all modules together. -->
+                <mkdir dir="${project.build.directory}/fork-5/activemq-data" />
+                <mkdir dir="${project.build.directory}/fork-6/activemq-data" />
               </target>
             </configuration>
           </execution>
@@ -320,6 +324,8 @@
             <configuration>
               <includeJUnit5Engines>junit-vintage</includeJUnit5Engines>
               <reuseForks>false</reuseForks>
+              <!-- Starts with the longest class, XaRecoveryOnLeveeTest. -->
+              <runOrder>reversealphabetical</runOrder>
             </configuration>
           </execution>
         </executions>
@@ -332,7 +338,8 @@
       <id>ci</id>
       <properties>
         <levee.ci.tests>none</levee.ci.tests>
-        <levee.test.forks>2</levee.test.forks>
+        <!-- These classes spend most of their time in receive timeouts and schedules. -->
+        <levee.test.forks>4</levee.test.forks>
       </properties>
     </profile>
     <profile>
