@@ -31,6 +31,8 @@
     <module>narayana</module>
     <module>micrometer</module>
     <module>jms-adapter</module>
+    <!-- Early, because it starts the longest chain of modules in a parallel build. -->
+    <module>fault-tests</module>
     <module>spring-boot-starter</module>
     <module>levee-activemq</module>
     <module>conformance</module>
@@ -39,7 +41,6 @@
     <module>examples</module>
     <module>examples/spring-boot</module>
     <module>perf-tests</module>
-    <module>fault-tests</module>
     <module>compatibility</module>
   </modules>
 
@@ -53,6 +54,8 @@
     <levee.module.name />
     <!-- For the command line: -Dlevee.test.jvmArgs="-Xmx2g -XX:+UseZGC". -->
     <levee.test.jvmArgs />
+    <!-- Test JVMs per module. Most tests wait for the disk or another thread more than they compute. -->
+    <levee.test.jvms>2</levee.test.jvms>
     <!-- JUnit tags that a plain "mvn verify" leaves out. The profile "ci" runs them too. -->
     <levee.test.excludedTags>slow</levee.test.excludedTags>
 
@@ -741,8 +744,7 @@
           <configuration>
             <!-- Test JVMs end before the optimizing compiler pays for itself. -->
             <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
-            <!-- Most tests wait for the disk or another thread more than they compute. -->
-            <forkCount>2</forkCount>
+            <forkCount>${levee.test.jvms}</forkCount>
             <excludedGroups>${levee.test.excludedTags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
