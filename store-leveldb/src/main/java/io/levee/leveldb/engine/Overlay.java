@@ -5,13 +5,20 @@ import io.levee.leveldb.engine.log.OperationVisitor;
 import io.levee.leveldb.engine.log.ValuePointer;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The operations that are in the commit log but not yet in the index, sorted by key. One thread
- * writes; any thread reads without locks.
+ * writes; any thread reads.
  *
  * <p>Operations become visible a batch at a time, by {@link #publish}. Older versions of a key are
  * kept, so a scan sees the state at its start.
+ *
+ * <p>Operations wait in a queue until a reader needs them or {@value #INSERT_INTERVAL} have
+ * arrived. After an fsync the skip list has left the CPU caches, so inserting a few keys per commit
+ * costs several times as much as inserting many at once. Only inserting takes a lock.
  */
 final class Overlay implements OperationVisitor {
 
@@ -19,6 +26,21 @@ final class Overlay implements OperationVisitor {
   private static final int KEY_OVERHEAD_BYTES = 64;
 
   private static final int VERSION_OVERHEAD_BYTES = 44;
+
+  /** Also bounds the inserts that a reader has to do or wait for. */
+  static final int INSERT_INTERVAL = 512;
+
+  private static final class Operation {
+    private final int batch;
+    private final byte[] key;
+    private final byte[] stored;
+
+    private Operation(int batch, byte[] key, byte[] stored) {
+      this.batch = batch;
+      this.key = key;
+      this.stored = stored;
+    }
+  }
 
   /** One value of a key. */
   static final class Version {
@@ -40,10 +62,10 @@ final class Overlay implements OperationVisitor {
 
   /** Iterates over the keys as they were when it was created, deleted ones included. */
   final class Cursor {
-    private final int batch = published;
+    private final int batch = insertPublished();
     private final byte[] end;
     private SkipList.Node<Version> node;
-    private byte[] stored;
+    private Version version;
 
     /** With a null {@code end} it runs to the last key. */
     private Cursor(byte[] first, byte[] end) {
@@ -58,7 +80,12 @@ final class Overlay implements OperationVisitor {
 
     /** As {@link Version#stored}. */
     byte[] stored() {
-      return stored;
+      return version.stored;
+    }
+
+    /** Whether the key is deleted, and an earlier batch of this overlay wrote it. */
+    boolean isShortLived() {
+      return version.stored == null && version.older != null;
     }
 
     void next() {
@@ -70,9 +97,8 @@ final class Overlay implements OperationVisitor {
         if (end != null && Arrays.compareUnsigned(node.key(), end) >= 0) {
           break;
         }
-        Version version = versionAt(node, batch);
+        version = versionAt(node, batch);
         if (version != null) {
-          stored = version.stored;
           return;
         }
       }
@@ -81,8 +107,11 @@ final class Overlay implements OperationVisitor {
   }
 
   private final SkipList<Version> keys = new SkipList<>();
+  private final Queue<Operation> queued = new ConcurrentLinkedQueue<>();
+  private final AtomicLong repeatedKeyBytes = new AtomicLong();
   private volatile int published;
-  private long heapBytes;
+  private long operations;
+  private long addedBytes;
 
   @Override
   public void put(byte[] key, byte[] value) {
@@ -105,14 +134,46 @@ final class Overlay implements OperationVisitor {
           "the key " + HexFormat.of().formatHex(key) + " is reserved for the engine");
     }
     int batch = published + 1;
-    SkipList.Node<Version> node = keys.findOrInsert(key);
-    Version newest = node.value();
-    if (newest == null) {
-      heapBytes += KEY_OVERHEAD_BYTES + key.length;
+    queued.add(new Operation(batch, key, stored));
+    addedBytes += keyBytes(key) + VERSION_OVERHEAD_BYTES + (stored == null ? 0 : stored.length);
+    if (++operations % INSERT_INTERVAL == 0) {
+      insertThrough(batch);
     }
-    boolean sameBatch = newest != null && newest.batch == batch;
-    node.setValue(new Version(batch, stored, sameBatch ? newest.older : newest));
-    heapBytes += VERSION_OVERHEAD_BYTES + (stored == null ? 0 : stored.length);
+  }
+
+  private static int keyBytes(byte[] key) {
+    return KEY_OVERHEAD_BYTES + key.length;
+  }
+
+  /** Returns the last published batch, once all of it is in the skip list. */
+  private int insertPublished() {
+    int batch = published;
+    if (isDue(queued.peek(), batch)) {
+      insertThrough(batch);
+    }
+    return batch;
+  }
+
+  private static boolean isDue(Operation operation, int batch) {
+    return operation != null && operation.batch <= batch;
+  }
+
+  private synchronized void insertThrough(int batch) {
+    for (Operation next = queued.peek(); isDue(next, batch); next = queued.peek()) {
+      insert(next);
+      queued.remove(); // only now: a reader that finds nothing due does not take the lock
+    }
+  }
+
+  private void insert(Operation operation) {
+    SkipList.Node<Version> node = keys.findOrInsert(operation.key);
+    Version newest = node.value();
+    boolean sameBatch = newest != null && newest.batch == operation.batch;
+    node.setValue(
+        new Version(operation.batch, operation.stored, sameBatch ? newest.older : newest));
+    if (newest != null) {
+      repeatedKeyBytes.addAndGet(keyBytes(operation.key));
+    }
   }
 
   /** Makes the operations since the last call visible together. */
@@ -123,7 +184,7 @@ final class Overlay implements OperationVisitor {
 
   /** The visible version of {@code key}, or null if the overlay has none. */
   Version get(byte[] key) {
-    int batch = published;
+    int batch = insertPublished();
     SkipList.Node<Version> node = keys.ceiling(key);
     return node != null && Arrays.equals(node.key(), key) ? versionAt(node, batch) : null;
   }
@@ -146,6 +207,6 @@ final class Overlay implements OperationVisitor {
 
   /** An upper estimate of the heap it takes. For the writer, or once it is frozen. */
   long heapBytes() {
-    return heapBytes;
+    return addedBytes - repeatedKeyBytes.get();
   }
 }

@@ -5,7 +5,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * An insert-only map sorted by unsigned bytes, for one writer and any number of lock-free readers.
+ * An insert-only map sorted by unsigned bytes, for one writer at a time and any number of lock-free
+ * readers.
  *
  * <p>It remembers the last insert position for each key prefix. Keys with one prefix mostly arrive
  * in order, so an insert takes a few comparisons. With {@code ConcurrentSkipListMap}, which

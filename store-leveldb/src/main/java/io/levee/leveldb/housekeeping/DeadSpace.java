@@ -24,6 +24,9 @@ public final class DeadSpace {
   private static final long DUE_WEIGHT = 20_000;
   private static final long WORTH_IT_WEIGHT = 200;
 
+  /** Counting many keys at once misses the CPU caches less often than a few after each fsync. */
+  private static final int MAX_UNCOUNTED_KEYS = 512;
+
   /**
    * A range of keys that a compaction would make smaller.
    *
@@ -56,13 +59,26 @@ public final class DeadSpace {
   }
 
   private final Map<Bytes, Dead> byScope = new HashMap<>();
+  private final List<byte[]> uncounted = new ArrayList<>();
 
   /** Notes a written key. */
   public synchronized void note(byte[] key, boolean deleted) {
-    int weight = deleted ? DeadKeys.weight(key) : 0;
-    if (weight > 0) {
-      byScope.computeIfAbsent(DeadKeys.scope(key), scope -> new Dead()).note(key, weight);
+    if (deleted) {
+      uncounted.add(key);
+      if (uncounted.size() == MAX_UNCOUNTED_KEYS) {
+        count();
+      }
     }
+  }
+
+  private void count() {
+    for (byte[] key : uncounted) {
+      int weight = DeadKeys.weight(key);
+      if (weight > 0) {
+        byScope.computeIfAbsent(DeadKeys.scope(key), scope -> new Dead()).note(key, weight);
+      }
+    }
+    uncounted.clear();
   }
 
   /**
@@ -71,6 +87,7 @@ public final class DeadSpace {
    * @param live how much is stored; ranges that lie across all of it wait longer
    */
   synchronized List<Stretch> takeDue(Live live) {
+    count();
     List<Stretch> due = new ArrayList<>();
     Iterator<Dead> each = byScope.values().iterator();
     while (each.hasNext()) {
@@ -91,6 +108,7 @@ public final class DeadSpace {
 
   /** The ranges that are not due yet, without those that are not worth a compaction. */
   synchronized List<Stretch> notDue(Live live) {
+    count();
     return byScope.values().stream()
         .filter(dead -> dead.weight >= WORTH_IT_WEIGHT)
         .map(dead -> dead.stretch(live))
