@@ -1,8 +1,9 @@
 package io.levee.dtx;
 
 import io.levee.store.BranchId;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Lets the calls for one branch go one after the other, and those for others go on beside them. A
@@ -18,34 +19,21 @@ public final class BranchTurns {
     T run() throws E;
   }
 
-  private final Set<BranchId> taken = new HashSet<>();
+  /** Each future completes when its turn ends. */
+  private final Map<BranchId, CompletableFuture<Void>> taken = new ConcurrentHashMap<>();
 
   /** Does {@code step} when every earlier call for {@code branch} has returned. */
   public <T, E extends Exception> T take(BranchId branch, Step<T, E> step) throws E {
-    enter(branch);
+    CompletableFuture<Void> turn = new CompletableFuture<>();
+    CompletableFuture<Void> earlier;
+    while ((earlier = taken.putIfAbsent(branch, turn)) != null) {
+      earlier.join(); // waits through interrupts and keeps the flag
+    }
     try {
       return step.run();
     } finally {
-      leave(branch);
+      taken.remove(branch);
+      turn.complete(null);
     }
-  }
-
-  private synchronized void enter(BranchId branch) {
-    boolean interrupted = false;
-    while (!taken.add(branch)) {
-      try {
-        wait();
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private synchronized void leave(BranchId branch) {
-    taken.remove(branch);
-    notifyAll();
   }
 }

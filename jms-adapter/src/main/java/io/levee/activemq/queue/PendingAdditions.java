@@ -1,29 +1,30 @@
 package io.levee.activemq.queue;
 
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * Sequences of a queue that the store has announced and the queue has not yet put into its cursor.
  * Until it has, nothing from the first of them on may be paged in: the cursor would meet the
  * message twice and take the second for a duplicate.
  *
- * <p>Holds no lock: entries come on the store's committing thread and go under the queue's own
- * locks, and neither may wait for the other.
+ * <p>Entries are added on the store's committing thread and removed under the queue's locks.
+ * Neither side may wait for the other's work, so nothing else runs under this object's lock.
  */
 final class PendingAdditions {
 
-  private final ConcurrentSkipListSet<Long> sequences = new ConcurrentSkipListSet<>();
+  private final NavigableSet<Long> sequences = new TreeSet<>();
 
-  void add(long sequence) {
+  synchronized void add(long sequence) {
     sequences.add(sequence);
   }
 
-  void complete(long sequence) {
+  synchronized void complete(long sequence) {
     sequences.remove(sequence);
   }
 
   /** Whether {@code sequence} lies before all of them. */
-  boolean allow(long sequence) {
+  synchronized boolean allow(long sequence) {
     return sequences.floor(sequence) == null;
   }
 
@@ -32,7 +33,7 @@ final class PendingAdditions {
    * is the last that it kept. It may not name the highest: it has all that lies before the first of
    * these.
    */
-  long readOnBehind(long last) {
+  synchronized long readOnBehind(long last) {
     Long first = sequences.ceiling(Long.MIN_VALUE);
     return first == null ? last : first - 1;
   }
