@@ -33,7 +33,11 @@ final class CommitPublisher {
   }
 
   void publish(
-      List<PlannedCommit> planned, Image.Touched touched, long commitNumber, boolean durable) {
+      List<PlannedCommit> planned,
+      Image.Touched touched,
+      long commitNumber,
+      boolean durable,
+      boolean large) {
     List<Runnable> answers = new ArrayList<>(planned.size());
     for (PlannedCommit each : planned) {
       answers.add(callBeforeVisible(each, new Receipt(commitNumber, each.outcomes())));
@@ -44,7 +48,8 @@ final class CommitPublisher {
     visible.listener().ifPresent(queues -> writtenKeys.forEach(queues::keyWritten));
     writtenKeys.clear();
     measure(planned);
-    if (isLargeAndAwaited(planned)
+    if (large
+        && areAwaited(planned)
         && planned.get(0).commit().answer().delegate(answers.subList(1, answers.size()))) {
       answers.get(0).run();
     } else {
@@ -56,15 +61,8 @@ final class CommitPublisher {
    * Each woken thread can preempt the writer. After a large group that leaves the disk idle, so the
    * first caller wakes the others. Callbacks of asynchronous commits stay on the writer, in order.
    */
-  private static boolean isLargeAndAwaited(List<PlannedCommit> planned) {
-    long bytes = 0;
-    for (PlannedCommit each : planned) {
-      if (!each.commit().answer().isAwaited()) {
-        return false;
-      }
-      bytes += each.commit().weightBytes();
-    }
-    return bytes >= CommitQueue.LARGE_GROUP_BYTES;
+  private static boolean areAwaited(List<PlannedCommit> planned) {
+    return planned.stream().allMatch(each -> each.commit().answer().isAwaited());
   }
 
   private void measure(List<PlannedCommit> planned) {

@@ -1,6 +1,7 @@
 package io.levee.leveldb.commit;
 
 import io.levee.leveldb.measure.StallRecorder;
+import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.ArrayDeque;
@@ -19,6 +20,9 @@ final class CommitQueue {
   /** From this size, a group's time depends on its bytes, so sharing its fsync saves little. */
   static final long LARGE_GROUP_BYTES = 256 << 10;
 
+  /** The limit of each of the two waits in {@link #gather()}. */
+  static final long MAX_DELAY_NANOS = 1_000_000;
+
   private static final long MAX_WAITING_BYTES = 64L << 20;
   private static final long MAX_GROUP_BYTES = 4L << 20;
   private static final int MAX_GROUP_COMMITS = 4096;
@@ -28,7 +32,8 @@ final class CommitQueue {
   private final Condition notFull = lock.newCondition();
   private final Queue<Commit> waiting = new ArrayDeque<>();
   private long waitingBytes;
-  private final Patience patience = new Patience();
+  private final Patience forSecond;
+  private final Patience forAll;
   private final StallRecorder full;
   private int wanted = 1; // how many must wait before the committing thread is woken
   private boolean taken; // what was taken is not answered yet
@@ -38,8 +43,10 @@ final class CommitQueue {
   private StoreException refusal;
 
   /** An empty queue; {@code full} is told of those who wait to bring more. */
-  CommitQueue(StallRecorder full) {
+  CommitQueue(StallRecorder full, long maxDelayNanos) {
     this.full = full;
+    this.forSecond = new Patience(1, maxDelayNanos);
+    this.forAll = new Patience(4, maxDelayNanos);
   }
 
   /**
@@ -136,7 +143,8 @@ final class CommitQueue {
           refusal == null
               && !taken
               && waiting.isEmpty()
-              && (expected <= 1 || patience.nanos(tookNanos) == 0);
+              && (expected <= 1
+                  || (forSecond.nanos(tookNanos) == 0 && forAll.nanos(tookNanos) == 0));
       return passing;
     } finally {
       lock.unlock();
@@ -191,18 +199,30 @@ final class CommitQueue {
     return group;
   }
 
+  /**
+   * The commit delay. After a shared fsync, a lone commit waits longer for a second one than a
+   * group waits for the rest: a commit that arrives within one group's time would have to wait
+   * anyway.
+   */
   private void gather() {
+    if (expected > 1 && waiting.element().durability() == CommitDurability.SYNC) {
+      gather(2, forSecond);
+    }
+    gather(expected, forAll);
+  }
+
+  private void gather(int count, Patience patience) {
     int before = waiting.size();
-    if (before >= expected) {
+    if (before >= count) {
       return;
     }
     long left = patience.nanos(tookNanos);
     if (left == 0) {
       return;
     }
-    wanted = expected;
+    wanted = count;
     try {
-      while (waiting.size() < expected
+      while (waiting.size() < count
           && waitingBytes < MAX_GROUP_BYTES
           && refusal == null
           && left > 0) {
@@ -212,7 +232,7 @@ final class CommitQueue {
       Thread.currentThread().interrupt(); // nobody interrupts it; then it does not wait
     } finally {
       wanted = 1;
-      patience.waited(expected - before, waiting.size() - before);
+      patience.waited(count - before, waiting.size() - before);
     }
   }
 

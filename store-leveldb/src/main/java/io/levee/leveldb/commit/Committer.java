@@ -51,6 +51,7 @@ public final class Committer implements Runnable {
   private final CommitPublisher publisher;
   private final Thread thread;
   private final ReentrantLock committing = new ReentrantLock();
+  private long untilFlushNanos = Long.MAX_VALUE; // used by the writer thread only
   private volatile StoreException failure;
 
   public Committer(
@@ -66,7 +67,7 @@ public final class Committer implements Runnable {
     this.clock = settings.clock();
     this.readOnly = readOnly;
     this.visible = visible;
-    this.queue = new CommitQueue(measures.queueFull());
+    this.queue = new CommitQueue(measures.queueFull(), CommitQueue.MAX_DELAY_NANOS);
     this.dueMessages = new DueMessages(engine, image);
     this.flushing = new FlushPolicy(settings.flushCommits(), settings.flushIntervalMillis());
     this.planner = new CommitPlanner(engine, image, pending, settings, readOnly);
@@ -194,30 +195,38 @@ public final class Committer implements Runnable {
     return new StoreException(Code.STORE_CLOSED, "The store is closed. Reopen it before use.");
   }
 
+  /** The work is in a method of its own, because the JIT compiles a loop that never ends late. */
   private void takeGroups() {
-    long untilFlush = Long.MAX_VALUE;
-    while (true) {
-      List<Commit> group = queue.takeGroup(untilFlush);
-      if (group.isEmpty() && queue.isDrained()) {
-        return;
-      }
-      committing.lock();
-      try {
-        processAndNote(group.isEmpty() ? flushWhatIsDue() : group);
-        untilFlush = flushing.nanosUntilDue(System.nanoTime());
-      } finally {
-        committing.unlock();
-      }
+    boolean open = true;
+    while (open) {
+      open = commitNextGroup();
     }
+  }
+
+  /** Returns false once the queue is drained. */
+  private boolean commitNextGroup() {
+    List<Commit> group = queue.takeGroup(untilFlushNanos);
+    if (group.isEmpty() && queue.isDrained()) {
+      return false;
+    }
+    committing.lock();
+    try {
+      processAndNote(group.isEmpty() ? flushWhatIsDue() : group);
+      untilFlushNanos = flushing.nanosUntilDue(System.nanoTime());
+    } finally {
+      committing.unlock();
+    }
+    return true;
   }
 
   private void processAndNote(List<Commit> group) {
     long begin = System.nanoTime();
+    boolean large = isLarge(group);
     try {
-      process(group);
+      process(group, large);
     } finally {
       boolean synced = group.get(0).durability() == CommitDurability.SYNC;
-      queue.answered(synced && !isLarge(group) ? group.size() : 0, System.nanoTime() - begin);
+      queue.answered(synced && !large ? group.size() : 0, System.nanoTime() - begin);
     }
   }
 
@@ -235,13 +244,13 @@ public final class Committer implements Runnable {
     return List.of(new Commit(List.of(), CommitDurability.SYNC));
   }
 
-  private void process(List<Commit> group) {
+  private void process(List<Commit> group, boolean large) {
     try {
       if (failure == null) {
         long now = clock.millis();
         List<PlannedCommit> planned = planDue(now);
         planned.addAll(planner.plan(group, now));
-        writeAndPublish(planned);
+        writeAndPublish(planned, large);
       }
     } catch (EngineException e) {
       fail(Errors.of(e));
@@ -267,7 +276,7 @@ public final class Committer implements Runnable {
         && planned.stream().allMatch(p -> p.refusal() == null)
         && (planned.isEmpty() || System.nanoTime() - begin < MAX_DUE_NANOS)) {
       if (!planned.isEmpty()) {
-        writeAndPublish(planned);
+        writeAndPublish(planned, false);
       }
       List<Commit> due = new ArrayList<>();
       dueMessages
@@ -278,9 +287,9 @@ public final class Committer implements Runnable {
     return planned;
   }
 
-  private void writeAndPublish(List<PlannedCommit> planned) {
+  private void writeAndPublish(List<PlannedCommit> planned, boolean large) {
     Image.Touched touched = writer.write(planned);
-    publisher.publish(planned, touched, writer.commitNumber(), writer.isDurable());
+    publisher.publish(planned, touched, writer.commitNumber(), writer.isDurable(), large);
   }
 
   private void fail(StoreException cause) {

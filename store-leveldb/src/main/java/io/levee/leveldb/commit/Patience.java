@@ -1,18 +1,23 @@
 package io.levee.leveldb.commit;
 
 /**
- * How long the committing thread waits for those whom it has just answered. Producers that send one
- * message after the other come back at once, and the wait saves a sync. Those that have other
- * things to do in between, as the two phases of a distributed transaction, do not: then the wait
- * only costs, and is left out for more and more groups before it is tried again.
+ * The length of one wait in the commit delay. Callers that return at once make the wait save an
+ * fsync. If they do not, it only adds latency, and is skipped for exponentially more groups.
  */
 final class Patience {
 
-  private static final long MAX_NANOS = 1_000_000;
   private static final int MAX_GROUPS_LEFT_OUT = 64;
 
+  private final int divisor;
+  private final long maxNanos;
   private int leftOut;
   private int toLeaveOut;
+
+  /** A wait is the previous group's time divided by {@code divisor}, at most {@code maxNanos}. */
+  Patience(int divisor, long maxNanos) {
+    this.divisor = divisor;
+    this.maxNanos = maxNanos;
+  }
 
   /** How long to wait after a group that took {@code tookNanos}; 0 for not at all. */
   long nanos(long tookNanos) {
@@ -20,7 +25,7 @@ final class Patience {
       toLeaveOut--;
       return 0;
     }
-    return Math.min(MAX_NANOS, tookNanos / 4);
+    return Math.min(maxNanos, tookNanos / divisor);
   }
 
   /** Learns from a wait: it has paid when half of those came that were missing, or more. */

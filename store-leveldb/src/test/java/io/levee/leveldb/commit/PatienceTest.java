@@ -10,7 +10,7 @@ final class PatienceTest {
 
   private static final long GROUP_NANOS = 800_000;
 
-  private final Patience patience = new Patience();
+  private final Patience patience = new Patience(4, CommitQueue.MAX_DELAY_NANOS);
 
   /** How many groups are begun without a wait before the next wait. */
   private int leftOut() {

@@ -1,0 +1,91 @@
+package io.levee.leveldb.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.store.CommitDurability;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** When a lone commit waits for a second one. A wait that nothing ends would exceed the timeout. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class CommitDelayTest {
+
+  private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
+  private static final long SHORT_NANOS = 4_000;
+  private static final int CALLERS = 8;
+
+  private final CommitQueue queue = new CommitQueue(/* full= */ null, HOUR_NANOS);
+
+  /** Two of eight callers return, so the next wait for all of them is skipped. */
+  @BeforeEach
+  void failTheWaitForAll() {
+    queue.answered(CALLERS, SHORT_NANOS);
+    add(CommitDurability.SYNC);
+    add(CommitDurability.SYNC);
+    assertThat(take()).hasSize(2);
+  }
+
+  @Test
+  void afterASharedFsyncALoneCommitWaitsForASecond() throws Exception {
+    queue.answered(CALLERS, HOUR_NANOS);
+    assertThat(queue.pass()).isFalse();
+    Commit first = add(CommitDurability.SYNC);
+    FutureTask<List<Commit>> group = new FutureTask<>(this::take);
+    Thread writer = new Thread(group);
+    writer.start();
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> group.isDone() || writer.getState() == Thread.State.TIMED_WAITING);
+
+    Commit second = add(CommitDurability.SYNC);
+
+    assertThat(group.get()).containsExactly(first, second);
+  }
+
+  @Test
+  void aSingleCallerNeverWaits() {
+    queue.answered(1, HOUR_NANOS);
+    Commit alone = add(CommitDurability.SYNC);
+
+    assertThat(take()).containsExactly(alone);
+    queue.answered(1, HOUR_NANOS);
+    assertThat(queue.pass()).isTrue();
+  }
+
+  @Test
+  void aBufferedCommitHasNoFsyncToShare() {
+    queue.answered(CALLERS, HOUR_NANOS);
+    Commit buffered = add(CommitDurability.BUFFERED);
+
+    assertThat(take()).containsExactly(buffered);
+  }
+
+  @Test
+  void aWaitThatNobodyEndedIsSkippedNextTime() {
+    for (int group = 0; group < 3; group++) { // until both waits are being skipped
+      queue.answered(CALLERS, SHORT_NANOS);
+      add(CommitDurability.SYNC);
+      assertThat(take()).hasSize(1);
+    }
+
+    queue.answered(CALLERS, HOUR_NANOS);
+    Commit alone = add(CommitDurability.SYNC);
+
+    assertThat(take()).containsExactly(alone);
+  }
+
+  private Commit add(CommitDurability durability) {
+    Commit commit = new Commit(List.of(), durability);
+    queue.add(commit, false);
+    return commit;
+  }
+
+  private List<Commit> take() {
+    return queue.takeGroup(Long.MAX_VALUE);
+  }
+}
