@@ -66,59 +66,15 @@ final class IndexWriter {
     Batch batch = new Batch();
     List<byte[]> keys = new ArrayList<>();
     List<byte[]> values = new ArrayList<>();
-    List<byte[]> shortLived = new ArrayList<>();
     for (Overlay.Cursor entry = frozen.overlay().cursor(); entry.key() != null; entry.next()) {
-      if (entry.isShortLived()) {
-        shortLived.add(entry.key());
-      } else {
-        extendRun(entry.key(), entry.stored(), keys, values, batch);
+      if (!keys.isEmpty() && !areNeighbours(keys.get(0), entry.key())) {
+        addRun(keys, values, batch);
       }
-    }
-    addRun(keys, values, batch);
-    for (byte[] key : withoutAbsent(shortLived)) {
-      extendRun(key, null, keys, values, batch);
+      keys.add(entry.key());
+      values.add(entry.stored());
     }
     addRun(keys, values, batch);
     commit(batch);
-  }
-
-  /**
-   * Leaves out keys that the index does not have, and that need no tombstone. A seek costs more
-   * than a tombstone, so there is at most one per {@link #MIN_RUN} keys. A key in doubt is kept.
-   */
-  private List<byte[]> withoutAbsent(List<byte[]> keys) {
-    if (keys.size() < MIN_RUN) {
-      return keys;
-    }
-    List<byte[]> kept = new ArrayList<>();
-    int done = 0;
-    try (IndexReader.Cursor old =
-        reader.cursor(KeyRange.closed(keys.get(0), keys.get(keys.size() - 1)))) {
-      old.seek(keys.get(0));
-      for (int sought = 0; done < keys.size(); done++) {
-        byte[] key = keys.get(done);
-        if (isBefore(old, key) && done - sought >= MIN_RUN) {
-          old.seek(key);
-          sought = done;
-        }
-        if (isBefore(old, key) || Arrays.equals(old.key(), key)) {
-          kept.add(key);
-        }
-      }
-    } catch (EngineException e) {
-      tolerateDamage(e);
-      kept.addAll(keys.subList(done, keys.size()));
-    }
-    return kept;
-  }
-
-  private void extendRun(
-      byte[] key, byte[] stored, List<byte[]> keys, List<byte[]> values, Batch batch) {
-    if (!keys.isEmpty() && !areNeighbours(keys.get(0), key)) {
-      addRun(keys, values, batch);
-    }
-    keys.add(key);
-    values.add(stored);
   }
 
   private static boolean areNeighbours(byte[] one, byte[] other) {

@@ -65,7 +65,7 @@ final class Overlay implements OperationVisitor {
     private final int batch = insertPublished();
     private final byte[] end;
     private SkipList.Node<Version> node;
-    private Version version;
+    private byte[] stored;
 
     /** With a null {@code end} it runs to the last key. */
     private Cursor(byte[] first, byte[] end) {
@@ -80,12 +80,7 @@ final class Overlay implements OperationVisitor {
 
     /** As {@link Version#stored}. */
     byte[] stored() {
-      return version.stored;
-    }
-
-    /** Whether the key is deleted, and an earlier batch of this overlay wrote it. */
-    boolean isShortLived() {
-      return version.stored == null && version.older != null;
+      return stored;
     }
 
     void next() {
@@ -97,8 +92,9 @@ final class Overlay implements OperationVisitor {
         if (end != null && Arrays.compareUnsigned(node.key(), end) >= 0) {
           break;
         }
-        version = versionAt(node, batch);
+        Version version = versionAt(node, batch);
         if (version != null) {
+          stored = version.stored;
           return;
         }
       }
