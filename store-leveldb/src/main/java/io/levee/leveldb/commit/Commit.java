@@ -53,4 +53,8 @@ public record Commit(
   public Commit(List<Intent> intents, CommitDurability durability) {
     this(intents, durability, receipt -> {});
   }
+
+  boolean isSync() {
+    return durability == CommitDurability.SYNC;
+  }
 }

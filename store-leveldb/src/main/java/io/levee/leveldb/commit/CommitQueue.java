@@ -1,7 +1,6 @@
 package io.levee.leveldb.commit;
 
 import io.levee.leveldb.measure.StallRecorder;
-import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.ArrayDeque;
@@ -32,13 +31,14 @@ final class CommitQueue {
   private final Condition notFull = lock.newCondition();
   private final Queue<Commit> waiting = new ArrayDeque<>();
   private long waitingBytes;
+  private int waitingSyncs; // only SYNC commits have an fsync to share
   private final Patience forSecond;
   private final Patience forAll;
   private final StallRecorder full;
-  private int wanted = 1; // how many must wait before the committing thread is woken
+  private int wanted; // how many SYNC commits must wait before the committing thread is woken
   private boolean taken; // what was taken is not answered yet
   private boolean passing; // by a caller that commits himself, and will wake the committing thread
-  private int expected; // how many were answered together, and are likely to come back together
+  private int expected; // how many SYNC commits were answered together, and may come back together
   private long tookNanos; // how long they took
   private StoreException refusal;
 
@@ -66,7 +66,8 @@ final class CommitQueue {
       }
       waiting.add(commit);
       waitingBytes += commit.weightBytes();
-      if (waiting.size() >= wanted && !passing) {
+      waitingSyncs += commit.isSync() ? 1 : 0;
+      if (waitingSyncs >= wanted && !passing) {
         notEmpty.signal();
       }
     } catch (InterruptedException e) {
@@ -143,8 +144,7 @@ final class CommitQueue {
           refusal == null
               && !taken
               && waiting.isEmpty()
-              && (expected <= 1
-                  || (forSecond.nanos(tookNanos) == 0 && forAll.nanos(tookNanos) == 0));
+              && (expected <= 1 || (forSecond.isSkipping() && forAll.isSkipping()));
       return passing;
     } finally {
       lock.unlock();
@@ -154,7 +154,7 @@ final class CommitQueue {
   /**
    * Notes that whoever was taken, or has passed, has got an answer.
    *
-   * @param size how many are likely to come back at once
+   * @param size how many {@code SYNC} commits are likely to come back at once
    * @param nanos how long they took
    */
   void answered(int size, long nanos) {
@@ -190,6 +190,7 @@ final class CommitQueue {
     while (!waiting.isEmpty() && bytes < MAX_GROUP_BYTES && group.size() < MAX_GROUP_COMMITS) {
       Commit next = waiting.remove();
       bytes += next.weightBytes();
+      waitingSyncs -= next.isSync() ? 1 : 0;
       if (next.answer().begin()) {
         group.add(next);
       }
@@ -205,14 +206,17 @@ final class CommitQueue {
    * anyway.
    */
   private void gather() {
-    if (expected > 1 && waiting.element().durability() == CommitDurability.SYNC) {
+    if (expected <= 1) {
+      return;
+    }
+    if (waitingSyncs == 1) {
       gather(2, forSecond);
     }
     gather(expected, forAll);
   }
 
   private void gather(int count, Patience patience) {
-    int before = waiting.size();
+    int before = waitingSyncs;
     if (before >= count) {
       return;
     }
@@ -222,7 +226,7 @@ final class CommitQueue {
     }
     wanted = count;
     try {
-      while (waiting.size() < count
+      while (waitingSyncs < count
           && waitingBytes < MAX_GROUP_BYTES
           && refusal == null
           && left > 0) {
@@ -231,8 +235,8 @@ final class CommitQueue {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // nobody interrupts it; then it does not wait
     } finally {
-      wanted = 1;
-      patience.waited(count - before, waiting.size() - before);
+      wanted = 0;
+      patience.waited(count - before, waitingSyncs - before);
     }
   }
 

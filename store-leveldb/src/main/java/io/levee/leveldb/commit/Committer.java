@@ -225,9 +225,16 @@ public final class Committer implements Runnable {
     try {
       process(group, large);
     } finally {
-      boolean synced = group.get(0).durability() == CommitDurability.SYNC;
-      queue.answered(synced && !large ? group.size() : 0, System.nanoTime() - begin);
+      queue.answered(large ? 0 : countSyncs(group), System.nanoTime() - begin);
     }
+  }
+
+  private static int countSyncs(List<Commit> group) {
+    int syncs = 0;
+    for (Commit commit : group) {
+      syncs += commit.isSync() ? 1 : 0;
+    }
+    return syncs;
   }
 
   private static boolean isLarge(List<Commit> group) {

@@ -28,6 +28,11 @@ final class Patience {
     return Math.min(maxNanos, tookNanos / divisor);
   }
 
+  /** Whether the next wait is skipped. */
+  boolean isSkipping() {
+    return toLeaveOut > 0;
+  }
+
   /** Learns from a wait: it has paid when half of those came that were missing, or more. */
   void waited(int missing, int came) {
     if (2 * came >= missing) {

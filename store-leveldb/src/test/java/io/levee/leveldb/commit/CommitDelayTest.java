@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.levee.store.CommitDurability;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,16 +36,23 @@ final class CommitDelayTest {
     queue.answered(CALLERS, HOUR_NANOS);
     assertThat(queue.pass()).isFalse();
     Commit first = add(CommitDurability.SYNC);
-    FutureTask<List<Commit>> group = new FutureTask<>(this::take);
-    Thread writer = new Thread(group);
-    writer.start();
-    await()
-        .pollInterval(Duration.ofMillis(5))
-        .until(() -> group.isDone() || writer.getState() == Thread.State.TIMED_WAITING);
+    Future<List<Commit>> group = takeAndAwaitTheDelay();
 
     Commit second = add(CommitDurability.SYNC);
 
     assertThat(group.get()).containsExactly(first, second);
+  }
+
+  @Test
+  void aBufferedCommitDoesNotCountAsTheSecond() throws Exception {
+    queue.answered(CALLERS, HOUR_NANOS);
+    Commit first = add(CommitDurability.SYNC);
+    Commit buffered = add(CommitDurability.BUFFERED);
+    Future<List<Commit>> group = takeAndAwaitTheDelay();
+
+    Commit second = add(CommitDurability.SYNC);
+
+    assertThat(group.get()).containsExactly(first, buffered, second);
   }
 
   @Test
@@ -83,6 +91,16 @@ final class CommitDelayTest {
     Commit commit = new Commit(List.of(), durability);
     queue.add(commit, false);
     return commit;
+  }
+
+  private Future<List<Commit>> takeAndAwaitTheDelay() {
+    FutureTask<List<Commit>> group = new FutureTask<>(this::take);
+    Thread writer = new Thread(group);
+    writer.start();
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> group.isDone() || writer.getState() == Thread.State.TIMED_WAITING);
+    return group;
   }
 
   private List<Commit> take() {
