@@ -18,7 +18,8 @@ final class Maintenance {
   /** Space is reclaimed only at checkpoints, so a slow writer gets one after this time. */
   private static final long CHECKPOINT_NANOS = 2_000_000_000L;
 
-  private static final long IDLE_NANOS = 5_000_000_000L;
+  /** Preallocated space outlasts shorter pauses, so that the next burst need not write zeros. */
+  private static final long IDLE_NANOS = 15_000_000_000L;
 
   private final LogAppender appender;
   private final Checkpointer checkpointer;

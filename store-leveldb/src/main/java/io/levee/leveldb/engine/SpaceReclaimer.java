@@ -54,8 +54,8 @@ final class SpaceReclaimer {
         files.forget(segment);
         pool.free(segment);
       }
-      if (pool.hasSpares() && (idle || isDiskLow())) {
-        pool.deleteSpares();
+      if (pool.holdsUnused() && (idle || isDiskLow())) {
+        pool.releaseUnused();
       }
     } catch (IOException e) {
       throw location.failure(Code.FAILED, "a dead segment cannot be removed: ", e);

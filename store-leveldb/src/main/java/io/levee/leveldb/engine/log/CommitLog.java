@@ -159,10 +159,8 @@ public final class CommitLog implements AutoCloseable {
   /** Seals the newest segment and begins the next. */
   public void roll() throws IOException {
     sync();
-    if (position.offset() >= segmentBytes / 2 && fileBytes <= 2 * segmentBytes) {
-      pool.allowReuse(position.segment());
-    } else {
-      trim();
+    if (fileBytes <= 2 * segmentBytes) {
+      pool.allowReuse(position.segment(), position.offset(), fileBytes);
     }
     segment.close();
     sealedLengths.put(position.segment(), position.offset());
@@ -179,12 +177,6 @@ public final class CommitLog implements AutoCloseable {
     syncedOffset = position.offset();
     fileBytes = segment.size();
     unusedBytes = fileBytes - position.offset();
-  }
-
-  private void trim() throws IOException {
-    if (fileBytes > position.offset()) {
-      segment.truncate(position.offset());
-    }
   }
 
   private LogTail currentTail() {
@@ -212,9 +204,9 @@ public final class CommitLog implements AutoCloseable {
     return pool;
   }
 
-  /** The bytes of the newest segment's file after its last record. For any thread. */
+  /** The bytes of the segments' files after their last records. For any thread. */
   public long unusedBytes() {
-    return unusedBytes;
+    return unusedBytes + pool.unusedBytes();
   }
 
   /** The bytes appended since the log was opened. For any thread. */
@@ -226,8 +218,8 @@ public final class CommitLog implements AutoCloseable {
   public void finish() throws IOException {
     sync();
     tail.sync();
-    trim();
-    pool.deleteSpares();
+    segment.truncate(position.offset());
+    pool.releaseUnused();
   }
 
   @Override

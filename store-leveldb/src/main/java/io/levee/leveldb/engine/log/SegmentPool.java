@@ -11,14 +11,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Deque;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Creates and frees segment files. A few freed files are kept as spares and overwritten, because a
- * sync inside allocated blocks needs no metadata update. Thread-safe.
+ * sync inside allocated blocks needs no metadata update. For the same reason a segment that was
+ * sealed early keeps the rest of its file until {@link #releaseUnused}. Thread-safe.
  *
  * <p>Only files that this opening created are reused. A paused former owner may still write to any
  * other.
@@ -27,8 +28,14 @@ public final class SegmentPool {
 
   private static final int MAX_SPARES = 4;
 
+  private record SealedFile(long recordBytes, long fileBytes) {
+    long unusedBytes() {
+      return fileBytes - recordBytes;
+    }
+  }
+
   private final Path directory;
-  private final Set<Long> reusable = ConcurrentHashMap.newKeySet();
+  private final Map<Long, SealedFile> reusable = new ConcurrentHashMap<>();
   private final Deque<Path> spares = new ConcurrentLinkedDeque<>();
   private final AtomicLong spareNumbers = new AtomicLong();
 
@@ -57,29 +64,51 @@ public final class SegmentPool {
     }
   }
 
-  void allowReuse(long segment) {
-    reusable.add(segment);
+  /** Notes a sealed segment whose records end at {@code recordBytes}. */
+  void allowReuse(long segment, long recordBytes, long fileBytes) {
+    reusable.put(segment, new SealedFile(recordBytes, fileBytes));
   }
 
   /** Removes a segment that neither the index nor a reader needs. */
-  public void free(long segment) throws IOException {
+  public synchronized void free(long segment) throws IOException {
     Path file = SegmentFiles.path(directory, segment);
-    if (reusable.remove(segment) && spares.size() < MAX_SPARES && Files.exists(file)) {
+    if (reusable.remove(segment) != null && spares.size() < MAX_SPARES && Files.exists(file)) {
       spares.add(Files.move(file, newSparePath(), ATOMIC_MOVE));
     } else {
       Files.deleteIfExists(file);
     }
   }
 
-  /** Whether any freed file is waiting to be reused. */
-  public boolean hasSpares() {
-    return !spares.isEmpty();
+  /** The bytes of sealed segments' files after their last records. */
+  long unusedBytes() {
+    return reusable.values().stream().mapToLong(SealedFile::unusedBytes).sum();
   }
 
-  /** Gives the space of all spares back. */
-  public void deleteSpares() throws IOException {
+  /** Whether {@link #releaseUnused} would give any space back. */
+  public boolean holdsUnused() {
+    return !spares.isEmpty() || unusedBytes() > 0;
+  }
+
+  /** Deletes the spares and truncates sealed segments after their last records. */
+  public synchronized void releaseUnused() throws IOException {
     for (Path spare = spares.poll(); spare != null; spare = spares.poll()) {
       Files.deleteIfExists(spare);
+    }
+    for (Map.Entry<Long, SealedFile> sealed : reusable.entrySet()) {
+      if (sealed.getValue().unusedBytes() > 0) {
+        long recordBytes = sealed.getValue().recordBytes();
+        truncate(SegmentFiles.path(directory, sealed.getKey()), recordBytes);
+        sealed.setValue(new SealedFile(recordBytes, recordBytes));
+      }
+    }
+  }
+
+  /** A missing segment is reported by whoever reads it. */
+  private static void truncate(Path segment, long bytes) throws IOException {
+    if (Files.exists(segment)) {
+      try (PositionalFile file = PositionalFile.open(segment, WRITE)) {
+        file.truncate(bytes);
+      }
     }
   }
 

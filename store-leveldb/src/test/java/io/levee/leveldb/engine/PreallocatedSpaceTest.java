@@ -1,0 +1,111 @@
+package io.levee.leveldb.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.engine.Engine;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What happens to the file of a segment that a pause between two bursts seals early. */
+@Timeout(120)
+final class PreallocatedSpaceTest {
+
+  /** Fills a third of a segment, and makes the log preallocate the rest. */
+  private static final int BURST = 20;
+
+  private static final long BURST_BYTES = TestStore.SEGMENT_BYTES / 2;
+
+  @TempDir private Path temporary;
+  private Path store;
+
+  @BeforeEach
+  void nameDirectory() {
+    store = temporary.resolve("store");
+  }
+
+  /** Leaves only the last key, which keeps the sealed segment alive, and returns that segment. */
+  private Path burstAndPause(Engine engine, int first) throws IOException {
+    Path segment = StoreFiles.newestSegment(store);
+    int last = first + BURST - 1;
+    TestStore.put(engine, first, last);
+    TestStore.delete(engine, last - 1, number -> true);
+    TestStore.checkpoint(engine);
+    assertThat(StoreFiles.newestSegment(store)).isNotEqualTo(segment);
+    return segment;
+  }
+
+  @Test
+  void aLaterBurstReusesTheWholeFile() throws IOException {
+    try (Engine engine = TestStore.open(store).engine()) {
+      Path first = Files.createLink(temporary.resolve("first"), burstAndPause(engine, 1));
+      burstAndPause(engine, 101);
+
+      assertThat(Files.isSameFile(first, StoreFiles.newestSegment(store))).isTrue();
+      assertThat(first).hasSize(TestStore.SEGMENT_BYTES);
+    }
+  }
+
+  @Test
+  void theUnusedPartDoesNotCountAsDiskUse() throws IOException {
+    try (Engine engine = TestStore.open(store).engine()) {
+      assertThat(burstAndPause(engine, 1)).hasSize(TestStore.SEGMENT_BYTES);
+      assertThat(engine.diskBytes()).isBetween((long) BURST * TestStore.VALUE_BYTES, BURST_BYTES);
+    }
+  }
+
+  @Test
+  void closingTruncatesTheFile() throws IOException {
+    Path sealed;
+    try (Engine engine = TestStore.open(store).engine()) {
+      sealed = burstAndPause(engine, 1);
+    }
+
+    assertThat(Files.size(sealed)).isLessThan(BURST_BYTES);
+    assertThat(TestStore.numbers(store)).containsExactly(BURST);
+  }
+
+  @Test
+  void aKilledStoreIgnoresOldRecordsAfterTheEndOfAShortSegment() throws IOException {
+    Map<String, ByteBuffer> killed;
+    try (Engine engine = TestStore.open(store).engine()) {
+      TestStore.put(engine, 1, 200);
+      TestStore.delete(engine, 200, number -> true);
+      TestStore.checkpoint(engine);
+      assertThat(Files.size(burstAndPause(engine, 1_001))).isGreaterThan(BURST_BYTES);
+      killed = StoreFiles.read(store);
+    }
+
+    OpenedEngine opened = TestStore.open(StoreFiles.write(killed, store));
+    try (Engine engine = opened.engine()) {
+      assertThat(TestStore.numbers(engine)).isEqualTo(List.of(1_000 + BURST));
+    }
+    assertThat(opened.report().warnings(store)).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void anIdleStoreDeletesItsSpares() throws IOException {
+    try (Engine engine = TestStore.open(store).engine()) {
+      TestStore.fill(engine, 1, 400);
+      TestStore.delete(engine, 400, number -> true);
+      TestStore.checkpoint(engine);
+      assertThat(NumberedFiles.in(store, NumberedFiles.SPARE)).isNotEmpty();
+
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> NumberedFiles.in(store, NumberedFiles.SPARE).isEmpty());
+    }
+  }
+}
