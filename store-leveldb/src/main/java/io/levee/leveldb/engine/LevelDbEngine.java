@@ -91,7 +91,13 @@ public final class LevelDbEngine implements RawEngine {
             appender,
             checkpointer,
             new SegmentCollector(
-                location, index, writer, checkpoint, segments, options.segmentBytes()),
+                location,
+                index,
+                writer,
+                checkpoint,
+                segments,
+                options.segmentBytes(),
+                state.fileLengths()),
             new SpaceReclaimer(
                 location, options, checkpoint, views, segments, commitLog.pool(), space, usage));
     snapshot =

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +72,13 @@ record RecoveredState(
       }
     }
     return lost;
+  }
+
+  /** The length of each segment's file; 0 if it is gone. After a kill, it includes unused space. */
+  Map<Long, Long> fileLengths() {
+    Map<Long, Long> lengths = new HashMap<>();
+    log.segments().forEach((segment, file) -> lengths.put(segment, file.toFile().length()));
+    return lengths;
   }
 
   /** Segments that died before a crash and were not removed yet. */

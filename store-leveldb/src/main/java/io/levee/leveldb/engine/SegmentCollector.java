@@ -44,6 +44,10 @@ final class SegmentCollector {
   private final Checkpoint checkpoint;
   private final SegmentFiles segments;
   private final long segmentBytes;
+
+  /** Files of earlier openings are never reused or truncated, so their unused ends are garbage. */
+  private final Map<Long, Long> inheritedFileLengths;
+
   private final Set<Long> unmovable = new HashSet<>();
 
   SegmentCollector(
@@ -52,13 +56,15 @@ final class SegmentCollector {
       IndexWriter writer,
       Checkpoint checkpoint,
       SegmentFiles segments,
-      long segmentBytes) {
+      long segmentBytes,
+      Map<Long, Long> inheritedFileLengths) {
     this.location = location;
     this.index = index;
     this.writer = writer;
     this.checkpoint = checkpoint;
     this.segments = segments;
     this.segmentBytes = segmentBytes;
+    this.inheritedFileLengths = inheritedFileLengths;
   }
 
   /**
@@ -77,8 +83,9 @@ final class SegmentCollector {
     for (Map.Entry<Long, Usage> segment :
         checkpoint.segments().headMap(checkpoint.position().segment()).entrySet()) {
       Usage usage = segment.getValue();
+      long fileLength = inheritedFileLengths.getOrDefault(segment.getKey(), 0L);
       // Every file counts for something, so the short segments of brief openings go as well.
-      long size = usage.length() + segmentBytes / 64;
+      long size = Math.max(usage.length(), fileLength) + segmentBytes / 64;
       long mostLiveBytes = diskLow ? size * 3 / 4 : size / 2;
       if (usage.liveBytes() >= mostLiveBytes || unmovable.contains(segment.getKey())) {
         continue;

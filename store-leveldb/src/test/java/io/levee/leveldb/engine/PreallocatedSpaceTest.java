@@ -27,6 +27,8 @@ final class PreallocatedSpaceTest {
 
   private static final long BURST_BYTES = TestStore.SEGMENT_BYTES / 2;
 
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
   @TempDir private Path temporary;
   private Path store;
 
@@ -36,9 +38,9 @@ final class PreallocatedSpaceTest {
   }
 
   /** Leaves only the last key, which keeps the sealed segment alive, and returns that segment. */
-  private Path burstAndPause(Engine engine, int first) throws IOException {
+  private Path burstAndPause(Engine engine, int first, int keys) throws IOException {
     Path segment = StoreFiles.newestSegment(store);
-    int last = first + BURST - 1;
+    int last = first + keys - 1;
     TestStore.put(engine, first, last);
     TestStore.delete(engine, last - 1, number -> true);
     TestStore.checkpoint(engine);
@@ -49,8 +51,8 @@ final class PreallocatedSpaceTest {
   @Test
   void aLaterBurstReusesTheWholeFile() throws IOException {
     try (Engine engine = TestStore.open(store).engine()) {
-      Path first = Files.createLink(temporary.resolve("first"), burstAndPause(engine, 1));
-      burstAndPause(engine, 101);
+      Path first = Files.createLink(temporary.resolve("first"), burstAndPause(engine, 1, BURST));
+      burstAndPause(engine, 101, BURST);
 
       assertThat(Files.isSameFile(first, StoreFiles.newestSegment(store))).isTrue();
       assertThat(first).hasSize(TestStore.SEGMENT_BYTES);
@@ -60,7 +62,7 @@ final class PreallocatedSpaceTest {
   @Test
   void theUnusedPartDoesNotCountAsDiskUse() throws IOException {
     try (Engine engine = TestStore.open(store).engine()) {
-      assertThat(burstAndPause(engine, 1)).hasSize(TestStore.SEGMENT_BYTES);
+      assertThat(burstAndPause(engine, 1, BURST)).hasSize(TestStore.SEGMENT_BYTES);
       assertThat(engine.diskBytes()).isBetween((long) BURST * TestStore.VALUE_BYTES, BURST_BYTES);
     }
   }
@@ -69,7 +71,7 @@ final class PreallocatedSpaceTest {
   void closingTruncatesTheFile() throws IOException {
     Path sealed;
     try (Engine engine = TestStore.open(store).engine()) {
-      sealed = burstAndPause(engine, 1);
+      sealed = burstAndPause(engine, 1, BURST);
     }
 
     assertThat(Files.size(sealed)).isLessThan(BURST_BYTES);
@@ -83,7 +85,7 @@ final class PreallocatedSpaceTest {
       TestStore.put(engine, 1, 200);
       TestStore.delete(engine, 200, number -> true);
       TestStore.checkpoint(engine);
-      assertThat(Files.size(burstAndPause(engine, 1_001))).isGreaterThan(BURST_BYTES);
+      assertThat(Files.size(burstAndPause(engine, 1_001, BURST))).isGreaterThan(BURST_BYTES);
       killed = StoreFiles.read(store);
     }
 
@@ -96,16 +98,37 @@ final class PreallocatedSpaceTest {
 
   @Test
   @Tag("slow")
-  void anIdleStoreDeletesItsSpares() throws IOException {
+  void theUnusedEndThatAKillLeftIsCollected() throws IOException {
+    Map<String, ByteBuffer> killed;
     try (Engine engine = TestStore.open(store).engine()) {
-      TestStore.fill(engine, 1, 400);
-      TestStore.delete(engine, 400, number -> true);
+      TestStore.put(engine, 1, BURST);
+      killed = StoreFiles.read(store);
+    }
+    Path inherited = StoreFiles.newestSegment(StoreFiles.write(killed, store));
+    assertThat(inherited).hasSize(TestStore.SEGMENT_BYTES);
+
+    try (Engine engine = TestStore.open(store).engine()) {
+      await().atMost(PATIENCE).until(() -> !Files.exists(inherited));
+      assertThat(TestStore.numbers(engine)).hasSize(BURST);
+    }
+  }
+
+  /** With segments of 4 MiB, one burst leaves too little garbage for the collector. */
+  @Test
+  @Tag("slow")
+  void anIdleStoreReleasesItsSparesAndUnusedEnds() throws IOException {
+    EngineOptions options = TestStore.options().withWriteBufferBytes(8 << 20);
+    try (Engine engine = LevelDbEngine.open(store, options).engine()) {
+      Path sealed = burstAndPause(engine, 1, 2 * BURST);
+      TestStore.put(engine, 101, 100 + 2 * BURST);
+      TestStore.delete(engine, 100 + 2 * BURST, number -> number > 100);
       TestStore.checkpoint(engine);
+      long preallocatedBytes = Files.size(sealed);
       assertThat(NumberedFiles.in(store, NumberedFiles.SPARE)).isNotEmpty();
 
-      await()
-          .atMost(Duration.ofSeconds(60))
-          .until(() -> NumberedFiles.in(store, NumberedFiles.SPARE).isEmpty());
+      await().atMost(PATIENCE).until(() -> Files.size(sealed) < preallocatedBytes / 4);
+      assertThat(NumberedFiles.in(store, NumberedFiles.SPARE)).isEmpty();
+      assertThat(TestStore.numbers(engine)).containsExactly(2 * BURST);
     }
   }
 }
