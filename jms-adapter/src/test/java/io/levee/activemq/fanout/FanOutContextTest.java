@@ -1,0 +1,30 @@
+package io.levee.activemq.fanout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
+import org.apache.activemq.broker.ConnectionContext;
+import org.junit.jupiter.api.Test;
+
+/** {@link FanOutContext} copies ActiveMQ's context field by field, so a new field would be lost. */
+final class FanOutContextTest {
+
+  private static final String HANDLED_FIELDS =
+      """
+      broker clientId clientMaster connection connectionId connectionState connector dontSendReponse
+      faultTolerant inRecoveryMode longTermStoreContext messageAuthorizationPolicy
+      messageEvaluationContext networkConnection producerFlowControl reconnect securityContext
+      stopping transaction transactions userName wireFormatInfo xid
+      """;
+
+  @Test
+  void activeMqHasNoFieldThatTheCopyMisses() {
+    assertThat(Arrays.stream(ConnectionContext.class.getDeclaredFields()))
+        .filteredOn(field -> !Modifier.isStatic(field.getModifiers()))
+        .extracting(Field::getName)
+        .as("copy a new field in FanOutContext, and then list it here")
+        .containsExactlyInAnyOrder(HANDLED_FIELDS.strip().split("\\s+", -1));
+  }
+}
