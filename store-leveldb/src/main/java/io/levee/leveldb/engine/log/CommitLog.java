@@ -159,6 +159,7 @@ public final class CommitLog implements AutoCloseable {
   /** Seals the newest segment and begins the next. */
   public void roll() throws IOException {
     sync();
+    // A file that one huge batch filled is too large to keep as a spare.
     if (fileBytes <= 2 * segmentBytes) {
       pool.allowReuse(position.segment(), position.offset(), fileBytes);
     }

@@ -103,7 +103,7 @@ public final class SegmentPool {
     }
   }
 
-  /** A missing segment is reported by whoever reads it. */
+  /** Skips a missing file, because reading the segment reports that as damage. */
   private static void truncate(Path segment, long bytes) throws IOException {
     if (Files.exists(segment)) {
       try (PositionalFile file = PositionalFile.open(segment, WRITE)) {
