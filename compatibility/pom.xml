@@ -41,6 +41,24 @@
       <artifactId>micrometer-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-narayana</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Only its signatures and property metadata are read. Spring Boot needs other library versions. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-spring-boot-starter</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Supertypes of the API in io.levee.dtx.narayana. -->
     <dependency>
       <groupId>org.jboss.narayana.jta</groupId>
@@ -72,6 +90,29 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>me.tongfei</groupId>
+      <artifactId>progressbar</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-fault-tests</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <!-- Only its command line and result format are read; the peers it measures are not needed.
          Last, because the manifest of its jar adds their libraries to the class path. -->

@@ -35,10 +35,14 @@ final class ApiStubs {
           "io.levee.dtx.narayana",
           "io.levee.engine",
           "io.levee.leveldb",
+          "io.levee.leveldb.cluster",
           "io.levee.leveldb.engine",
           "io.levee.micrometer",
+          "io.levee.narayana",
           "io.levee.shell",
+          "io.levee.spring",
           "io.levee.store",
+          "io.levee.store.cluster",
           "io.levee.store.topic",
           "io.levee.testkit");
 

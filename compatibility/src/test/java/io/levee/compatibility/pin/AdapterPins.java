@@ -45,37 +45,62 @@ final class AdapterPins {
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
     List.of("keep", "commit", "rollback").forEach(adapter::setInDoubtAtStart);
     List.of("adopt", "refuse").forEach(adapter::setOtherBroker);
+    List.of("leveldb", "rocksdb").forEach(adapter::setIndex);
     return pins;
   }
 
   static List<String> jmx(Path scratch) throws Exception {
+    Path data = scratch.resolve("data");
     MBeanServer server = MBeanServerFactory.newMBeanServer();
-    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
-    adapter.setDirectory(scratch.toFile());
-    adapter.setDiskReserve("0");
-    BrokerService broker = new BrokerService();
-    broker.setBrokerName("pinned");
-    broker.setDataDirectoryFile(scratch.toFile());
-    broker.setPersistenceAdapter(adapter);
-    broker.setUseShutdownHook(false);
-    broker.getManagementContext().setCreateConnector(false);
-    broker.getManagementContext().setMBeanServer(server);
-    broker.start();
+    BrokerService broker = start(new LeveePersistenceAdapter(), data, server);
     try {
-      List<String> pins = new ArrayList<>();
-      for (ObjectName name :
-          server.queryNames(new ObjectName("*:service=PersistenceAdapter,*"), null)) {
-        pins.add("name " + name.getCanonicalName().replace(scratch.toString(), "DIR"));
-        members(server, name, pins);
-      }
+      ObjectName name = find(server, "PersistenceAdapter");
+      List<String> pins = members(server, name, data);
+      pins.addAll(results(server, name, scratch.resolve("backup")));
       return pins;
     } finally {
       broker.stop();
     }
   }
 
-  private static void members(MBeanServer server, ObjectName name, List<String> pins)
+  static List<String> replicationJmx(Path scratch) throws Exception {
+    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+    adapter.setNodeId("a");
+    adapter.setPeers(Loopback.peers("a").get(0).toString());
+    MBeanServer server = MBeanServerFactory.newMBeanServer();
+    BrokerService broker = start(adapter, scratch, server);
+    try {
+      return members(server, find(server, "Replication"), scratch);
+    } finally {
+      broker.stop();
+    }
+  }
+
+  private static BrokerService start(
+      LeveePersistenceAdapter adapter, Path directory, MBeanServer server) throws Exception {
+    adapter.setDirectory(directory.toFile());
+    adapter.setDiskReserve("0");
+    BrokerService broker = new BrokerService();
+    broker.setBrokerName("pinned");
+    broker.setDataDirectoryFile(directory.toFile());
+    broker.setPersistenceAdapter(adapter);
+    broker.setUseShutdownHook(false);
+    broker.getManagementContext().setCreateConnector(false);
+    broker.getManagementContext().setMBeanServer(server);
+    broker.start();
+    return broker;
+  }
+
+  private static ObjectName find(MBeanServer server, String service) throws Exception {
+    return server.queryNames(new ObjectName("*:service=" + service + ",*"), null).stream()
+        .findAny()
+        .orElseThrow(() -> new AssertionError("No MBean has service=" + service));
+  }
+
+  private static List<String> members(MBeanServer server, ObjectName name, Path directory)
       throws Exception {
+    List<String> pins = new ArrayList<>();
+    pins.add("name " + name.getCanonicalName().replace(directory.toString(), "DIR"));
     MBeanInfo info = server.getMBeanInfo(name);
     for (MBeanAttributeInfo attribute : info.getAttributes()) {
       String pin = "attribute " + attribute.getName();
@@ -90,13 +115,25 @@ final class AdapterPins {
               .formatted(
                   operation.getName(), String.join(", ", parameters), operation.getReturnType()));
     }
+    return pins;
+  }
+
+  /** The structure of the results that the MBean's description does not show. */
+  private static List<String> results(MBeanServer server, ObjectName name, Path backup)
+      throws Exception {
+    List<String> pins = new ArrayList<>();
     Object branches =
         server.invoke(name, "listBranches", new Object[] {0L, 1}, new String[] {"long", "int"});
     pins.addAll(items("operation listBranches", branches));
     Object holders = server.invoke(name, "listDiskHolders", new Object[] {1}, new String[] {"int"});
     pins.addAll(items("operation listDiskHolders", holders));
+    Object backedUp =
+        server.invoke(
+            name, "backup", new Object[] {backup.toString()}, new String[] {"java.lang.String"});
+    pins.addAll(items("operation backup", backedUp));
     pins.addAll(
         JsonPins.fields("attribute Statistics", (String) server.getAttribute(name, "Statistics")));
+    return pins;
   }
 
   private static List<String> items(String owner, Object value) {

@@ -3,6 +3,7 @@ package io.levee.compatibility.pin;
 import io.levee.compatibility.fixture.Fixture;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -11,6 +12,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Observes the embedded store's meters and error codes. */
@@ -22,6 +24,7 @@ final class LibraryPins {
     try (MessageStore store = LevelDbMessageStore.open(scratch, Fixture.OPTIONS)) {
       new StoreMeters(store).bindTo(registry);
     }
+    new ReplicaMeters(Optional::empty, List.of()).bindTo(registry);
     List<String> pins = new ArrayList<>();
     for (Meter meter : registry.getMeters()) {
       Meter.Id id = meter.getId();

@@ -4,15 +4,17 @@ import io.levee.compatibility.Resources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes the pins of a build. Arguments: a scratch directory and the build's commit. */
+/** Writes the pin files that a build lacks. Arguments: a scratch directory and its commit. */
 final class PinRecorder {
   private PinRecorder() {}
 
   public static void main(String[] args) throws Exception {
-    Path pins = Files.createDirectory(Resources.path("pins").resolve(args[1]));
+    Path pins = Files.createDirectories(Resources.path("pins").resolve(args[1]));
     for (Surface surface : Surface.values()) {
-      Path scratch = Files.createTempDirectory(Path.of(args[0]), "pins");
-      Files.write(pins.resolve(surface.fileName()), surface.observe(scratch));
+      Path file = pins.resolve(surface.fileName());
+      if (!Files.exists(file)) {
+        Files.write(file, surface.observe(Files.createTempDirectory(Path.of(args[0]), "pins")));
+      }
     }
   }
 }

@@ -18,7 +18,11 @@ class PinTest {
     Set<String> pins = new TreeSet<>();
     try (var baselines = Files.newDirectoryStream(Resources.path("pins"))) {
       for (Path baseline : baselines) {
-        pins.addAll(Files.readAllLines(baseline.resolve(surface.fileName())));
+        Path file = baseline.resolve(surface.fileName());
+        // A baseline has no file for a newer surface. RecordedFilesTest notices a deleted one.
+        if (Files.exists(file)) {
+          pins.addAll(Files.readAllLines(file));
+        }
       }
     }
     assertThat(pins).isNotEmpty();

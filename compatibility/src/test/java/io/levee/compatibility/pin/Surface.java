@@ -10,7 +10,9 @@ enum Surface {
   COMMANDS,
   JSON_FIELDS,
   BEAN_PROPERTIES,
+  SPRING_PROPERTIES,
   JMX,
+  REPLICATION_JMX,
   METERS,
   ERROR_CODES,
   SHELL;
@@ -26,7 +28,9 @@ enum Surface {
           case COMMANDS -> CommandPins.commands();
           case JSON_FIELDS -> JsonPins.outputs(scratch);
           case BEAN_PROPERTIES -> AdapterPins.beanProperties();
+          case SPRING_PROPERTIES -> SpringPins.properties();
           case JMX -> AdapterPins.jmx(scratch);
+          case REPLICATION_JMX -> AdapterPins.replicationJmx(scratch);
           case METERS -> LibraryPins.meters(scratch);
           case ERROR_CODES -> LibraryPins.errorCodes();
           case SHELL -> ShellPins.answers(scratch);
