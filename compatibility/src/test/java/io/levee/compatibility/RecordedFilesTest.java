@@ -12,7 +12,8 @@ class RecordedFilesTest {
   @Test
   void everyRecordedFileHasItsPinnedChecksum() throws IOException {
     List<String> actual = new ArrayList<>();
-    for (String folder : List.of("api", "directories", "fixtures", "pins")) {
+    for (String folder :
+        List.of("api", "backups", "clusters", "directories", "exports", "fixtures", "pins")) {
       Archives.read(Resources.path(folder))
           .forEach(
               (name, bytes) -> actual.add(Resources.sha256(bytes) + "  " + folder + "/" + name));

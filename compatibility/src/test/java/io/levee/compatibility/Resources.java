@@ -1,9 +1,13 @@
 package io.levee.compatibility;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Locates the recorded files. The working directory must be this module's. */
 public final class Resources {
@@ -11,6 +15,13 @@ public final class Resources {
 
   public static Path path(String name) {
     return Path.of("src/test/resources").resolve(name);
+  }
+
+  /** The recordings in a folder, in the order of their names. */
+  public static List<Path> list(String folder) throws IOException {
+    try (Stream<Path> recordings = Files.list(path(folder))) {
+      return recordings.sorted().toList();
+    }
   }
 
   public static String sha256(byte[] bytes) {

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,9 +20,7 @@ class ApiTest {
   @TempDir Path directory;
 
   static List<Path> baselines() throws IOException {
-    try (Stream<Path> jars = Files.list(Resources.path("api"))) {
-      return jars.sorted().toList();
-    }
+    return Resources.list("api");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.levee.compatibility.pin;
 
+import io.levee.cli.Main;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -12,14 +13,13 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * Reads commands, options and parameters from picocli's model, so help texts are free to change.
  */
 final class CommandPins {
-  static final String LEVEE_MAIN = "io.levee.cli.Main";
   private static final String PERF_MAIN = "io.levee.perf.Main";
 
   private CommandPins() {}
 
   static List<String> commands() throws ClassNotFoundException {
     List<String> pins = new ArrayList<>();
-    command("levee", new CommandLine(Class.forName(LEVEE_MAIN)).getCommandSpec(), pins);
+    command("levee", new CommandLine(Main.class).getCommandSpec(), pins);
     command("levee perf", new CommandLine(Class.forName(PERF_MAIN)).getCommandSpec(), pins);
     return pins;
   }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.cli.Main;
+import io.levee.compatibility.LeveeCommand;
 import io.levee.compatibility.Resources;
 import io.levee.compatibility.fixture.Fixture;
 import io.levee.perf.result.Run;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Observes the path and type of each field in the JSON that the commands write. */
 final class JsonPins {
@@ -35,6 +38,12 @@ final class JsonPins {
     Run.read(Resources.path("scripts/perf-run.json")).write(run);
     pins.addAll(fields("perf run", Files.readString(run)));
     return pins;
+  }
+
+  /** Runs a command with {@code --json}, and returns the fields of its result. */
+  static List<String> result(String source, Object... arguments) throws IOException {
+    Object[] withJson = Stream.concat(Stream.of(arguments), Stream.of("--json")).toArray();
+    return fields(source, LeveeCommand.run(withJson));
   }
 
   static List<String> fields(String source, String json) throws IOException {
@@ -79,7 +88,7 @@ final class JsonPins {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                CommandPins.LEVEE_MAIN));
+                Main.class.getName()));
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();

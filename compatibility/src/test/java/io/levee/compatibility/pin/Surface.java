@@ -9,6 +9,9 @@ import java.util.TreeSet;
 enum Surface {
   COMMANDS,
   JSON_FIELDS,
+  STORE_RESULTS,
+  CLUSTER_RESULTS,
+  BROKER_RESULTS,
   BEAN_PROPERTIES,
   SPRING_PROPERTIES,
   JMX,
@@ -27,6 +30,9 @@ enum Surface {
         switch (this) {
           case COMMANDS -> CommandPins.commands();
           case JSON_FIELDS -> JsonPins.outputs(scratch);
+          case STORE_RESULTS -> StoreResultPins.results(scratch);
+          case CLUSTER_RESULTS -> ClusterResultPins.results(scratch);
+          case BROKER_RESULTS -> BrokerResultPins.results(scratch);
           case BEAN_PROPERTIES -> AdapterPins.beanProperties();
           case SPRING_PROPERTIES -> SpringPins.properties();
           case JMX -> AdapterPins.jmx(scratch);
