@@ -61,6 +61,7 @@
 
     <activemq.version>6.3.1</activemq.version>
     <activemq.oldest.version>6.1.8</activemq.oldest.version>
+    <agroal.version>3.2.1</agroal.version>
     <antlr.version>4.13.2</antlr.version>
     <archunit.version>1.5.1</archunit.version>
     <commons-logging.version>1.3.6</commons-logging.version>
@@ -299,6 +300,16 @@
         <groupId>org.jboss.logging</groupId>
         <artifactId>jboss-logging</artifactId>
         <version>${jboss-logging.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.agroal</groupId>
+        <artifactId>agroal-api</artifactId>
+        <version>${agroal.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.agroal</groupId>
+        <artifactId>agroal-pool</artifactId>
+        <version>${agroal.version}</version>
       </dependency>
 
       <!-- Measurements -->

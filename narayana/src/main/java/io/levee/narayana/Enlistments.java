@@ -4,7 +4,8 @@ import com.arjuna.ats.jta.common.jtaPropertyManager;
 import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.XaSession;
 import io.levee.dtx.narayana.NamedResource;
-import io.levee.narayana.ConnectionPool.Pooled;
+import io.levee.narayana.jdbc.DatabaseBranch;
+import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.store.StoreTransaction;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
@@ -14,8 +15,6 @@ import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.function.IntConsumer;
-import javax.transaction.xa.XAResource;
 
 /** Enlists a resource at its first use in a transaction, and releases it when that completes. */
 final class Enlistments {
@@ -34,24 +33,20 @@ final class Enlistments {
       return enlisted.transaction();
     }
     XaSession session = store.openSession();
-    enlist(name, session.resource(), status -> session.close());
+    enlist(new NamedResource(name, session.resource()), session::close);
     current.putResource(store, session);
     return session.transaction();
   }
 
-  Connection connection(ConnectionPool pool) throws SQLException {
+  Connection connection(DatabasePool pool) throws SQLException {
     requireActive(pool.name());
     if (current.getResource(pool) instanceof Connection enlisted) {
       return enlisted;
     }
-    Pooled pooled = pool.borrow();
-    enlist(
-        pool.name(),
-        pooled.xa().getXAResource(),
-        status -> pool.release(pooled, status == Status.STATUS_COMMITTED));
-    Connection connection = pooled.unclosable();
-    current.putResource(pool, connection);
-    return connection;
+    DatabaseBranch branch = pool.borrow();
+    enlist(branch, branch::release);
+    current.putResource(pool, branch.connection());
+    return branch.connection();
   }
 
   private void requireActive(String name) {
@@ -68,29 +63,35 @@ final class Enlistments {
     }
   }
 
-  private void enlist(String name, XAResource resource, IntConsumer release) {
+  private void enlist(NamedResource resource, Runnable release) {
     try {
-      manager.getTransaction().registerSynchronization(new AfterCompletion(release));
-    } catch (RollbackException | SystemException | IllegalStateException e) {
-      release.accept(Status.STATUS_ROLLEDBACK);
-      throw new IllegalStateException("Cannot enlist " + name + ": " + e.getMessage(), e);
+      // Interposed, because no other kind can be added once JPA flushes in its beforeCompletion.
+      current.registerInterposedSynchronization(new AfterCompletion(release));
+    } catch (RuntimeException e) {
+      release.run();
+      throw cannotEnlist(resource, e);
     }
     try {
-      if (!manager.getTransaction().enlistResource(new NamedResource(name, resource))) {
+      if (!manager.getTransaction().enlistResource(resource)) {
         throw new RollbackException("see Narayana's log for the cause");
       }
     } catch (RollbackException | SystemException e) {
-      throw new IllegalStateException("Cannot enlist " + name + ": " + e.getMessage(), e);
+      throw cannotEnlist(resource, e);
     }
   }
 
-  private record AfterCompletion(IntConsumer action) implements Synchronization {
+  private static IllegalStateException cannotEnlist(NamedResource resource, Exception cause) {
+    return new IllegalStateException(
+        "Cannot enlist " + resource + ": " + cause.getMessage(), cause);
+  }
+
+  private record AfterCompletion(Runnable action) implements Synchronization {
     @Override
     public void beforeCompletion() {}
 
     @Override
     public void afterCompletion(int status) {
-      action.accept(status);
+      action.run();
     }
   }
 }

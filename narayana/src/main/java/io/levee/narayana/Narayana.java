@@ -4,7 +4,9 @@ import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.dtx.narayana.NarayanaRecovery;
+import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
@@ -21,14 +23,15 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.XADataSource;
 
 /**
  * Narayana with a file-based transaction log and crash recovery, over registered stores and
  * databases. It opens no socket. Thread-safe; a transaction belongs to the thread that began it.
  *
- * <p>Narayana keeps its state in static fields, so a process can start one instance, once, before
- * any other use of Narayana. Close it before the stores.
+ * <p>Narayana keeps its state in static fields, so a process runs one instance at a time, and
+ * starts the first before any other use of Narayana. Close it before the stores.
  */
 public final class Narayana implements AutoCloseable {
 
@@ -65,7 +68,7 @@ public final class Narayana implements AutoCloseable {
       this.node = node;
     }
 
-    /** Registers an open store. */
+    /** Registers an open store. {@link Narayana#registerStore} does so after the start. */
     public Builder store(String name, MessageStore store) {
       return register(stores, name, store);
     }
@@ -102,42 +105,60 @@ public final class Narayana implements AutoCloseable {
      * recovered later.
      *
      * @throws IOException if the log directory cannot be created
-     * @throws IllegalStateException if this process has already started an instance
+     * @throws IllegalStateException if another instance is running in this process
      */
     public Narayana start() throws IOException {
       Files.createDirectories(log);
-      return new Narayana(this);
+      Narayana narayana = new Narayana(NarayanaRuntime.start(log, node));
+      try {
+        narayana.recover(this);
+      } catch (RuntimeException | Error e) {
+        try {
+          narayana.close();
+        } catch (SQLException | RuntimeException closeFailure) {
+          e.addSuppressed(closeFailure);
+        }
+        throw e;
+      }
+      return narayana;
     }
   }
 
-  private record Store(String name, XaResourceManager manager) {}
+  private record Store(
+      String name, MessageStore store, XaResourceManager manager, NarayanaRecovery recovery) {}
 
-  private final IdentityHashMap<MessageStore, Store> stores = new IdentityHashMap<>();
-  private final IdentityHashMap<XADataSource, ConnectionPool> pools = new IdentityHashMap<>();
+  private final List<Store> stores = new CopyOnWriteArrayList<>();
+  private final IdentityHashMap<XADataSource, DatabasePool> pools = new IdentityHashMap<>();
   private final List<DatabaseRecovery> recoveries = new ArrayList<>();
   private final NarayanaRuntime runtime;
   private final TransactionManager manager;
   private final Enlistments enlistments;
   private volatile boolean closed;
+  private volatile boolean stopped; // closed, and the running transactions have completed
 
-  private Narayana(Builder builder) {
-    runtime = new NarayanaRuntime(builder.log, builder.node);
+  private Narayana(NarayanaRuntime runtime) {
+    this.runtime = runtime;
     manager = com.arjuna.ats.jta.TransactionManager.transactionManager();
     enlistments = new Enlistments(manager);
-    builder.stores.forEach(
-        (store, name) -> {
-          XaResourceManager branches = new XaResourceManager(store);
-          stores.put(store, new Store(name, branches));
-          runtime.recoverWith(new NarayanaRecovery(name, branches));
-        });
+  }
+
+  private void recover(Builder builder) {
+    builder.stores.forEach((store, name) -> add(name, store));
     builder.databases.forEach(
         (database, name) -> {
-          pools.put(database, new ConnectionPool(name, database));
+          pools.put(database, new DatabasePool(name, database));
           recoveries.add(new DatabaseRecovery(name, database));
         });
     recoveries.forEach(runtime::recoverWith);
     builder.others.forEach(runtime::recoverWith);
     runtime.startRecovery();
+  }
+
+  private void add(String name, MessageStore store) {
+    XaResourceManager branches = new XaResourceManager(store);
+    NarayanaRecovery recovery = new NarayanaRecovery(name, branches);
+    runtime.recoverWith(recovery);
+    stores.add(new Store(name, store, branches, recovery));
   }
 
   /**
@@ -151,6 +172,57 @@ public final class Narayana implements AutoCloseable {
    */
   public static Builder builder(Path log, String node) {
     return new Builder(log, node);
+  }
+
+  /**
+   * Registers a store that was opened after the start: a reopened store, or the store of a new
+   * leadership. It replaces the closed or failed store of that name, and must hold the same data.
+   * If it has branches in doubt, this method runs recovery, which takes two seconds or more.
+   *
+   * @throws IllegalArgumentException if the name is blank or belongs to a database or to a store
+   *     that still works, or if this store is already registered
+   * @throws IllegalStateException if this instance is closed
+   * @throws StoreException if {@code store} is closed or has failed
+   */
+  public synchronized void registerStore(String name, MessageStore store) {
+    if (closed) {
+      throw new IllegalStateException("Narayana is closed, and cannot register a store.");
+    }
+    boolean inDoubt = !store.dtx().list(0, 1).items().isEmpty();
+    List<Store> replaced = stores.stream().filter(known -> known.name().equals(name)).toList();
+    if (name.isBlank()
+        || find(store) != null
+        || pools.values().stream().anyMatch(pool -> pool.name().equals(name))
+        || replaced.stream().anyMatch(known -> works(known.store()))) {
+      throw new IllegalArgumentException(
+          ("Cannot register '%s': register each resource once, under a name of its own."
+                  + " Close a store before you replace it.")
+              .formatted(name));
+    }
+    replaced.forEach(known -> runtime.stopRecoveringWith(known.recovery()));
+    stores.removeAll(replaced);
+    add(name, store);
+    if (inDoubt) {
+      runtime.recoverNow();
+    }
+  }
+
+  private static boolean works(MessageStore store) {
+    try {
+      return store.status().failure().isEmpty();
+    } catch (StoreException closedOrFailed) {
+      return false;
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // like the builder
+  private Store find(MessageStore store) {
+    for (Store known : stores) {
+      if (known.store() == store) {
+        return known;
+      }
+    }
+    return null;
   }
 
   /**
@@ -187,26 +259,35 @@ public final class Narayana implements AutoCloseable {
    * @throws IllegalStateException if the thread has no active transaction
    */
   public StoreTransaction transaction(MessageStore store) {
-    Store registered = registered(stores.get(store), "store");
+    Store registered = registered(find(store), "store", "Builder.store or registerStore");
     return enlistments.transaction(registered.name(), registered.manager());
   }
 
   /**
-   * Returns the connection to {@code database} of this thread's XA transaction. Do not use it after
-   * the transaction. Closing it has no effect.
+   * Returns the connection to {@code database} of this thread's XA transaction. Closing it has no
+   * effect. When the transaction times out or ends, a running statement is cancelled, and the
+   * connection and its statements, result sets and large objects throw {@link SQLException}.
+   *
+   * <p>{@code commit}, {@code setAutoCommit(true)}, a change of isolation after the first statement
+   * and {@code unwrap} to a class throw {@code SQLException}. So do {@code rollback()} and {@code
+   * abort}, after which the transaction cannot commit. SQL is not inspected: do not execute
+   * statements that commit, such as {@code COMMIT} or, in some databases, DDL.
    *
    * @throws IllegalArgumentException if the database is not registered
    * @throws IllegalStateException if the thread has no active transaction
    */
   public Connection connection(XADataSource database) throws SQLException {
-    return enlistments.connection(registered(pools.get(database), "database"));
+    return enlistments.connection(registered(pools.get(database), "database", "Builder.database"));
   }
 
-  private static <T> T registered(T found, String kind) {
+  private <T> T registered(T found, String kind, String method) {
+    if (stopped) {
+      throw new IllegalStateException("Narayana is closed. Use the instance that is running.");
+    }
     if (found == null) {
       throw new IllegalArgumentException(
-          "This %1$s is not registered, so it could not be recovered. Pass it to Builder.%1$s."
-              .formatted(kind));
+          "This %s is not registered, so it could not be recovered. Pass it to %s."
+              .formatted(kind, method));
     }
     return found;
   }
@@ -216,7 +297,10 @@ public final class Narayana implements AutoCloseable {
     return manager;
   }
 
-  /** Stops recovery and closes the database connections. The stores must still be open. */
+  /**
+   * Stops recovery, waits for the running transactions, and closes the database connections. A new
+   * instance can then be started, also with another log or node identifier.
+   */
   @Override
   public synchronized void close() throws SQLException {
     if (closed) {
@@ -224,7 +308,8 @@ public final class Narayana implements AutoCloseable {
     }
     closed = true;
     runtime.stop();
-    pools.values().forEach(ConnectionPool::close);
+    stopped = true;
+    pools.values().forEach(DatabasePool::close);
     for (DatabaseRecovery recovery : recoveries) {
       recovery.close();
     }

@@ -3,10 +3,9 @@ package io.levee.narayana;
 import com.arjuna.ats.arjuna.common.CoordinatorEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBeanException;
-import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.RecoveryEnvironmentBean;
 import com.arjuna.ats.arjuna.coordinator.TransactionReaper;
-import com.arjuna.ats.arjuna.objectstore.StoreManager;
+import com.arjuna.ats.arjuna.coordinator.TxControl;
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
 import com.arjuna.ats.internal.arjuna.recovery.AtomicActionRecoveryModule;
 import com.arjuna.ats.internal.arjuna.utils.UuidProcessId;
@@ -28,23 +27,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Configures Narayana's static state: a file-based log, background recovery and no sockets. */
 final class NarayanaRuntime {
 
-  private static final AtomicBoolean STARTED = new AtomicBoolean();
+  private static final AtomicBoolean RUNNING = new AtomicBoolean();
 
   private final RecoveryManager recovery;
   private final XARecoveryModule resources;
   private final List<XAResourceRecoveryHelper> helpers = new ArrayList<>();
 
-  NarayanaRuntime(Path log, String node) {
-    if (STARTED.getAndSet(true)) {
+  static NarayanaRuntime start(Path log, String node) {
+    if (RUNNING.getAndSet(true)) {
       throw new IllegalStateException(
-          "Narayana was already started in this process, and cannot be started twice."
-              + " Register every store and database with one instance, and keep it open.");
+          "Narayana was already started in this process, and is still running."
+              + " Register every store and database with that instance, or close it first.");
     }
-    // Set all three object stores, or Narayana writes some files to the working directory.
-    for (String store : new String[] {null, "communicationStore", "stateStore"}) {
-      BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
-          .setObjectStoreDir(log.toString());
+    try {
+      return new NarayanaRuntime(log, node);
+    } catch (RuntimeException | Error e) {
+      RUNNING.set(false);
+      throw e;
     }
+  }
+
+  private NarayanaRuntime(Path log, String node) {
     CoreEnvironmentBean core = BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class);
     try {
       core.setNodeIdentifier(node);
@@ -56,6 +59,9 @@ final class NarayanaRuntime {
         .setTransactionStatusManagerEnable(false);
     configureRecovery(BeanPopulator.getDefaultInstance(RecoveryEnvironmentBean.class));
     configureOrphans(BeanPopulator.getDefaultInstance(JTAEnvironmentBean.class), node);
+
+    TransactionLog.open(log);
+    TxControl.setXANodeName(node); // it reads the node identifier only once
 
     RecoveryManager.delayRecoveryManagerThread();
     recovery = RecoveryManager.manager(RecoveryManager.INDIRECT_MANAGEMENT);
@@ -83,30 +89,52 @@ final class NarayanaRuntime {
             JTAActionStatusServiceXAResourceOrphanFilter.class.getName()));
   }
 
-  /** Registers a resource for recovery. Call this before {@link #startRecovery}. */
   void recoverWith(XAResourceRecoveryHelper helper) {
     helpers.add(helper);
     resources.addXAResourceRecoveryHelper(helper);
   }
 
-  /**
-   * Resolves the branches that an earlier run left in doubt, then scans every two minutes. The
-   * first scan rolls back orphans immediately, because no transaction is running yet. Later scans
-   * wait for Narayana's default safety interval of 20 seconds.
-   */
+  /** Waits for a scan that is using {@code helper}. */
+  void stopRecoveringWith(XAResourceRecoveryHelper helper) {
+    resources.removeXAResourceRecoveryHelper(helper);
+    helpers.remove(helper);
+  }
+
+  /** Resolves the branches that an earlier run left in doubt, then scans every two minutes. */
   void startRecovery() {
-    int usualMillis = jtaPropertyManager.getJTAEnvironmentBean().getOrphanSafetyInterval();
-    RecoveryXids.setSafetyIntervalMillis(900); // less than the pause between the passes
-    recovery.scan();
-    RecoveryXids.setSafetyIntervalMillis(usualMillis);
+    scan();
     recovery.startRecoveryManagerThread();
   }
 
-  /** Waits for a running recovery scan. */
+  /** Resolves the branches of a resource that was registered after {@link #startRecovery}. */
+  void recoverNow() {
+    scan(); // may only join a periodic scan, which began without that resource
+    scan();
+  }
+
+  /**
+   * Rolls back orphans immediately; the orphan filters protect running transactions. Periodic scans
+   * wait for Narayana's default safety interval of 20 seconds.
+   */
+  private void scan() {
+    int usualMillis = jtaPropertyManager.getJTAEnvironmentBean().getOrphanSafetyInterval();
+    RecoveryXids.setSafetyIntervalMillis(900); // less than the pause between the passes
+    try {
+      recovery.scan();
+    } finally {
+      RecoveryXids.setSafetyIntervalMillis(usualMillis);
+    }
+  }
+
+  /** Waits for the running transactions and for a running recovery scan. */
   void stop() {
-    helpers.forEach(resources::removeXAResourceRecoveryHelper);
-    recovery.terminate();
-    TransactionReaper.terminate(true);
-    StoreManager.shutdown();
+    try {
+      helpers.forEach(resources::removeXAResourceRecoveryHelper);
+      recovery.terminate();
+      TransactionReaper.terminate(true);
+      TransactionLog.close();
+    } finally {
+      RUNNING.set(false);
+    }
   }
 }

@@ -3,8 +3,10 @@ package io.levee.narayana;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.arjuna.ats.jta.common.jtaPropertyManager;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
@@ -12,15 +14,16 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import jakarta.transaction.RollbackException;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.Transaction;
+import jakarta.transaction.TransactionManager;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -33,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One class, because a process starts Narayana once. BookOrdersTest covers crash recovery. */
+/** Transactions over a store and a database. BookOrdersTest covers crash recovery. */
 final class NarayanaTest {
 
   private static final Destination QUEUE = Destination.queue("q");
@@ -134,12 +137,36 @@ final class NarayanaTest {
   }
 
   @Test
-  void aBrokenIdleConnectionIsReplaced() throws Exception {
-    List<Connection> used = new ArrayList<>();
-    narayana.transact(() -> used.add(narayana.connection(DATABASE).unwrap(Connection.class)));
-    used.get(0).close();
+  void firstUseInAnInterposedBeforeCompletionIsCommitted() throws Exception {
+    Synchronization flush =
+        new Synchronization() {
+          @Override
+          public void beforeCompletion() {
+            assertThatNoException().isThrownBy(NarayanaTest::writeBoth);
+          }
 
+          @Override
+          public void afterCompletion(int status) {}
+        };
+    narayana.transact(
+        () ->
+            jtaPropertyManager
+                .getJTAEnvironmentBean()
+                .getTransactionSynchronizationRegistry()
+                .registerInterposedSynchronization(flush));
+    assertBothHold(1);
+  }
+
+  @Test
+  void requiresNewCommitsIndependentlyOfTheSuspendedTransaction() throws Exception {
+    TransactionManager manager = narayana.transactionManager();
+    manager.begin();
+    writeBoth();
+    Transaction outer = manager.suspend();
     narayana.transact(NarayanaTest::writeBoth);
+    manager.resume(outer);
+    writeBoth();
+    manager.rollback();
     assertBothHold(1);
   }
 

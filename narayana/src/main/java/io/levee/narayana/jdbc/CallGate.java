@@ -1,0 +1,79 @@
+package io.levee.narayana.jdbc;
+
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Keeps JDBC calls and the end of their branch apart. A driver returns to auto-commit when the
+ * branch is rolled back, so a call that overlapped the rollback would be committed by itself.
+ */
+final class CallGate {
+
+  private static final System.Logger log = System.getLogger(CallGate.class.getName());
+  private static final long CANCEL_INTERVAL_MILLIS = 50;
+
+  private final List<Object> running = new ArrayList<>(); // the target of each call
+  private boolean closed;
+
+  /** Returns false if the gate is closed. Otherwise the caller must {@link #exit}. */
+  synchronized boolean enter(Object target) {
+    return !closed && running.add(target);
+  }
+
+  synchronized void exit(Object target) {
+    running.remove(target);
+    if (closed) {
+      notifyAll();
+    }
+  }
+
+  /**
+   * Admits no more calls, cancels the running statements, and waits until every call has returned.
+   * It waits through interrupts, which Narayana sends to a rollback that takes long.
+   *
+   * @return whether a call was running
+   */
+  boolean close() {
+    List<Object> calls = closeAndList();
+    boolean overlapped = !calls.isEmpty();
+    boolean interrupted = false;
+    while (!calls.isEmpty()) {
+      calls.forEach(CallGate::cancel); // repeated, because drivers ignore an early cancel
+      try {
+        awaitExit();
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+      calls = closeAndList();
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return overlapped;
+  }
+
+  private synchronized List<Object> closeAndList() {
+    closed = true;
+    return List.copyOf(running);
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // the loop is in close, which cancels without the monitor
+  private synchronized void awaitExit() throws InterruptedException {
+    if (!running.isEmpty()) {
+      wait(CANCEL_INTERVAL_MILLIS);
+    }
+  }
+
+  private static void cancel(Object target) {
+    if (target instanceof Statement statement) {
+      try {
+        statement.cancel();
+      } catch (SQLException | RuntimeException e) {
+        log.log(Level.DEBUG, "Cannot cancel a statement; its branch waits for it", e);
+      }
+    }
+  }
+}

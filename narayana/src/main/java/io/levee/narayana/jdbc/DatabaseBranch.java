@@ -1,0 +1,181 @@
+package io.levee.narayana.jdbc;
+
+import io.agroal.pool.wrapper.ConnectionWrapper;
+import io.levee.dtx.narayana.NamedResource;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.Xid;
+
+/**
+ * A pooled connection for the duration of one XA branch. The transaction manager uses this object,
+ * from any thread, and the application uses {@link #connection} until the branch ends.
+ */
+public final class DatabaseBranch extends NamedResource {
+
+  private static final System.Logger log = System.getLogger(DatabaseBranch.class.getName());
+  private static final String TRANSACTION_ROLLBACK_CLASS = "40"; // of SQL states
+
+  private final ConnectionWrapper pooled;
+  private final CallGate gate = new CallGate();
+  private final Connection connection;
+  private final AtomicReference<SQLException> rollbackCause = new AtomicReference<>();
+  private final AtomicBoolean released = new AtomicBoolean();
+  private volatile boolean hasStatements;
+  private volatile boolean callFailed;
+  private volatile boolean cancelled; // a late cancel could hit the next borrower's statement
+  private volatile boolean exposed; // the application holds a driver object that bypasses the gate
+  private volatile boolean disconnected;
+  private volatile boolean completed;
+
+  DatabaseBranch(String name, ConnectionWrapper pooled) {
+    super(name, pooled.getHandler().getXaResource());
+    this.pooled = pooled;
+    this.connection = JdbcGuard.connection(this, pooled);
+  }
+
+  public Connection connection() {
+    return connection;
+  }
+
+  CallGate gate() {
+    return gate;
+  }
+
+  void statementCreated() {
+    hasStatements = true;
+  }
+
+  boolean hasStatements() {
+    return hasStatements;
+  }
+
+  void driverObjectExposed() {
+    exposed = true;
+  }
+
+  /** After a deadlock, for example, the database has undone the earlier statements as well. */
+  void callFailed(SQLException failure) {
+    callFailed = true;
+    String state = failure.getSQLState();
+    if (state != null && state.startsWith(TRANSACTION_ROLLBACK_CLASS)) {
+      setRollbackOnly(failure);
+    }
+  }
+
+  void setRollbackOnly(SQLException cause) {
+    rollbackCause.compareAndSet(null, cause);
+  }
+
+  @Override
+  public void end(Xid xid, int flags) throws XAException {
+    closeGate();
+    if (flags == TMFAIL && exposed) {
+      disconnect(); // the database rolls back, and the driver never returns to auto-commit
+      return;
+    }
+    if (flags != TMFAIL && (callFailed || exposed)) {
+      probeTransaction();
+    }
+    super.end(xid, flags);
+    SQLException cause = rollbackCause.get();
+    if (flags != TMFAIL && cause != null) {
+      XAException refusal =
+          new XAException("The branch in %s cannot commit: %s".formatted(this, cause.getMessage()));
+      refusal.errorCode = XAException.XA_RBROLLBACK;
+      refusal.initCause(cause);
+      throw refusal;
+    }
+  }
+
+  /**
+   * PostgreSQL aborts a transaction at its first error, and then turns a prepare or commit into a
+   * rollback without saying so. Until then it fails every query, such as this portable one.
+   */
+  private void probeTransaction() {
+    try {
+      pooled.getSchema();
+    } catch (SQLFeatureNotSupportedException e) {
+      log.log(Level.DEBUG, () -> "Cannot probe the transaction in " + this, e);
+    } catch (SQLException e) {
+      setRollbackOnly(e);
+    }
+  }
+
+  @Override
+  public int prepare(Xid xid) throws XAException {
+    try {
+      int vote = super.prepare(xid);
+      completed = vote == XA_RDONLY;
+      return vote;
+    } catch (XAException e) {
+      throw withErrorCode(e);
+    }
+  }
+
+  @Override
+  public void commit(Xid xid, boolean onePhase) throws XAException {
+    try {
+      super.commit(xid, onePhase);
+      completed = true;
+    } catch (XAException e) {
+      throw withErrorCode(e);
+    }
+  }
+
+  /** H2 sets no error code, and Narayana would then report a failed one-phase commit as done. */
+  private static XAException withErrorCode(XAException failure) {
+    if (failure.errorCode == XA_OK) {
+      failure.errorCode = XAException.XAER_RMFAIL;
+    }
+    return failure;
+  }
+
+  @Override
+  public void rollback(Xid xid) throws XAException {
+    closeGate();
+    if (!disconnected) {
+      super.rollback(xid);
+      completed = true;
+    }
+  }
+
+  /** Returns the connection to the pool, or discards it if its state is uncertain. */
+  public void release() {
+    if (released.getAndSet(true)) {
+      return;
+    }
+    closeGate();
+    if (exposed && !disconnected) {
+      disconnect();
+    }
+    if (!completed || cancelled || disconnected) {
+      pooled.getHandler().setFlushOnly();
+    }
+    try {
+      pooled.close();
+    } catch (SQLException e) {
+      log.log(Level.WARNING, "Cannot return a connection to the pool of " + this, e);
+    }
+  }
+
+  private void closeGate() {
+    if (gate.close()) {
+      cancelled = true;
+    }
+  }
+
+  /** Immediate, whereas the pool closes a discarded connection in the background. */
+  private void disconnect() {
+    disconnected = true;
+    try {
+      pooled.getHandler().rawConnection().abort(Runnable::run);
+    } catch (SQLException e) {
+      log.log(Level.WARNING, "Cannot abort a connection to " + this + "; the pool closes it", e);
+    }
+  }
+}
