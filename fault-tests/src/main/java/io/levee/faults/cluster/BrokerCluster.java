@@ -175,15 +175,20 @@ public final class BrokerCluster implements AutoCloseable {
     poll(() -> what, POLL_MILLIS, () -> Optional.of(true).filter(x -> condition.getAsBoolean()));
   }
 
+  /** Throws if a node has ended by itself. */
+  public void checkNotCrashed() {
+    for (BrokerProcess node : nodes) {
+      if (node.hasCrashed()) {
+        throw new CampaignFailure("Node " + node + " ended by itself. See " + node.log());
+      }
+    }
+  }
+
   private <T> T poll(Supplier<String> what, long intervalMillis, Supplier<Optional<T>> attempt)
       throws InterruptedException {
     long start = System.nanoTime();
     while (true) {
-      for (BrokerProcess node : nodes) {
-        if (node.hasCrashed()) {
-          throw new CampaignFailure("Node " + node + " ended by itself. See " + node.log());
-        }
-      }
+      checkNotCrashed();
       Optional<T> result = attempt.get();
       if (result.isPresent()) {
         return result.get();

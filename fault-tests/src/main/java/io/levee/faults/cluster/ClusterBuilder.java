@@ -34,6 +34,7 @@ public final class ClusterBuilder {
   private boolean replicated = true;
   private boolean quickStart = true;
   private String brokerName = "levee";
+  private String classPath = System.getProperty("java.class.path");
   private Function<String, String> hosts = id -> "127.0.0.1";
   private Function<String, List<String>> wrappers = id -> List.of();
   private Function<String, Path> directories;
@@ -50,6 +51,13 @@ public final class ClusterBuilder {
     return this;
   }
 
+  /** Runs an active and a standby broker on one shared store instead. */
+  public ClusterBuilder sharedDirectory() {
+    ids = List.of("a", "b");
+    replicated = false;
+    return directories(id -> directory.resolve("shared"));
+  }
+
   /** Runs a replicated store of one node, which starts faster. */
   public ClusterBuilder singleNode() {
     ids = List.of("a");
@@ -59,6 +67,12 @@ public final class ClusterBuilder {
   /** Sets the name that all brokers of the cluster have. */
   public ClusterBuilder brokerName(String name) {
     brokerName = name;
+    return this;
+  }
+
+  /** Runs the brokers from another class path, which must include this module. */
+  public ClusterBuilder classPath(String path) {
+    classPath = path;
     return this;
   }
 
@@ -138,8 +152,7 @@ public final class ClusterBuilder {
     // A killed JVM leaves its temporary files behind.
     command.add("-Djava.io.tmpdir=" + directory);
     command.addAll(jvmOptions);
-    command.addAll(
-        List.of("-cp", System.getProperty("java.class.path"), BrokerMain.class.getName()));
+    command.addAll(List.of("-cp", classPath, BrokerMain.class.getName()));
     return command;
   }
 }

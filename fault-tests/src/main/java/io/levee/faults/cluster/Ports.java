@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * Finds free ports below Linux's ephemeral range. An ephemeral port could be given to an outgoing
  * connection while its broker is down.
  */
-final class Ports {
+public final class Ports {
 
   private static final int FIRST = 10_000;
   private static final int COUNT = 22_000;
@@ -20,7 +20,8 @@ final class Ports {
 
   private Ports() {}
 
-  static synchronized int free() throws IOException {
+  /** Returns a port that is free on loopback. */
+  public static synchronized int free() throws IOException {
     for (int attempt = 1; ; attempt++) {
       int port = FIRST + next++ % COUNT;
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {

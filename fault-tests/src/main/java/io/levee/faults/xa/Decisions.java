@@ -2,11 +2,14 @@ package io.levee.faults.xa;
 
 import com.arjuna.ats.jta.xa.XidImple;
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.transaction.xa.Xid;
 
 /**
@@ -19,18 +22,30 @@ public final class Decisions {
 
   /** The names of the files. */
   public static Set<String> in(Path directory) throws IOException {
-    if (!Files.exists(directory)) {
-      return Set.of();
-    }
-    try (Stream<Path> all = Files.walk(directory)) {
-      return all.filter(Files::isRegularFile)
-          .map(file -> file.getFileName().toString())
-          .collect(Collectors.toSet());
-    }
+    Set<String> names = new HashSet<>();
+    Files.walkFileTree(
+        directory,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            names.add(file.getFileName().toString());
+            return FileVisitResult.CONTINUE;
+          }
+
+          /** A running coordinator deletes the file of each transaction that it completes. */
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
+            if (e instanceof NoSuchFileException) {
+              return FileVisitResult.CONTINUE;
+            }
+            throw e;
+          }
+        });
+    return names;
   }
 
   /** The name of the file of a branch's transaction. */
-  static String fileOf(Xid branch) {
+  public static String fileOf(Xid branch) {
     return new XidImple(branch).getTransactionUid().fileStringForm();
   }
 }
