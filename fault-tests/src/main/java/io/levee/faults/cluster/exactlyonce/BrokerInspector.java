@@ -1,0 +1,63 @@
+package io.levee.faults.cluster.exactlyonce;
+
+import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.CampaignFailure;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import jakarta.jms.XAConnection;
+import java.util.ArrayList;
+import java.util.List;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+
+/** Reads the active broker's queues and prepared branches, while no fault is injected. */
+record BrokerInspector(BrokerCluster brokers) {
+
+  /** The client's duplicate filter and redelivery limit would hide messages. */
+  private static final String UNFILTERED =
+      "?jms.checkForDuplicates=false&jms.redeliveryPolicy.maximumRedeliveries=-1";
+
+  private static final int MESSAGES_PER_COMMIT = 500;
+
+  List<Xid> prepared() throws JMSException, XAException, InterruptedException {
+    try (XAConnection connection =
+        new ActiveMQXAConnectionFactory(brokers.awaitActive().url()).createXAConnection()) {
+      XAResource resource = connection.createXASession().getXAResource();
+      return List.of(resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN));
+    }
+  }
+
+  /** Consumes all messages of {@code queue}. A text message marks the end. */
+  List<Message> drain(String queue) throws JMSException, InterruptedException {
+    String url = brokers.awaitActive().url() + UNFILTERED;
+    try (Connection connection = new ActiveMQConnectionFactory(url).createConnection()) {
+      connection.start();
+      Session session = connection.createSession(Session.SESSION_TRANSACTED);
+      session.createProducer(session.createQueue(queue)).send(session.createTextMessage("end"));
+      session.commit();
+      MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
+      List<Message> messages = new ArrayList<>();
+      while (true) {
+        Message message = consumer.receive(BrokerCluster.TIMEOUT.toMillis());
+        if (message == null) {
+          throw new CampaignFailure("The end marker of queue " + queue + " was not dispatched");
+        }
+        if (message instanceof TextMessage) {
+          session.commit();
+          return messages;
+        }
+        messages.add(message);
+        if (messages.size() % MESSAGES_PER_COMMIT == 0) {
+          session.commit();
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package io.levee.faults.cluster.exactlyonce.database;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The table of bookings, read outside XA. Used by one thread. */
+public final class Bookings implements AutoCloseable {
+
+  private final DatabaseServer server;
+  private final Connection connection;
+
+  /** Creates the table. It has no key, which would hide an order that is booked twice. */
+  public Bookings(DatabaseServer server) throws SQLException {
+    this.server = server;
+    connection = DriverManager.getConnection(server.url());
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("CREATE TABLE bookings (order_number BIGINT, written_by VARCHAR(100))");
+    }
+  }
+
+  /** Returns a statement that inserts {@code booking} when it is executed. */
+  public static PreparedStatement prepareInsert(Connection connection, Booking booking)
+      throws SQLException {
+    PreparedStatement insert = connection.prepareStatement("INSERT INTO bookings VALUES (?, ?)");
+    insert.setLong(1, booking.order());
+    insert.setString(2, booking.transaction());
+    return insert;
+  }
+
+  /** Returns the committed rows. */
+  public List<Booking> rows() throws SQLException {
+    List<Booking> rows = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet found = statement.executeQuery("SELECT order_number, written_by FROM bookings")) {
+      while (found.next()) {
+        rows.add(new Booking(found.getLong(1), found.getString(2)));
+      }
+    }
+    return rows;
+  }
+
+  /** Returns the names of the prepared branches. */
+  public List<String> inDoubt() throws SQLException {
+    List<String> names = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet found = statement.executeQuery(server.inDoubtQuery())) {
+      while (found.next()) {
+        names.add(found.getString(1));
+      }
+    }
+    return names;
+  }
+
+  @Override
+  public void close() throws SQLException {
+    connection.close();
+  }
+}

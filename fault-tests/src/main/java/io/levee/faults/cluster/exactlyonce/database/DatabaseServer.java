@@ -1,0 +1,17 @@
+package io.levee.faults.cluster.exactlyonce.database;
+
+import java.io.IOException;
+
+/** A running database server that only this campaign uses. */
+public interface DatabaseServer extends AutoCloseable {
+
+  /** Returns the JDBC URL, with the user name. */
+  String url();
+
+  /** Returns the query that lists the prepared branches by name. */
+  String inDoubtQuery();
+
+  /** Stops the server. Its files stay. */
+  @Override
+  void close() throws IOException;
+}
