@@ -5,6 +5,9 @@ import java.util.SortedMap;
 /**
  * Where messages came to lie that a transaction appended. Positions are given at the commit: before
  * it was answered, and when it was refused, every method throws {@link IllegalStateException}.
+ *
+ * <p>In an XA branch, positions are available after its commit in one or two phases, unless the
+ * store was reopened in between.
  */
 public interface Appended {
 

@@ -8,4 +8,7 @@ public interface AppendListener {
 
   /** A message was left out, for it repeats the one at {@code position}. */
   void repeated(long position);
+
+  /** The positions are final. Before this call, a failed write can still take them back. */
+  default void committed() {}
 }

@@ -21,13 +21,15 @@ import java.util.SortedSet;
  * @param prepared the ordinals of the messages that it will store
  * @param holds the messages that it holds, by ordinal
  * @param promises what it will do in collections and topics, by ordinal
+ * @param appends the callers that await positions, by ordinal; none after a restart
  */
 public record BranchImage(
     long number,
     BranchRecord record,
     SortedSet<Integer> prepared,
     Map<Integer, Held> holds,
-    Map<Integer, Promised> promises) {
+    Map<Integer, Promised> promises,
+    Map<Integer, PromisedAppend> appends) {
 
   /**
    * A message that a branch holds.
@@ -70,6 +72,17 @@ public record BranchImage(
   public BranchImage {
     holds = Map.copyOf(holds);
     promises = Map.copyOf(promises);
+    appends = Map.copyOf(appends);
+  }
+
+  /** A branch whose positions no caller awaits. */
+  public BranchImage(
+      long number,
+      BranchRecord record,
+      SortedSet<Integer> prepared,
+      Map<Integer, Held> holds,
+      Map<Integer, Promised> promises) {
+    this(number, record, prepared, holds, promises, Map.of());
   }
 
   /** The same after an operator ended it: it holds nothing. */

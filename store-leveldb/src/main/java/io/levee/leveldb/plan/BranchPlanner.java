@@ -100,7 +100,8 @@ final class BranchPlanner {
             record,
             new TreeSet<>(messages.keySet()),
             holds,
-            promised);
+            promised,
+            others.appends());
     draft.add(new BranchPrepared(branch, messages, promises));
     draft.outcome(Status.APPLIED, null);
   }
@@ -143,7 +144,7 @@ final class BranchPlanner {
     } else if (intent instanceof Intent.Settle settle) {
       settle(settle);
     } else {
-      promises.put(ordinal, others.promise(intent).orElseThrow(() -> notInBranch(intent)));
+      promises.put(ordinal, others.promise(ordinal, intent).orElseThrow(() -> notInBranch(intent)));
       commitBytes += 256 + 2 * intent.weightBytes();
     }
     ordinal++;

@@ -6,18 +6,27 @@ import io.levee.leveldb.change.BranchImage.Promised;
 import io.levee.leveldb.change.FlightChanged;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.MessageRepeated;
+import io.levee.leveldb.change.PromisedAppend;
+import io.levee.leveldb.change.PromisedAppend.Duplicate;
+import io.levee.leveldb.change.PromisedAppend.Original;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PackedMessages;
 import io.levee.leveldb.key.PromiseRecord;
+import io.levee.leveldb.key.RepetitionRecord;
 import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.key.TopicRecord;
 import io.levee.store.BranchOperation.Kind;
 import io.levee.store.Bytes;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
+import io.levee.store.topic.ProducerSequence;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -28,15 +37,23 @@ import java.util.Set;
  */
 final class PromisePlanner {
 
+  private static final PromisedAppend RECOVERED = new PromisedAppend(Unheard.LISTENER, List.of());
+
   private final Draft draft;
   private final Set<Bytes> names = new HashSet<>();
+  private final Map<Integer, PromisedAppend> appends = new HashMap<>();
 
   PromisePlanner(Draft draft) {
     this.draft = draft;
   }
 
+  /** The appends that were promised so far, by ordinal. */
+  Map<Integer, PromisedAppend> appends() {
+    return appends;
+  }
+
   /** What is written of an operation; empty for one that is none of these. */
-  Optional<PromiseRecord> promise(Intent intent) {
+  Optional<PromiseRecord> promise(int ordinal, Intent intent) {
     if (intent instanceof Intent.Put put) {
       int id = CollectionPlanner.check(put, draft);
       CollectionPlanner.requireReadable(id, put.key(), draft);
@@ -66,7 +83,9 @@ final class PromisePlanner {
     if (intent instanceof Intent.CancelDelayed cancel) {
       return Optional.of(cancel(cancel));
     }
-    return intent instanceof Intent.Append append ? Optional.of(append(append)) : Optional.empty();
+    return intent instanceof Intent.Append append
+        ? Optional.of(append(ordinal, append))
+        : Optional.empty();
   }
 
   private PromiseRecord delay(Intent.Delay intent) {
@@ -94,32 +113,50 @@ final class PromisePlanner {
   }
 
   /** Repetitions are left out now: later they might be too old to be recognized. */
-  private PromiseRecord append(Intent.Append append) {
+  private PromiseRecord append(int ordinal, Intent.Append append) {
     int id = draft.topics().require(append.topic());
     List<PackedMessages> kept = new ArrayList<>();
+    List<Duplicate> duplicates = new ArrayList<>();
     for (PackedMessages messages : append.packs()) {
-      SequencePlanner.leaveOutRepeated(id, messages, Unheard.LISTENER, draft)
-          .filter(left -> !isRepeated(id, left))
-          .ifPresent(
-              left -> {
-                TopicPlanner.promise(id, left, draft);
-                left.identities().forEach(identified -> requireNew(id, identified.name()));
-                kept.add(left);
-              });
+      Optional<PackedMessages> left =
+          SequencePlanner.leaveOutRepeated(id, messages, Unheard.LISTENER, draft);
+      int resent = messages.count() - left.map(PackedMessages::count).orElse(0);
+      for (int i = 0; i < resent; i++) {
+        duplicates.add(new Duplicate(kept.size(), originalBySequence(id, messages, i)));
+      }
+      Optional<Original> original = left.flatMap(pack -> originalByKey(id, pack));
+      if (original.isPresent()) {
+        duplicates.add(new Duplicate(kept.size(), original.get()));
+      } else if (left.isPresent()) {
+        TopicPlanner.promise(id, left.get(), draft);
+        left.get().identities().forEach(identified -> requireNew(id, identified.name()));
+        kept.add(left.get());
+      }
     }
+    appends.put(ordinal, new PromisedAppend(append.appended(), duplicates));
     return PromiseRecord.append(id, kept);
   }
 
-  private boolean isRepeated(int id, PackedMessages messages) {
-    if (TopicPlanner.isRepeated(id, messages, Unheard.LISTENER, draft)) {
-      return true;
+  private Original originalBySequence(int id, PackedMessages messages, int index) {
+    ProducerSequence first = messages.firstSequence().orElseThrow();
+    ProducerSequence resent = new ProducerSequence(first.producer(), first.sequence() + index);
+    long position = position(id, resent, draft);
+    return position > draft.topics().before(id).last()
+        ? new Original.BySequence(resent)
+        : new Original.Stored(position);
+  }
+
+  private Optional<Original> originalByKey(int id, PackedMessages messages) {
+    TopicRecord topic = draft.topics().require(id);
+    OptionalLong stored = TopicPlanner.repeated(id, topic, messages, draft);
+    if (stored.isPresent()) {
+      return Optional.of(new Original.Stored(stored.getAsLong()));
     }
-    boolean looksForThem = draft.topics().require(id).options().deduplicateMillis() > 0;
-    return looksForThem
-        && messages
-            .deduplicationKey()
-            .filter(repeats -> !names.add(Bytes.wrap(Keys.repetition(id, repeats))))
-            .isPresent();
+    return messages
+        .deduplicationKey()
+        .filter(any -> topic.options().deduplicateMillis() > 0)
+        .filter(key -> !names.add(Bytes.wrap(Keys.repetition(id, key))))
+        .map(Original.ByKey::new);
   }
 
   /** Two messages of one name in one branch: the second would be refused when it is too late. */
@@ -146,7 +183,13 @@ final class PromisePlanner {
       case EXPECT -> {}
       case READ -> ReaderPlanner.move(id, record.name(), OptionalLong.of(record.number()), draft);
       case ACKNOWLEDGE_DELIVERY -> acknowledge(id, record, draft);
-      case APPEND -> append(id, record, branch.record().preparedAtMillis(), draft);
+      case APPEND ->
+          append(
+              id,
+              record,
+              branch.appends().getOrDefault(ordinal, RECOVERED),
+              branch.record().preparedAtMillis(),
+              draft);
       case APPEND_LATER -> {
         delay(id, record, draft);
         draft.outcome(Status.APPLIED, null);
@@ -197,13 +240,54 @@ final class PromisePlanner {
   }
 
   /** Of a delayed message that was due meanwhile one may be the repetition: nothing held it off. */
-  private static void append(int id, PromiseRecord record, long preparedAtMillis, Draft draft) {
-    for (PackedMessages messages : record.packs()) {
-      if (!TopicPlanner.repeatsOneSince(id, messages, preparedAtMillis, draft)) {
-        TopicPlanner.place(id, messages, Unheard.LISTENER, draft);
+  private static void append(
+      int id, PromiseRecord record, PromisedAppend caller, long preparedAtMillis, Draft draft) {
+    AppendListener listener = caller.listener();
+    int placed = 0;
+    for (Duplicate duplicate : caller.duplicates()) {
+      for (; placed < duplicate.packsBefore(); placed++) {
+        place(id, record.packs().get(placed), listener, preparedAtMillis, draft);
       }
+      draft.add(new MessageRepeated(position(id, duplicate.original(), draft), listener));
+    }
+    for (; placed < record.packs().size(); placed++) {
+      place(id, record.packs().get(placed), listener, preparedAtMillis, draft);
     }
     draft.outcome(Status.APPLIED, null);
+  }
+
+  private static void place(
+      int id,
+      PackedMessages messages,
+      AppendListener listener,
+      long preparedAtMillis,
+      Draft draft) {
+    if (TopicPlanner.repeatsOneSince(id, messages, preparedAtMillis, draft)) {
+      Original original = new Original.ByKey(messages.deduplicationKey().orElseThrow());
+      draft.add(new MessageRepeated(position(id, original, draft), listener));
+    } else {
+      TopicPlanner.place(id, messages, listener, draft);
+    }
+  }
+
+  /** Returns 0 if the store no longer knows the position. */
+  private static long position(int id, Original original, Draft draft) {
+    if (original instanceof Original.ByKey byKey) {
+      return TopicPlanner.standing(id, byKey.deduplicationKey(), draft)
+          .map(RepetitionRecord::position)
+          .orElse(0L);
+    }
+    return original instanceof Original.BySequence bySequence
+        ? position(id, bySequence.sequence(), draft)
+        : ((Original.Stored) original).position();
+  }
+
+  private static long position(int id, ProducerSequence sequence, Draft draft) {
+    return draft
+        .topics()
+        .producer(id, sequence.producer())
+        .map(producer -> producer.position(sequence.sequence()))
+        .orElse(0L);
   }
 
   /** The topic may have let the message go meanwhile, and then the group may have gone too. */
@@ -224,7 +308,7 @@ final class PromisePlanner {
     draft.outcome(there ? Status.APPLIED : Status.ABSENT, null);
   }
 
-  /** Who prepared the messages may be another process than the one that commits them. */
+  /** For messages whose positions no caller awaits. */
   enum Unheard implements AppendListener {
     LISTENER;
 

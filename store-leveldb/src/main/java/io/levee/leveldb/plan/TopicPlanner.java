@@ -161,8 +161,7 @@ final class TopicPlanner {
   }
 
   /** The position of the message that keeps this one out, counted from when that was appended. */
-  private static OptionalLong repeated(
-      int id, TopicRecord topic, PackedMessages messages, Draft draft) {
+  static OptionalLong repeated(int id, TopicRecord topic, PackedMessages messages, Draft draft) {
     if (topic.options().deduplicateMillis() == 0 || messages.deduplicationKey().isEmpty()) {
       return OptionalLong.empty();
     }
@@ -194,7 +193,7 @@ final class TopicPlanner {
             .isPresent();
   }
 
-  private static Optional<RepetitionRecord> standing(int id, Bytes repeats, Draft draft) {
+  static Optional<RepetitionRecord> standing(int id, Bytes repeats, Draft draft) {
     byte[] key = Keys.repetition(id, repeats);
     return draft.get(key).map(stored -> RepetitionRecord.fromBytes(key, stored));
   }

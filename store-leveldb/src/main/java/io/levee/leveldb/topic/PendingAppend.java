@@ -50,7 +50,7 @@ public final class PendingAppend implements Appended, AppendListener {
     told++;
   }
 
-  /** The positions hold: before that, a failure may still take them back. */
+  @Override
   public synchronized void committed() {
     committed = true;
   }

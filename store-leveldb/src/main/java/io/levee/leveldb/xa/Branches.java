@@ -4,6 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.change.BranchImage;
 import io.levee.leveldb.change.BranchImage.Held;
 import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.PromisedAppend;
 import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.commit.Commit;
 import io.levee.leveldb.key.EntryRecord;
@@ -26,6 +27,7 @@ import io.levee.store.PageRequest;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -69,8 +71,16 @@ public final class Branches implements DtxStore {
 
   private Receipt commit(BranchId branch, boolean forced, Consumer<Receipt> beforeVisible) {
     Objects.requireNonNull(beforeVisible, "beforeVisible");
-    long bytes = visible.branch(nonNull(branch)).map(known -> known.record().bytes()).orElse(0L);
-    return execute(new Intent.CommitBranch(branch, forced, bytes), beforeVisible);
+    Optional<BranchImage> known = visible.branch(nonNull(branch));
+    long bytes = known.map(image -> image.record().bytes()).orElse(0L);
+    Collection<PromisedAppend> appends =
+        known.map(image -> image.appends().values()).orElse(List.of());
+    return execute(
+        new Intent.CommitBranch(branch, forced, bytes),
+        receipt -> {
+          appends.forEach(append -> append.listener().committed());
+          beforeVisible.accept(receipt);
+        });
   }
 
   @Override

@@ -259,13 +259,45 @@ final class ModelCommit {
     return null;
   }
 
-  /** What was delayed and came to be due since the prepare may be the same message. */
-  Outcome appendHeld(String name, List<TopicMessage> messages, long preparedAtMillis) {
+  /**
+   * What was delayed and came to be due since the prepare may be the same message.
+   *
+   * @param leftOut the duplicates that the prepare found. A position after {@code lastStored} is
+   *     provisional: the original belongs to the same branch
+   */
+  Outcome appendHeld(
+      String name,
+      List<TopicMessage> messages,
+      Map<Integer, Long> leftOut,
+      long lastStored,
+      long preparedAtMillis,
+      ModelAppend appended) {
     ModelTopic topic = state.topic(name);
-    messages.stream()
-        .filter(message -> !topic.repeatsOneSince(message, preparedAtMillis))
-        .forEach(message -> topic.append(message, nowMillis));
+    for (int i = 0; i < messages.size(); i++) {
+      TopicMessage message = messages.get(i);
+      Long found = leftOut.get(i);
+      if (found == null && !topic.repeatsOneSince(message, preparedAtMillis)) {
+        long position = topic.append(message, nowMillis).position();
+        committed.add(() -> appended.appended(position));
+      } else {
+        long position = found != null && found <= lastStored ? found : original(topic, message);
+        committed.add(() -> appended.repeated(position));
+      }
+    }
     return new Outcome(Status.APPLIED, Optional.empty());
+  }
+
+  private static long original(ModelTopic topic, TopicMessage message) {
+    return message
+        .producerSequence()
+        .flatMap(sequence -> known(topic, sequence))
+        .or(
+            () ->
+                message
+                    .deduplicationKey()
+                    .map(topic.standing::get)
+                    .map(StoredTopicMessage::position))
+        .orElse(0L);
   }
 
   Outcome acknowledgeHeld(Delivery delivery) {

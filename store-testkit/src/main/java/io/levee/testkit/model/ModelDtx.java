@@ -96,6 +96,7 @@ final class ModelDtx implements DtxStore {
             }
           }
           next.topics.values().forEach(ModelTopic::trim);
+          commit.answerAppends();
           Receipt receipt = new Receipt(next.commitNumber, outcomes);
           beforeVisible.accept(receipt);
           return receipt;

@@ -235,7 +235,7 @@ final class ModelPrepare {
         commit -> commit.moveReader(topic, reader, to));
   }
 
-  void append(String topic, List<TopicMessage> messages) {
+  void append(String topic, List<TopicMessage> messages, ModelAppend appended) {
     ModelAppend tried = new ModelAppend();
     trialCommit.append(topic, messages, tried);
     trialCommit.answerAppends();
@@ -252,12 +252,15 @@ final class ModelPrepare {
         message.deduplicationKey().ifPresent(key -> keys.add(List.of("repetition", topic, key)));
       }
     }
+    long lastStored = state.topic(topic).last;
     promise(
         Kind.APPEND,
         topic,
         kept.stream().mapToLong(TopicMessage::size).sum(),
         keys,
-        commit -> commit.appendHeld(topic, kept, preparedAtMillis));
+        commit ->
+            commit.appendHeld(
+                topic, messages, tried.repeated(), lastStored, preparedAtMillis, appended));
   }
 
   void delay(DelayedMessage delayed) {

@@ -213,7 +213,7 @@ final class ModelTransaction implements StoreTransaction {
     ModelAppend appended = new ModelAppend();
     add(
         commit -> commit.append(topic, List.copyOf(messages), appended),
-        prepare -> prepare.append(topic, List.copyOf(messages)));
+        prepare -> prepare.append(topic, List.copyOf(messages), appended));
     return appended;
   }
 

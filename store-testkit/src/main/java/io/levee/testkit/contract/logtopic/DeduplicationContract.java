@@ -2,7 +2,9 @@ package io.levee.testkit.contract.logtopic;
 
 import static io.levee.store.StoreException.Code.NAME_TOO_LONG;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreTransaction;
@@ -42,6 +44,53 @@ public abstract class DeduplicationContract extends LogContractCase {
     assertThat(payments.append(payment("p1", "20"))).isEqualTo(1);
     assertThat(payments.append(payment("p2", "30"))).isEqualTo(2);
     assertThat(all(payments)).containsExactly("1 10", "2 30");
+  }
+
+  @Test
+  void branchReportsPositionsAndDuplicatesAfterItsSecondPhase() {
+    BranchId branch = new BranchId(1, Bytes.utf8("g"), Bytes.EMPTY);
+    payments.append(payment("p1", "a"));
+    StoreTransaction work = store.begin();
+    Appended appended =
+        work.append(
+            PAYMENTS,
+            List.of(
+                event("no key"),
+                payment("p1", "b"),
+                payment("p2", "c"),
+                payment("p2", "d"),
+                event("no key")));
+    Appended onlyDuplicate = work.append(PAYMENTS, payment("p2", "e"));
+    store.dtx().prepare(branch, work);
+    payments.append(event("overtakes"));
+    assertThatIllegalStateException().isThrownBy(appended::first);
+
+    store.dtx().commit(branch);
+
+    assertThat(all(payments)).containsExactly("1 a", "2 overtakes", "3 no key", "4 c", "5 no key");
+    assertThat(IntStream.range(0, 5).mapToLong(appended::position))
+        .containsExactly(3L, 1L, 4L, 4L, 5L);
+    assertThat(appended.last()).isEqualTo(5);
+    assertThat(appended.repeated()).containsOnlyKeys(1, 3);
+    assertThat(onlyDuplicate.first()).isZero();
+    assertThat(onlyDuplicate.position(0)).isEqualTo(4);
+  }
+
+  @Test
+  void rolledBackBranchHasNoPositionsEvenIfItsIdIsUsedAgain() {
+    BranchId branch = new BranchId(1, Bytes.utf8("g"), Bytes.EMPTY);
+    StoreTransaction first = store.begin();
+    Appended rolledBack = first.append(PAYMENTS, payment("p1", "a"));
+    store.dtx().prepare(branch, first);
+    store.dtx().rollback(branch);
+    StoreTransaction second = store.begin();
+    Appended forced = second.append(PAYMENTS, payment("p1", "b"));
+    store.dtx().prepare(branch, second);
+
+    store.dtx().forceCommit(branch, receipt -> {});
+
+    assertThat(forced.first()).isEqualTo(1);
+    assertThatIllegalStateException().isThrownBy(rolledBack::first);
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.levee.store.Receipt.Outcome;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreMetrics.Volume;
 import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Appended;
 import io.levee.store.topic.ConsumerGroup;
 import io.levee.store.topic.DelayedAppend;
 import io.levee.store.topic.DelayedMessage;
@@ -263,7 +264,8 @@ public abstract class DelayedAppendContract extends LogContractCase {
     store.topics().alter(EVENTS, TopicOptions.KEEP_ALL.deduplicatingMillis(1000));
     delayOnce("delayed", "k", 10);
     StoreTransaction work = store.begin();
-    work.append(EVENTS, event("promised").withDeduplicationKey(Bytes.utf8("k")));
+    Appended promised =
+        work.append(EVENTS, event("promised").withDeduplicationKey(Bytes.utf8("k")));
     work.append(EVENTS, event("another").withDeduplicationKey(Bytes.utf8("l")));
     store.dtx().prepare(BRANCH, work);
     pass(10);
@@ -272,6 +274,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
     store.dtx().commit(BRANCH);
 
     assertThat(all(events)).containsExactly("1 delayed", "2 another");
+    assertThat(promised.repeated()).containsOnlyKeys(0).containsValue(1L);
   }
 
   @Test

@@ -39,6 +39,22 @@ public abstract class SequenceContract extends LogContractCase {
   }
 
   @Test
+  void branchReportsTheFinalPositionsOfResentMessages() {
+    appendNumbered(1, 1);
+    StoreTransaction work = store.begin();
+    work.append(EVENTS, numbered(2));
+    Appended resent = work.append(EVENTS, List.of(numbered(1), numbered(2), numbered(3)));
+    store.dtx().prepare(BRANCH, work);
+    append(events, "overtakes");
+
+    store.dtx().commit(BRANCH);
+
+    assertThat(all(events)).containsExactly("1 t1", "2 overtakes", "3 t2", "4 t3");
+    assertThat(List.of(resent.position(0), resent.position(1), resent.position(2)))
+        .containsExactly(1L, 3L, 4L);
+  }
+
+  @Test
   @Statement(118)
   void aRepetitionIsLeftOutAndAnsweredWithThePositionThatItGot() {
     append(events, "a");
