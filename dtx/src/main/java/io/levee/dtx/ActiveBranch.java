@@ -13,6 +13,9 @@ import javax.transaction.xa.XAException;
  */
 final class ActiveBranch {
 
+  /** How long a timed-out branch is kept, to give a late transaction manager XA_RBTIMEOUT. */
+  private static final long KEPT_AFTER_TIMEOUT_MILLIS = 60_000;
+
   private final BranchId id;
   private final StoreTransaction work;
   private final BranchWork shared;
@@ -89,6 +92,11 @@ final class ActiveBranch {
       markRollbackOnly(
           XAException.XA_RBTIMEOUT, "Branch " + id + " timed out before it was prepared.");
     }
+  }
+
+  /** Whether it timed out so long ago that its transaction manager is presumed gone. */
+  boolean isAbandoned(long nowMillis) {
+    return nowMillis - KEPT_AFTER_TIMEOUT_MILLIS >= deadlineMillis;
   }
 
   boolean isRollbackOnly() {

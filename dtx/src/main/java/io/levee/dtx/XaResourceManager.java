@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
@@ -55,9 +56,22 @@ public final class XaResourceManager {
     this(store, InstantSource.system());
   }
 
-  /** A session, for one thread at a time. */
+  /** Opens a session for one thread at a time, which works in one branch at a time. */
   public XaSession openSession() {
-    return new XaSession(this);
+    return openSession(() -> null);
+  }
+
+  /**
+   * Opens a session that follows its thread's JTA transaction. Use it where transactions are
+   * suspended without being delisted, as Narayana does for {@code REQUIRES_NEW}. The session has
+   * one branch in each transaction that enlists it, and {@link XaSession#transaction} returns that
+   * of the current transaction.
+   *
+   * @param transactionKey identifies the calling thread's transaction, or returns null if it has
+   *     none; usually {@code TransactionSynchronizationRegistry::getTransactionKey}
+   */
+  public XaSession openSession(Supplier<?> transactionKey) {
+    return new XaSession(this, Objects.requireNonNull(transactionKey, "transactionKey"));
   }
 
   // Work.
@@ -68,7 +82,7 @@ public final class XaResourceManager {
 
   private synchronized ActiveBranch beginInTurn(BranchId id, XaSession session, int timeoutSeconds)
       throws XAException {
-    expireOthers();
+    expireAll();
     if (active.containsKey(id) || find(id).isPresent()) {
       throw XaErrors.of(XAException.XAER_DUPID, "Branch " + id + " already exists.");
     }
@@ -88,10 +102,16 @@ public final class XaResourceManager {
     }
   }
 
-  /** So that what nobody ends does not lie in memory for ever. */
-  private void expireOthers() {
+  /** Frees the work of branches that have timed out, and later drops the branches themselves. */
+  private synchronized void expireAll() {
     long nowMillis = clock.millis();
     active.values().forEach(branch -> branch.expire(nowMillis));
+    active.values().removeIf(branch -> branch.isAbandoned(nowMillis));
+  }
+
+  synchronized boolean isCommittable(BranchId id) {
+    ActiveBranch branch = active.get(id);
+    return branch != null && !branch.isRollbackOnly();
   }
 
   synchronized ActiveBranch join(BranchId id, XaSession session, boolean resumes)
@@ -294,6 +314,7 @@ public final class XaResourceManager {
 
   /** Every branch that is prepared, or was ended by an operator and not forgotten. */
   List<BranchId> recover() throws XAException {
+    expireAll(); // in an idle store, the periodic scan is the only call
     List<BranchId> found = new ArrayList<>();
     try {
       Page<BranchInfo> page = dtx().list(0, PAGE);

@@ -3,7 +3,10 @@ package io.levee.dtx;
 import io.levee.store.BranchId;
 import io.levee.store.StoreTransaction;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -17,14 +20,19 @@ import javax.transaction.xa.Xid;
  */
 public final class XaSession implements AutoCloseable {
 
+  /** {@code ambiguous} once the thread has tried to start another branch on top of this one. */
+  private record Association(ActiveBranch branch, boolean ambiguous) {}
+
   private final XaResourceManager manager;
+  private final Supplier<?> transactionKey;
   private final XAResource resource = new Resource();
-  private ActiveBranch branch; // what this session works in; guarded by this
+  private final Map<Object, Association> associations = new HashMap<>(2); // guarded by this
   private int timeoutSeconds;
   private boolean closed;
 
-  XaSession(XaResourceManager manager) {
+  XaSession(XaResourceManager manager, Supplier<?> transactionKey) {
     this.manager = manager;
+    this.transactionKey = transactionKey;
   }
 
   /** What the transaction manager is given; the same one each time. */
@@ -36,71 +44,92 @@ public final class XaSession implements AutoCloseable {
    * The work of the branch that this session is associated with. Its commit and rollback are the
    * transaction manager's, and refused here with {@link IllegalStateException}.
    *
-   * @throws IllegalStateException when the session is associated with no branch, or the branch was
-   *     rolled back by its timeout
+   * @throws IllegalStateException if the session is associated with no branch, if the branch has
+   *     timed out, or if the session refused to start a second branch and so cannot tell which of
+   *     the two the caller means
    */
-  public synchronized StoreTransaction transaction() {
-    if (branch == null) {
+  public StoreTransaction transaction() {
+    return transaction(transactionKey.get());
+  }
+
+  private synchronized StoreTransaction transaction(Object key) {
+    Association association = associations.get(key);
+    if (association == null) {
       throw new IllegalStateException(
           "The session is not associated with an XA branch. Enlist its XAResource, or call"
               + " MessageStore.begin() for a local transaction.");
     }
+    if (association.ambiguous()) {
+      throw new IllegalStateException(
+          "The session was enlisted in a second transaction while it was associated with the first."
+              + " For REQUIRES_NEW, open it with openSession(registry::getTransactionKey).");
+    }
     try {
-      manager.requireInTime(branch);
+      manager.requireInTime(association.branch());
     } catch (XAException e) {
       throw new IllegalStateException(e.getMessage(), e);
     }
-    return branch.shared();
+    return association.branch().shared();
   }
 
   @Override
   public synchronized void close() {
     if (!closed) {
       closed = true;
-      branch = null;
+      associations.clear();
       manager.abandon(this);
     }
   }
 
-  private synchronized void start(BranchId id, int flags) throws XAException {
+  private synchronized void start(Object key, BranchId id, int flags) throws XAException {
     requireOpen();
-    if (branch != null) {
+    Association current = associations.get(key);
+    if (current != null) {
+      BranchId currentId = current.branch().id();
+      if (!currentId.equals(id)) {
+        associations.put(key, new Association(current.branch(), true));
+      }
       throw XaErrors.of(
           XAException.XAER_PROTO,
-          "The session is already associated with branch " + branch.id() + ". Call end() first.");
+          "The session is already associated with branch " + currentId + ". Call end() first.");
     }
-    branch =
+    ActiveBranch branch =
         switch (flags) {
           case XAResource.TMNOFLAGS -> manager.begin(id, this, timeoutSeconds);
           case XAResource.TMJOIN -> manager.join(id, this, false);
           case XAResource.TMRESUME -> manager.join(id, this, true);
           default -> throw badFlags("start", flags);
         };
+    associations.put(key, new Association(branch, false));
   }
 
   private synchronized void end(BranchId id, int flags) throws XAException {
-    requireOpen();
+    // Narayana ends every resource that has joined a branch again, even a delisted one. It ignores
+    // the XAER_PROTO that follows, but would roll back after XAER_RMFAIL.
+    if (closed && !manager.isCommittable(id)) {
+      throw sessionClosed();
+    }
     if (flags != XAResource.TMSUCCESS
         && flags != XAResource.TMFAIL
         && flags != XAResource.TMSUSPEND) {
       throw badFlags("end", flags);
     }
-    boolean here = branch != null && branch.id().equals(id);
+    boolean here = associations.values().removeIf(each -> each.branch().id().equals(id));
     if (!here && flags == XAResource.TMSUSPEND) {
       throw XaErrors.of(
           XAException.XAER_PROTO, "The session is not associated with branch " + id + ".");
     }
-    try {
-      manager.leave(id, this, flags);
-    } finally {
-      branch = here ? null : branch;
-    }
+    manager.leave(id, this, flags);
   }
 
   private synchronized void requireOpen() throws XAException {
     if (closed) {
-      throw XaErrors.of(XAException.XAER_RMFAIL, "The session is closed.");
+      throw sessionClosed();
     }
+  }
+
+  private static XAException sessionClosed() {
+    return XaErrors.of(XAException.XAER_RMFAIL, "The session is closed.");
   }
 
   private static XAException badFlags(String call, int flags) {
@@ -115,7 +144,7 @@ public final class XaSession implements AutoCloseable {
 
     @Override
     public void start(Xid xid, int flags) throws XAException {
-      XaSession.this.start(BranchXid.branch(xid), flags);
+      XaSession.this.start(transactionKey.get(), BranchXid.branch(xid), flags);
     }
 
     @Override

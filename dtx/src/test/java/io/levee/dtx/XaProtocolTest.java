@@ -447,6 +447,31 @@ class XaProtocolTest extends XaCase {
   }
 
   @Test
+  void timedOutBranchesAreDroppedIfTheirManagerNeverReturns() throws XAException {
+    resource.setTransactionTimeout(5);
+    prepare(ONE, "prepared");
+    sendAndEnd(TWO, "ended");
+    send(xid(3), "suspended");
+    resource.end(xid(3), TMSUSPEND);
+    send(xid(4), "associated");
+    XAResource other = manager.openSession().resource();
+
+    clock.advance(Duration.ofSeconds(64));
+    assertThat(codeOf(() -> other.start(TWO, TMNOFLAGS))).isEqualTo(XAException.XAER_DUPID);
+    clock.advance(Duration.ofSeconds(1));
+    assertThat(recovered()).containsExactly(ONE);
+
+    assertThat(codeOf(() -> resource.prepare(TWO))).isEqualTo(XAER_NOTA);
+    assertThat(codeOf(() -> other.rollback(xid(3)))).isEqualTo(XAER_NOTA);
+    assertThatIllegalStateException().isThrownBy(() -> session.transaction());
+    assertThat(codeOf(() -> resource.end(xid(4), TMSUCCESS))).isEqualTo(XAER_NOTA);
+    sendAndEnd(TWO, "again");
+    resource.commit(TWO, true);
+    resource.commit(ONE, false);
+    assertThat(bodies()).containsExactly("again", "prepared");
+  }
+
+  @Test
   void aTimeoutIsNotNegativeAndNoneByDefault() throws XAException {
     assertThat(resource.getTransactionTimeout()).isZero();
     assertThat(codeOf(() -> resource.setTransactionTimeout(-1))).isEqualTo(XAER_INVAL);

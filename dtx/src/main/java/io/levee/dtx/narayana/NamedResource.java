@@ -1,5 +1,6 @@
 package io.levee.dtx.narayana;
 
+import java.lang.System.Logger.Level;
 import java.util.Objects;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -24,6 +25,8 @@ import org.jboss.tm.XAResourceWrapper;
  * by {@code super}. As safe for threads as the resource.
  */
 public class NamedResource implements XAResourceWrapper {
+
+  private static final System.Logger log = System.getLogger(NamedResource.class.getName());
 
   private final String name;
   private final XAResource resource;
@@ -69,11 +72,20 @@ public class NamedResource implements XAResourceWrapper {
     return resource;
   }
 
-  /** As the resources themselves say; names do not count. */
+  /**
+   * Asks the resources; names do not count. Returns false if the resource cannot tell, as some do
+   * when they are closed: a separate branch is always safe, and Narayana would turn the exception
+   * into an {@link Error} while it enlists another resource.
+   */
   @Override
   public boolean isSameRM(XAResource other) throws XAException {
-    return resource.isSameRM(
-        other instanceof XAResourceWrapper named ? named.getResource() : other);
+    try {
+      return resource.isSameRM(
+          other instanceof XAResourceWrapper named ? named.getResource() : other);
+    } catch (XAException e) {
+      log.log(Level.DEBUG, () -> "Cannot compare " + name + " with " + other, e);
+      return false;
+    }
   }
 
   @Override
