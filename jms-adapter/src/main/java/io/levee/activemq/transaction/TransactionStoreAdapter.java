@@ -114,7 +114,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
     if (wasPrepared) {
       endForOperator(id, PreparedBranches::forceCommit);
     } else {
-      commitCollected(id);
+      commitCollected(id, CommitDurability.SYNC);
     }
     if (postCommit != null) {
       runUninterrupted(postCommit);
@@ -135,10 +135,11 @@ public final class TransactionStoreAdapter implements TransactionStore {
     }
   }
 
-  private void commitCollected(TransactionId id) throws IOException {
+  /** Commits in one phase what transaction {@code id} has collected, if anything. */
+  public void commitCollected(TransactionId id, CommitDurability durability) throws IOException {
     BrokerTransaction ended = open.remove(id);
     if (ended != null) {
-      gate.tell(store -> ended.commit(CommitDurability.SYNC));
+      gate.tell(store -> ended.commit(durability));
     }
   }
 
