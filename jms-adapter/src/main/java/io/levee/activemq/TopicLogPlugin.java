@@ -1,6 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.chain.BrokerChain;
+import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.logtopic.AppendLimits;
 import io.levee.activemq.logtopic.StoredTopicLog;
 import io.levee.activemq.replay.ReplayBroker;
@@ -85,6 +86,15 @@ public final class TopicLogPlugin implements BrokerPlugin {
         new StoredTopicLog(adapter.handle(), new TopicLogPolicyMap(policies), limits);
     BrokerChain.insertBelowPlugins(
         broker, next -> ReplayBroker.install(next, log, reconnectMillis));
+    ((FanOutFilter) broker.getAdaptor(FanOutFilter.class)).guardLogTopics(smallestRetainBytes());
     return broker;
+  }
+
+  private long smallestRetainBytes() {
+    return policies.stream()
+        .mapToLong(policy -> policy.options().retainBytes())
+        .filter(bytes -> bytes > 0)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 }

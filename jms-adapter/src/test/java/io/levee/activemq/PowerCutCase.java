@@ -105,12 +105,12 @@ public abstract class PowerCutCase extends FaultCase {
             Thread.getAllStackTraces().entrySet().stream()
                     .filter(thread -> thread.getKey().getName().startsWith("ActiveMQ Transport"))
                     .filter(thread -> thread.getKey().getState().name().endsWith("WAITING"))
-                    .filter(thread -> isInStoreOrFanOut(thread.getValue()))
+                    .filter(thread -> isInStore(thread.getValue()))
                     .count()
                 == count);
   }
 
-  private static boolean isInStoreOrFanOut(StackTraceElement[] stack) {
+  private static boolean isInStore(StackTraceElement[] stack) {
     return Arrays.stream(stack)
         .anyMatch(
             frame ->

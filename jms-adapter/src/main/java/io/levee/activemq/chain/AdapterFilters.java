@@ -65,7 +65,7 @@ public final class AdapterFilters {
 
   /** These filters act on requests, so security plug-ins must see each request first. */
   private static Broker belowPlugins(Broker next, StoreHandle handle, BooleanSupplier replicated) {
-    Broker chain = new BrokerChain(new FanOutFilter(next));
+    Broker chain = new BrokerChain(new FanOutFilter(next, handle::transactions));
     chain = new JobsAfterStart(chain);
     if (next.getBrokerService().isSchedulerSupport()) {
       chain = new ScheduledSendLimits(chain, handle, handle::options, handle::limits);

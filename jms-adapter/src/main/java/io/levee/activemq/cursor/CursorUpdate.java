@@ -25,7 +25,7 @@ public final class CursorUpdate {
       method.setAccessible(true);
       return Optional.of(method);
     } catch (NoSuchMethodException | RuntimeException e) {
-      LOG.warn("With this ActiveMQ, fan-out and replicated sends are committed one by one", e);
+      LOG.warn("With this ActiveMQ, replicated sends are committed one by one", e);
       return Optional.empty();
     }
   }

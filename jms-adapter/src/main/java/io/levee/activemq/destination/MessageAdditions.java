@@ -55,7 +55,7 @@ final class MessageAdditions {
       throws IOException {
     Optional<FiredJob> job = FiredJob.of(context, message);
     Optional<MessageReference> original = DeadLetterSends.original();
-    if (job.isPresent() && message.getTransactionId() == null) {
+    if (job.isPresent()) {
       synchronized (job.get()) {
         addScheduled(job.get(), context, message, also);
       }
@@ -76,12 +76,9 @@ final class MessageAdditions {
       return;
     }
     try {
-      if (!job.hasRoom()) {
-        throw new IOException(
-            "The store has reached the storeUsage limit. Consume messages, or raise the limit.");
-      }
+      job.requireRoom();
       addIfNeeded(
-          null,
+          message.getTransactionId(),
           requested(message),
           context,
           message,

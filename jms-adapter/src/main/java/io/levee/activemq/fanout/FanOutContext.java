@@ -1,12 +1,15 @@
 package io.levee.activemq.fanout;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.transaction.Transaction;
 
 /**
- * The producer's context for the rest of a {@link FanOut}. A full destination asks its context
- * whether flow control applies, right before it postpones a copy and takes over the reply. This
- * context first makes the earlier copies durable, whatever the thread and the destination's policy.
+ * The producer's context for one {@link FanOut}. It holds the transaction, and tells the fan-out
+ * what full destinations do.
  */
 final class FanOutContext extends ConnectionContext {
 
@@ -32,45 +35,64 @@ final class FanOutContext extends ConnectionContext {
     setProducerFlowControl(original.isProducerFlowControl());
     setReconnect(original.isReconnect());
     setSecurityContext(original.getSecurityContext());
-    setTransaction(original.getTransaction());
-    setTransactions(original.getTransactions());
+    setTransaction(fanOut.transaction());
+    setTransactions(
+        new ConcurrentHashMap<>(
+            Map.of(fanOut.transaction().getTransactionId(), fanOut.transaction())));
     setUserName(original.getUserName()); // after the security context, which overwrites it
     setWireFormatInfo(original.getWireFormatInfo());
     setXid(original.getXid());
   }
 
+  /** A context that is not in the transaction, if {@code context} is that of a fan-out. */
+  static ConnectionContext outside(ConnectionContext context) {
+    if (!(context instanceof FanOutContext inside)) {
+      return context;
+    }
+    ConnectionContext outside = inside.original.copy();
+    outside.setConnectionState(inside.getConnectionState());
+    outside.setTransaction(null);
+    return outside;
+  }
+
+  /** Destinations keep the context for the dispatch, whose advisories cannot join any more. */
+  @Override
+  public Transaction getTransaction() {
+    return fanOut.transaction().isCommitted() ? null : super.getTransaction();
+  }
+
+  @Override
+  public boolean isInTransaction() {
+    return getTransaction() != null;
+  }
+
   @Override
   public boolean isProducerFlowControl() {
-    boolean applies = super.isProducerFlowControl();
-    if (applies) {
-      fanOut.beforeFlowControl();
-    }
-    return applies;
+    return super.isProducerFlowControl() && fanOut.appliesFlowControl(this);
   }
 
-  /** A composite destination with {@code concurrentSend} copies the context for each target. */
   @Override
-  public ConnectionContext copy() {
-    ConnectionContext copy = super.copy();
-    copy.getStopping().set(getStopping().get());
-    copy.setDontSendReponse(isDontSendReponse());
-    return new FanOutContext(copy, fanOut);
+  public void setDontSendReponse(boolean postponed) {
+    if (postponed) {
+      fanOut.copyPostponed();
+    }
   }
 
-  // The connection shares the following state with the destinations.
+  @Override
+  public Connection getConnection() {
+    return fanOut.replyTo(super.getConnection());
+  }
 
   @Override
   public AtomicBoolean getStopping() {
     return original.getStopping();
   }
 
+  /** A composite destination with {@code concurrentSend} copies the context for each target. */
   @Override
-  public boolean isDontSendReponse() {
-    return original.isDontSendReponse();
-  }
-
-  @Override
-  public void setDontSendReponse(boolean postponed) {
-    original.setDontSendReponse(postponed);
+  public ConnectionContext copy() {
+    ConnectionContext copy = new FanOutContext(original, fanOut);
+    copy.setProducerFlowControl(super.isProducerFlowControl());
+    return copy;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Lets the queues that receive copies of one send share a sync. Virtual topics, composite
- * destinations and mirrored queues make such copies.
+ * Sends a message to all of its destinations or to none. Virtual topics, composite destinations and
+ * mirrored queues make such copies. Scheduled messages are delivered in the same way.
  */
 @Internal
 package io.levee.activemq.fanout;

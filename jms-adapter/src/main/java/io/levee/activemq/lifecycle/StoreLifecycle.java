@@ -135,7 +135,12 @@ public final class StoreLifecycle {
   private Optional<Long> size(BrokerStores open) {
     return open.gate()
         .status()
-        .map(status -> reportedSize.of(status, open.transactions().unwrittenBytes()));
+        .map(
+            status ->
+                reportedSize.of(
+                    status,
+                    open.transactions().unwrittenBytes(),
+                    ReportedSize.jobBytes(open.gate())));
   }
 
   /** The size of the store's files; 0 while the store is closed. */

@@ -1,11 +1,19 @@
 package io.levee.activemq.limit;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.store.StoreException;
 import io.levee.store.StoreStatus;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.activemq.usage.SystemUsage;
 import org.slf4j.Logger;
@@ -23,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class ReportedSize {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final ThreadLocal<AtomicLong> CEILING = new ThreadLocal<>();
 
   private final Path directory;
   private final LongSupplier limitBytes;
@@ -35,23 +44,56 @@ public final class ReportedSize {
   }
 
   /**
-   * What to tell of a store with these figures. The limit is asked for without a lock: the broker
-   * keeps its limits locked while it asks for the size.
+   * Runs a send of many copies, during which the reported size does not rise. Its uncommitted
+   * copies could otherwise fill the store, and block the remaining ones for ever.
    */
-  public long of(StoreStatus store, long unwrittenBytes) {
+  public static <T> T withoutGrowth(Callable<T> send) throws Exception {
+    AtomicLong outer = CEILING.get();
+    CEILING.set(new AtomicLong(Long.MAX_VALUE));
+    try {
+      return send.call();
+    } finally {
+      CEILING.set(outer);
+    }
+  }
+
+  /**
+   * The size to report. The limit is read without a lock: the broker keeps its limits locked while
+   * it asks for the size.
+   *
+   * @param unwrittenBytes the sends of open transactions, which KahaDB writes at once
+   * @param jobBytes the scheduled jobs, which count against {@code jobSchedulerUsage} instead
+   */
+  public long of(StoreStatus store, long unwrittenBytes, long jobBytes) {
     if (DeadLetterSends.isUnderWay()) {
       return 0; // it would wait for room with its queue locked, and nobody could make any
     }
-    long used = store.diskBytes() + unwrittenBytes; // KahaDB writes uncommitted sends at once
-    long size = isFull(store) ? Math.max(used, limitBytes.getAsLong()) : used;
-    return FiredJob.current().map(job -> ofJob(job, size)).orElse(size);
+    long used = Math.max(0, store.diskBytes() - jobBytes) + unwrittenBytes;
+    AtomicLong ceiling = CEILING.get();
+    if (ceiling != null) {
+      used = ceiling.accumulateAndGet(used, Math::min);
+    }
+    boolean diskIsFull = isFull(store);
+    Optional<FiredJob> job = FiredJob.current();
+    if (job.isPresent()) { // it must not block the scheduler, so the store turns it away instead
+      long limit = limitBytes.getAsLong();
+      job.get().noteRoom(limit == 0 || used < limit, !diskIsFull);
+      return 0;
+    }
+    return diskIsFull ? Math.max(used, limitBytes.getAsLong()) : used;
   }
 
-  /** All other jobs would wait behind it, and those that are in the store could make no room. */
-  private long ofJob(FiredJob job, long size) {
-    long limit = limitBytes.getAsLong();
-    job.noteRoom(limit == 0 || size < limit);
-    return 0;
+  /**
+   * The bytes of the scheduled jobs. A failed store is left for the send to report, because the
+   * broker holds its usage lock here.
+   */
+  public static long jobBytes(StoreGate gate) {
+    try {
+      return StoredJobSchedulers.bytes(gate.ask(Function.identity()));
+    } catch (IOException | StoreException e) {
+      LOG.debug("Cannot read the size of the scheduled jobs", e);
+      return 0;
+    }
   }
 
   private boolean isFull(StoreStatus store) {

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.scheduler.JobBatch;
 import io.levee.activemq.scheduler.StoreAccess;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.leveldb.StoreOptions;
@@ -44,12 +45,17 @@ public final class ScheduledSendLimits extends BrokerFilter {
       }
       if (storesJobs) {
         requireRoomForJob(message);
+        if (message.getDestination().isComposite() && !message.isInTransaction()) {
+          JobBatch.storeTogether(() -> super.send(producer, message));
+          return;
+        }
       }
     }
     super.send(producer, message);
   }
 
-  private static boolean isScheduled(Message message) throws IOException {
+  /** Whether a broker with a scheduler stores {@code message} as a job. */
+  public static boolean isScheduled(Message message) throws IOException {
     return message.getProperty(ScheduledMessage.AMQ_SCHEDULED_ID) == null
         && (message.getProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY) != null
             || message.getProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD) != null

@@ -119,6 +119,10 @@ public final class StoredTopicLog implements MessageLog {
   @Override
   public void appendAtCommit(Message message, Transaction transaction, Runnable published)
       throws IOException {
+    Optional<FiredJob> job = FiredJob.current();
+    if (job.isPresent()) {
+      job.get().requireRoom();
+    }
     staged.append(transaction, name(message.getDestination()), logged(message), published);
   }
 
@@ -181,26 +185,11 @@ public final class StoredTopicLog implements MessageLog {
     boolean confirmed = message.isPersistent() && message.isResponseRequired();
     CommitDurability durability = DestinationStore.durability(confirmed);
     StoreGate gate = handle.gate();
-    CompletableFuture<Void> appended =
-        gate.ask(
-                store ->
-                    store
-                        .topics()
-                        .get(name(message.getDestination()))
-                        .appendAsync(logged, durability))
-            .<Void>thenApply(done -> null)
-            .exceptionallyAsync(refusal -> refused(gate, refusal));
-    FiredJob.current().ifPresent(job -> await(job, appended));
-    return appended;
-  }
-
-  /** Nobody else would tell a scheduled job that it has to be fired again. */
-  private static void await(FiredJob job, CompletableFuture<Void> appended) {
-    try {
-      appended.join();
-    } catch (CompletionException e) {
-      job.refused(e);
-    }
+    return gate.ask(
+            store ->
+                store.topics().get(name(message.getDestination())).appendAsync(logged, durability))
+        .<Void>thenApply(done -> null)
+        .exceptionallyAsync(refusal -> refused(gate, refusal));
   }
 
   /** Through the gate, so that the broker hears of a store that has failed. */

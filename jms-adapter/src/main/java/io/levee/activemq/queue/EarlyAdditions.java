@@ -5,7 +5,6 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.Acknowledgements;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.destination.DestinationStore;
-import io.levee.activemq.fanout.FanOut;
 import io.levee.activemq.limit.DiskRoom;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.scheduler.FiredJob;
@@ -154,7 +153,7 @@ final class EarlyAdditions {
           addition.answer().exceptionally(failure -> RefusalFilter.report(context, failure));
       begin(addition); // nobody will wait for it
     }
-    return new ProducerAnswer(addition, this, gate, FanOut.of(context, message));
+    return new ProducerAnswer(addition, this, gate);
   }
 
   /** How long a producer that waits gives the consumers. */

@@ -1,10 +1,7 @@
 package io.levee.activemq.queue;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.fanout.FanOut;
-import io.levee.activemq.fanout.PendingCopy;
 import io.levee.store.StoreException;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -15,19 +12,16 @@ import org.apache.activemq.store.ListenableFuture;
  * What the broker waits for before it answers a producer. At first it only gives the consumers a
  * moment; then it lets the store write the message.
  */
-final class ProducerAnswer implements ListenableFuture<Object>, PendingCopy {
+final class ProducerAnswer implements ListenableFuture<Object> {
 
   private final EarlyAddition addition;
   private final EarlyAdditions additions;
   private final StoreGate gate;
-  private final Optional<FanOut> fanOut;
 
-  ProducerAnswer(
-      EarlyAddition addition, EarlyAdditions additions, StoreGate gate, Optional<FanOut> fanOut) {
+  ProducerAnswer(EarlyAddition addition, EarlyAdditions additions, StoreGate gate) {
     this.addition = addition;
     this.additions = additions;
     this.gate = gate;
-    this.fanOut = fanOut;
   }
 
   @Override
@@ -35,29 +29,15 @@ final class ProducerAnswer implements ListenableFuture<Object>, PendingCopy {
     CompletableFuture<?> unused = addition.answer().whenComplete((done, failure) -> listener.run());
   }
 
-  /** Returns at once in a fan-out, which waits for all its copies together. */
   @Override
   public Object get() throws InterruptedException, ExecutionException {
-    if (fanOut.isEmpty() || !fanOut.get().tryAwaitLater(this)) {
-      start();
-      await();
-    }
-    return null;
-  }
-
-  @Override
-  public void start() throws InterruptedException {
     try {
       addition.isAnsweredWithin(additions.hesitationNanos() - addition.ageNanos());
     } finally {
       additions.begin(addition);
     }
-  }
-
-  @Override
-  public void await() throws InterruptedException, ExecutionException {
     try {
-      addition.answer().get();
+      return addition.answer().get();
     } catch (ExecutionException e) {
       throw translated(e);
     }

@@ -6,7 +6,6 @@ import io.levee.activemq.cursor.PriorityBand;
 import io.levee.activemq.cursor.QueueCursor;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreSession;
-import io.levee.activemq.fanout.FanOut;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
@@ -147,8 +146,8 @@ public final class QueueStoreAdapter extends DestinationStore {
   protected boolean addWithoutWaiting(ConnectionContext context, Message message)
       throws IOException {
     return indexListener instanceof Queue queue
-        && (FanOut.tryJoin(queue, this, context, message)
-            || (session().replicated() && pipelined.tryAdd(queue, context, message)));
+        && session().replicated()
+        && pipelined.tryAdd(queue, context, message);
   }
 
   /**

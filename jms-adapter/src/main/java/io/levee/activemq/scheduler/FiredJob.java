@@ -38,16 +38,28 @@ public final class FiredJob {
   private final List<Integer> stored = new ArrayList<>();
   private final List<Integer> storedBefore;
   private final boolean last;
-  private volatile boolean room = true;
+  private final JobDelivery delivery;
+  private volatile boolean belowStoreLimit = true;
+  private volatile boolean aboveDiskReserve = true;
   private volatile Throwable refusal;
 
   /** A job that was stored in some destinations before; {@code last} when it goes afterwards. */
-  FiredJob(String collection, DueJob due, List<Integer> storedBefore, boolean last) {
+  FiredJob(
+      String collection,
+      DueJob due,
+      List<Integer> storedBefore,
+      boolean last,
+      JobDelivery delivery) {
     this.collection = collection;
     this.id = due.job().id();
     this.key = due.key();
     this.storedBefore = new ArrayList<>(storedBefore);
     this.last = last;
+    this.delivery = delivery;
+  }
+
+  public JobDelivery delivery() {
+    return delivery;
   }
 
   /** The job that the calling thread fires, or empty when it fires none. */
@@ -99,14 +111,22 @@ public final class FiredJob {
     return before;
   }
 
-  /** Notes whether the store has room for more than it has. */
-  public void noteRoom(boolean isThere) {
-    room = isThere;
+  /** Notes what the broker's flow control would have found. */
+  public void noteRoom(boolean belowStoreLimit, boolean aboveDiskReserve) {
+    this.belowStoreLimit = belowStoreLimit;
+    this.aboveDiskReserve = aboveDiskReserve;
   }
 
-  /** Whether the message may be stored now. One whose job goes then takes no more than it had. */
-  public boolean hasRoom() {
-    return last || room;
+  /** Throws unless the message may be stored now. A job's last message frees its disk space. */
+  public void requireRoom() throws IOException {
+    if (!belowStoreLimit) {
+      delivery.waitBriefly();
+      throw new IOException(
+          "The store has reached the storeUsage limit. Consume messages, or raise the limit.");
+    }
+    if (!aboveDiskReserve && !last) {
+      throw new IOException("The store has reached its disk reserve. Free some disk space.");
+    }
   }
 
   /**
@@ -126,7 +146,7 @@ public final class FiredJob {
     transaction.put(collection, key.stored(), Bytes.wrap(noted.array()));
   }
 
-  /** The transaction was committed. */
+  /** The transaction has the message. */
   public void storedIn(int destinationId) {
     stored.add(destinationId);
   }

@@ -5,15 +5,16 @@ import io.levee.store.Page;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The thread that fires the jobs of one scheduler when they are due, one after another in their
- * order. A job goes after it was handed to the listeners. One whose message the store refused stays
- * and is fired again later, as {@link TriedJobs} says; so is one that was being fired when the
- * broker died.
+ * order. A job is removed after its listeners have taken it. A job whose send fails stays and is
+ * retried ({@link TriedJobs}), as is one that was being fired when the broker died. A job for a
+ * full destination waits without blocking the thread ({@link WaitingJobs}).
  */
 final class JobDispatcher implements Runnable {
 
@@ -27,6 +28,7 @@ final class JobDispatcher implements Runnable {
   private final Consumer<DueJob> listeners;
   private final Thread thread;
   private final TriedJobs tried = new TriedJobs();
+  private final WaitingJobs waiting = new WaitingJobs();
   private boolean begun;
 
   private volatile boolean stopped;
@@ -96,17 +98,33 @@ final class JobDispatcher implements Runnable {
     }
     long nowMillis = System.currentTimeMillis();
     for (JobKey key : tried.toTryAgain(nowMillis, PAGE)) {
-      Optional<DueJob> job = table.get(key);
-      if (job.isEmpty()) { // it was removed meanwhile
-        tried.remove(key);
-      } else if (!stopped) {
-        fire(job.get());
-      }
+      fireAgain(key, false);
     }
+    fireWaiting();
     long from = table.earliest().beginLook();
     long first = from > nowMillis ? from : fireNew(from, nowMillis);
-    long next = table.earliest().endLook(first, tried.firstDueAtMillis());
-    return Math.min(next, tried.nextMillis());
+    long oldest = Math.min(tried.firstDueAtMillis(), waiting.firstDueAtMillis());
+    long next = table.earliest().endLook(first, oldest);
+    return waiting.turns().isEmpty() ? Math.min(next, tried.nextMillis()) : nowMillis;
+  }
+
+  /** Fires at most a page of each line, so that a long line does not delay the other jobs. */
+  private void fireWaiting() throws IOException {
+    for (int round = 0; round < PAGE && !waiting.turns().isEmpty(); round++) {
+      for (WaitingJobs.Turn turn : waiting.turns()) {
+        fireAgain(turn.key(), turn.admitted());
+      }
+    }
+  }
+
+  private void fireAgain(JobKey key, boolean admitted) throws IOException {
+    Optional<DueJob> job = table.get(key);
+    if (job.isEmpty()) { // it was removed meanwhile
+      tried.remove(key);
+      waiting.remove(key);
+    } else if (!stopped) {
+      fire(job.get(), admitted);
+    }
   }
 
   /** Fires what is due from one time to another, and answers when the first after it is due. */
@@ -120,8 +138,8 @@ final class JobDispatcher implements Runnable {
         if (stopped) {
           return fromMillis;
         }
-        if (!tried.contains(due.key())) {
-          fire(due);
+        if (!tried.contains(due.key()) && !waiting.contains(due.key())) {
+          fire(due, false);
         }
         request = request.after(due.key().job());
       }
@@ -133,18 +151,21 @@ final class JobDispatcher implements Runnable {
   }
 
   /** What goes wrong with a job is noted, so that the next one has its time. */
-  private void fire(DueJob due) {
+  private void fire(DueJob due, boolean admitted) {
     boolean sent = tried.isSent(due.key()) || !JobTimes.isFired(due.job());
     try {
-      if (!sent) {
-        send(due);
-        sent = true;
+      if (!sent && !send(due, admitted)) {
+        tried.remove(due.key());
+        return;
       }
+      sent = true;
+      waiting.remove(due.key());
       if (!abandoned) { // or else the listener was interrupted, and its message may be nowhere
         end(due);
         tried.remove(due.key());
       }
     } catch (Exception e) {
+      waiting.remove(due.key());
       boolean first = tried.add(due.key(), sent, System.currentTimeMillis());
       if (first && !stopped) {
         LOG.warn(
@@ -158,13 +179,27 @@ final class JobDispatcher implements Runnable {
     }
   }
 
-  private void send(DueJob due) throws Exception {
+  /** Returns false if the job has to wait for its destination. */
+  private boolean send(DueJob due, boolean admitted) throws Exception {
+    JobKey key = due.key();
     boolean last = JobTimes.again(due.job(), System.currentTimeMillis()).isEmpty();
-    FiredJob fired = new FiredJob(table.collection(), due, table.storedIn(due.key()), last);
+    JobDelivery delivery = new JobDelivery(name -> waiting.hasEarlier(name, key), admitted);
+    FiredJob fired = new FiredJob(table.collection(), due, table.storedIn(key), last, delivery);
     fired.during(() -> listeners.accept(due));
+    if (delivery.waits()) {
+      waiting.add(delivery.destination(), key);
+      delivery.room().ifPresent(room -> pause(delivery.destination(), room));
+      return false;
+    }
     if (fired.refusal().isPresent()) {
       throw new IOException(fired.refusal().get());
     }
+    return true;
+  }
+
+  private void pause(String destination, CompletableFuture<Boolean> room) {
+    waiting.pause(destination, room);
+    CompletableFuture<?> unused = room.thenRun(table.earliest()::wake);
   }
 
   private void end(DueJob due) throws Exception {

@@ -24,6 +24,10 @@ import java.util.Optional;
  */
 final class JobTable {
 
+  /** A job that is not stored yet. */
+  record NewJob(
+      JobTable table, JobKey key, String id, Bytes value, Optional<MessageIdentity> sent) {}
+
   private static final int PAGE = 500;
   private static final int NUMBER_BITS = 32;
 
@@ -57,16 +61,26 @@ final class JobTable {
       throws IOException {
     JobKey key = newKey(dueAtMillis);
     StoredJob named = keys(job.id()).isEmpty() ? job : job.withId(job.id() + ":" + key.number());
-    Bytes value = named.toBytes();
+    NewJob added = new NewJob(this, key, named.id(), named.toBytes(), sent);
+    if (!JobBatch.tryAdd(added)) {
+      add(List.of(added), durability);
+    }
+  }
+
+  /** Stores jobs in one transaction. */
+  void add(List<NewJob> jobs, CommitDurability durability) throws IOException {
     try {
       commit(
           tx -> {
-            put(tx, key, named.id(), value);
-            sent.ifPresent(tx::remember);
+            for (NewJob job : jobs) {
+              put(tx, job.key(), job.id(), job.value());
+              job.sent().ifPresent(tx::remember);
+            }
           },
           durability);
     } finally {
-      earliest.add(dueAtMillis); // also when the answer to the commit was not awaited
+      // Also when the answer to the commit was not awaited.
+      jobs.forEach(job -> earliest.add(job.key().dueAtMillis()));
     }
   }
 

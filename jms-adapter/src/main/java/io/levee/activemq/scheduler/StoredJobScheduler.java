@@ -23,6 +23,7 @@ final class StoredJobScheduler implements JobScheduler {
   private final CompletableFuture<Void> brokerStarted;
   private final Function<ByteSequence, Payload> payloads;
   private final List<JobListener> listeners = new CopyOnWriteArrayList<>();
+  private volatile JobListener sender; // null without a broker
   private JobDispatcher dispatcher;
   private CompletableFuture<Void> starting;
 
@@ -63,6 +64,18 @@ final class StoredJobScheduler implements JobScheduler {
   private void fire(DueJob due) {
     for (JobListener listener : listeners) {
       listener.scheduledJob(due.job().id(), new ByteSequence(due.job().payload().toArray()));
+    }
+    FiredJob job = FiredJob.current().orElseThrow();
+    if (sender != null && List.of(sender).equals(listeners) && !job.delivery().hasBegun()) {
+      job.refused(new IOException("The broker cannot read the job's message. See its log."));
+    }
+  }
+
+  /** Replaces the broker's listener, if it is one of this scheduler's. */
+  void replaceListener(JobListener original, JobListener replacement) {
+    if (listeners.remove(original)) {
+      listeners.add(replacement);
+      sender = replacement;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.levee.activemq.scheduler;
 
 import io.levee.store.CollectionInfo;
+import io.levee.store.MessageStore;
 import java.io.File;
 import java.io.IOException;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.activemq.broker.scheduler.JobListener;
 import org.apache.activemq.broker.scheduler.JobSchedulerStore;
 import org.apache.activemq.util.ByteSequence;
 
@@ -44,6 +46,14 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
   /** The broker takes messages, or there is none: what is due is fired. Again it does nothing. */
   public void brokerStarted() {
     brokerStarted.complete(null);
+  }
+
+  /**
+   * Replaces the broker's listener with one that reports to {@link FiredJob#delivery}. If no
+   * program listens as well, a job that it does not send stays scheduled.
+   */
+  public synchronized void replaceListener(JobListener original, JobListener replacement) {
+    schedulers.values().forEach(each -> each.replaceListener(original, replacement));
   }
 
   /** Stops firing jobs. Those that fall due from now on are fired after the next start. */
@@ -109,15 +119,19 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
   @Override
   public long size() {
     try {
-      long bytes =
-          store.ask(open -> open.collections().list()).stream()
-              .filter(StoredJobSchedulers::isOfJobs)
-              .mapToLong(CollectionInfo::bytes)
-              .sum();
-      return (bytes / UNIT_BYTES + 1) * UNIT_BYTES;
+      return (store.ask(StoredJobSchedulers::bytes) / UNIT_BYTES + 1) * UNIT_BYTES;
     } catch (IOException e) {
       return 0;
     }
+  }
+
+  /** The bytes of all jobs, without reading from disk. Called for every persistent send. */
+  public static long bytes(MessageStore store) {
+    long bytes = 0;
+    for (CollectionInfo collection : store.collections().list()) {
+      bytes += isOfJobs(collection) ? collection.bytes() : 0;
+    }
+    return bytes;
   }
 
   @Override

@@ -5,23 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.PowerCutCase;
+import io.levee.activemq.TopicLogPlugin;
+import io.levee.activemq.TopicLogPolicy;
+import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQMessageProducer;
+import org.apache.activemq.AsyncCallback;
+import org.apache.activemq.advisory.AdvisorySupport;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerPluginSupport;
-import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
@@ -29,6 +34,7 @@ import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
+import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
@@ -37,13 +43,12 @@ import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.usage.Usage;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The copies of one send share syncs, and the reply waits for all of them. */
+/** The copies of one send are stored in one commit, and the reply waits for it. */
 final class FanOutTest extends PowerCutCase {
 
   private static final int SENDS = 20;
@@ -101,9 +106,8 @@ final class FanOutTest extends PowerCutCase {
   }
 
   @ParameterizedTest
-  @CsvSource({"virtual, false, true", "composite, false, true", "list, true, false"})
-  void copiesThatAreStoredFirstShareOneSync(String kind, boolean concurrentDispatch, boolean cache)
-      throws Exception {
+  @CsvSource({"virtual, true, true", "composite, false, true", "list, true, false"})
+  void copiesShareOneSync(String kind, boolean concurrentDispatch, boolean cache) throws Exception {
     policy(new ActiveMQQueue(">")).setUseCache(cache);
     startWithQueues(concurrentDispatch);
     Session session = session();
@@ -123,28 +127,9 @@ final class FanOutTest extends PowerCutCase {
     assertThat(cutPower()).isEqualTo(inEachQueue(SENDS));
   }
 
-  @Test
-  void copiesThatAreDispatchedFirstShareSyncsAndTheReplyWaits() throws Exception {
-    startWithQueues(true);
-    long before = syncs();
-    stallSyncs();
-
-    Future<Void> send = inBackground(session(), session -> publish(session, VIRTUAL, 1));
-    awaitStalledSync();
-    for (ActiveMQQueue queue : QUEUES) {
-      assertThat(enqueued(queue)).isOne();
-    }
-    awaitSendersBlocked(1);
-    assertThat(send).isNotDone();
-    resumeSyncs();
-    send.get(60, SECONDS);
-
-    assertThat(syncs() - before).isBetween(1L, 2L);
-    assertThat(cutPower()).isEqualTo(inEachQueue(1));
-  }
-
-  @Test
-  void withoutConcurrentDispatchNoQueueAndNoPluginIsAheadOfTheSync() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void noQueueAndNoPluginIsAheadOfTheSync(boolean concurrentDispatch) throws Exception {
     AtomicLong returned = new AtomicLong();
     install(
         new BrokerPluginSupport() {
@@ -154,7 +139,7 @@ final class FanOutTest extends PowerCutCase {
             returned.addAndGet(message.isPersistent() ? 1 : 0);
           }
         });
-    startWithQueues(false);
+    startWithQueues(concurrentDispatch);
     stallSyncs();
 
     Future<Void> send = inBackground(session(), session -> publish(session, LIST, 1));
@@ -223,15 +208,29 @@ final class FanOutTest extends PowerCutCase {
   }
 
   @Test
-  void largeCopiesAreCommittedInParts() throws Exception {
+  void largeCopiesShareOneSyncToo() throws Exception {
     startWithQueues(false);
     Session session = session();
     long before = syncs();
 
     session.createProducer(VIRTUAL).send(session.createTextMessage("x".repeat(400_000)));
 
-    assertThat(syncs() - before).isEqualTo(2);
+    assertThat(syncs() - before).isOne();
     assertThat(cutPower()).isEqualTo(inEachQueue(1));
+  }
+
+  @Test
+  void aMirroredQueueAndItsMirrorShareOneSync() throws Exception {
+    broker.setUseMirroredQueues(true);
+    startOnSimulatedDisk();
+    Session session = session();
+    session.createDurableSubscriber(new ActiveMQTopic("VirtualTopic.Mirror.orders"), "audit");
+    long before = syncs();
+
+    publish(session, QUEUE, SENDS);
+
+    assertThat(syncs() - before).isEqualTo(SENDS);
+    assertThat(cutPower()).isEqualTo(Map.of("orders", 20L, "VirtualTopic.Mirror.orders", 20L));
   }
 
   @Test
@@ -244,83 +243,170 @@ final class FanOutTest extends PowerCutCase {
     assertThat(cutPower()).isEqualTo(inEachQueue(SENDS));
   }
 
-  /** The full topic replies by itself once it has space, and stores nothing. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void theCopiesAreDurableBeforeFlowControlTakesOverTheReply(boolean advisory) throws Exception {
-    List<Destination> reportedFull = new CopyOnWriteArrayList<>();
-    install(
-        new BrokerPluginSupport() {
-          @Override
-          public void isFull(ConnectionContext context, Destination destination, Usage<?> usage) {
-            reportedFull.add(destination);
-          }
-        });
-    PolicyEntry policy = policy(VIRTUAL);
-    policy.setAdvisoryWhenFull(advisory);
+  void aFullTopicHoldsBackAllCopies(boolean advisory) throws Exception {
+    policy(VIRTUAL).setAdvisoryWhenFull(advisory);
     startWithQueues(true);
     Topic topic = unwrap(VIRTUAL, Topic.class);
-    Session session = session();
-    MessageProducer producer = session.createProducer(VIRTUAL);
-    producer.send(session.createTextMessage("first"));
-    policy.update(topic); // as at run time
+    MessageConsumer advisories =
+        session().createConsumer(AdvisorySupport.getFullAdvisoryTopic(VIRTUAL));
     fill(topic);
-    stallSyncs();
 
-    Future<Void> send = inBackground(session, own -> producer.send(own.createTextMessage("m")));
-    awaitStalledSync();
+    Future<Void> send = inBackground(session(), session -> publish(session, VIRTUAL, 1));
+
+    assertThat(advisories.receive(advisory ? 60_000 : 300) != null).isEqualTo(advisory);
+    assertThat(enqueued(QUEUES.get(0))).isZero();
     topic.getMemoryUsage().decreaseUsage(1_000);
-    topic.iterate(); // runs the sends that were postponed
-
-    assertThat(topic.getDestinationStatistics().getEnqueues().getCount()).isOne();
-    resumeSyncs();
     send.get(60, SECONDS);
-    assertThat(reportedFull).hasSize(advisory ? 1 : 0);
-    assertThat(cutPower()).isEqualTo(inEachQueue(2));
+    assertThat(topic.getDestinationStatistics().getEnqueues().getCount()).isOne();
+    assertThat(cutPower()).isEqualTo(inEachQueue(1));
   }
 
   /** The composite sends to the full topic on another thread, with a copy of the context. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void theCopiesAreDurableBeforeAConcurrentSendIsPostponed(boolean concurrentDispatch)
-      throws Exception {
-    startWithQueues(concurrentDispatch);
+  @Test
+  void aFullTargetOfAConcurrentSendHoldsBackAllCopies() throws Exception {
+    policy(CONCURRENT_TARGET).setAdvisoryWhenFull(true);
+    startWithQueues(true);
     composite.setForwardTo(Stream.concat(QUEUES.stream(), Stream.of(CONCURRENT)).toList());
     Topic topic = unwrap(CONCURRENT_TARGET, Topic.class);
+    MessageConsumer advisories =
+        session().createConsumer(AdvisorySupport.getFullAdvisoryTopic(CONCURRENT_TARGET));
     fill(topic);
-    broker.getDestination(COMPOSITE);
-    broker.getDestination(CONCURRENT);
-    stallSyncs();
 
     Future<Void> send = inBackground(session(), session -> publish(session, COMPOSITE, 1));
-    awaitStalledSync();
-    topic.getMemoryUsage().decreaseUsage(1_000);
-    topic.iterate();
 
-    assertThat(topic.getDestinationStatistics().getEnqueues().getCount()).isZero();
-    resumeSyncs();
+    assertThat(advisories.receive(60_000)).isNotNull();
+    assertThat(enqueued(QUEUES.get(0))).isZero();
+    topic.getMemoryUsage().decreaseUsage(1_000);
     send.get(60, SECONDS);
+    assertThat(topic.getDestinationStatistics().getEnqueues().getCount()).isOne();
     assertThat(cutPower()).isEqualTo(inEachQueue(1));
   }
 
   @Test
-  void aPostponedCopyHoldsBackTheReplyButNotTheConnection() throws Exception {
+  void aFullQueueHoldsBackTheReplyButNotTheConnection() throws Exception {
     startWithQueues(false);
-    Queue last = unwrap(QUEUES.get(9), Queue.class);
-    fill(last);
+    Queue full = unwrap(QUEUES.get(4), Queue.class);
+    fill(full);
     ActiveMQConnection connection = connect();
 
     Future<Void> send =
         inBackground(
             connection.createSession(Session.AUTO_ACKNOWLEDGE),
             session -> publish(session, COMPOSITE, 1));
-    until(() -> enqueued(QUEUES.get(0)) == 1);
-    connection.createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(QUEUES.get(9)).close();
+    awaitBlockedSend(full);
+    connection.createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(QUEUES.get(4)).close();
 
     assertThat(send).isNotDone();
-    last.getMemoryUsage().setLimit(1 << 20);
+    full.getMemoryUsage().setLimit(1 << 20);
     send.get(60, SECONDS);
+    for (ActiveMQQueue queue : QUEUES) {
+      assertThat(unwrap(queue, Queue.class).singlePendingSend()).as("may use its cache").isTrue();
+    }
     assertThat(cutPower()).isEqualTo(inEachQueue(1));
+  }
+
+  @Test
+  void removingTheFullQueueReleasesTheSend() throws Exception {
+    startWithQueues(true);
+    Queue full = unwrap(QUEUES.get(4), Queue.class);
+    fill(full);
+    Future<Void> send = inBackground(session(), session -> publish(session, VIRTUAL, 1));
+    awaitBlockedSend(full);
+
+    broker.removeDestination(QUEUES.get(4));
+
+    send.get(60, SECONDS);
+    assertThat(cutPower()).hasSize(9);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 200"})
+  void aSendThatFailsForLackOfSpaceLeavesNoCopies(boolean atOnce, long timeout) throws Exception {
+    startWithQueues(true);
+    broker.getSystemUsage().setSendFailIfNoSpace(atOnce);
+    broker.getSystemUsage().setSendFailIfNoSpaceAfterTimeout(timeout);
+    fill(unwrap(QUEUES.get(4), Queue.class));
+
+    assertThatThrownBy(() -> publish(session(), LIST, 1))
+        .isInstanceOf(ResourceAllocationException.class);
+
+    assertThat(cutPower()).isEmpty();
+  }
+
+  @Test
+  void copiesDoNotCountAgainstEachOther() throws Exception {
+    startWithQueues(true);
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    broker.getSystemUsage().getMemoryUsage().setLimit(1 << 20);
+    broker.getSystemUsage().getStoreUsage().setLimit(adapter.size() + (1 << 20));
+    Session session = session();
+
+    session.createProducer(VIRTUAL).send(session.createTextMessage("x".repeat(400_000)));
+
+    assertThat(cutPower()).isEqualTo(inEachQueue(1));
+  }
+
+  /** Sends with a callback overlap, like those of an AMQP producer or a network bridge. */
+  @ParameterizedTest
+  @ValueSource(strings = {"callback", "async", "window"})
+  void sendsKeepTheirOrderUnderFlowControl(String kind) throws Exception {
+    PolicyEntry small = policy(QUEUES.get(4));
+    small.setMemoryLimit(10_000);
+    small.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
+    TopicLogPolicy tinyLog = new TopicLogPolicy(); // makes asynchronous sends transactions too
+    tinyLog.setTopic("elsewhere");
+    tinyLog.setRetainBytes("1kb");
+    TopicLogPlugin logs = new TopicLogPlugin();
+    logs.setPolicies(List.of(tinyLog));
+    install(logs);
+    startWithQueues(true);
+    ActiveMQConnection connection = connect();
+    connection.setUseAsyncSend(true);
+    connection.setProducerWindowSize(kind.equals("window") ? 1 << 20 : 0);
+    Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+    ActiveMQMessageProducer producer = (ActiveMQMessageProducer) session.createProducer(VIRTUAL);
+    Confirmations confirmed = new Confirmations();
+    List<String> texts = IntStream.range(0, 40).mapToObj(i -> "m" + i).toList();
+
+    for (String text : texts) {
+      producer.send(session.createTextMessage(text), kind.equals("callback") ? confirmed : null);
+    }
+    awaitBlockedSend(unwrap(QUEUES.get(4), Queue.class));
+
+    // A queue lets a windowed send overtake those that it has postponed, as it does on any store.
+    assertThat(receive(QUEUES.get(4), 40)).containsExactlyInAnyOrderElementsOf(texts);
+    assertThat(receive(QUEUES.get(0), 40)).isEqualTo(texts);
+    until(() -> confirmed.count.get() == (kind.equals("callback") ? 40 : 0));
+    assertThat(enqueued(QUEUES.get(9))).isEqualTo(40);
+  }
+
+  private static final class Confirmations implements AsyncCallback {
+    final AtomicLong count = new AtomicLong();
+
+    @Override
+    public void onSuccess() {
+      count.incrementAndGet();
+    }
+
+    @Override
+    public void onException(JMSException failure) {
+      count.set(Long.MIN_VALUE);
+    }
+  }
+
+  private List<String> receive(ActiveMQQueue queue, int count) throws Exception {
+    List<String> texts = new ArrayList<>();
+    MessageConsumer consumer = session().createConsumer(queue);
+    while (texts.size() < count) {
+      texts.add(((TextMessage) consumer.receive(60_000)).getText());
+    }
+    return texts;
+  }
+
+  private static void awaitBlockedSend(Queue queue) {
+    until(() -> queue.getDestinationStatistics().getBlockedSends().getCount() > 0);
   }
 
   private static void fill(Destination destination) {

@@ -46,24 +46,31 @@ final class ReportedSizeTest {
   @Test
   void whoAsksForTheSizeKeepsNobodyFromIt() throws Exception {
     StoreStatus full = status(7, 0, MIB);
-    store.atWork = () -> CompletableFuture.supplyAsync(() -> size.of(full, 0)).join();
+    store.atWork = () -> CompletableFuture.supplyAsync(() -> size.of(full, 0, 0)).join();
 
-    CompletableFuture<Long> told = CompletableFuture.supplyAsync(() -> size.of(full, 0));
+    CompletableFuture<Long> told = CompletableFuture.supplyAsync(() -> size.of(full, 0, 0));
 
     assertThat(told.get(1, TimeUnit.MINUTES)).isEqualTo(LIMIT);
   }
 
   @Test
   void aStoreHasReachedItsLimitShortlyBeforeTheReserve() {
-    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0)).isEqualTo(7);
-    assertThat(size.of(status(7, 576 * MIB - 1, 512 * MIB), 0)).isEqualTo(LIMIT);
-    assertThat(size.of(status(LIMIT + 1, 0, 512 * MIB), 0)).isEqualTo(LIMIT + 1);
-    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0)).isEqualTo(7);
-    assertThat(size.of(status(7, 0, 0), 0)).as("without a reserve").isEqualTo(7);
+    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0)).isEqualTo(7);
+    assertThat(size.of(status(7, 576 * MIB - 1, 512 * MIB), 0, 0)).isEqualTo(LIMIT);
+    assertThat(size.of(status(LIMIT + 1, 0, 512 * MIB), 0, 0)).isEqualTo(LIMIT + 1);
+    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0)).isEqualTo(7);
+    assertThat(size.of(status(7, 0, 0), 0, 0)).as("without a reserve").isEqualTo(7);
+  }
+
+  @Test
+  void jobsDoNotCountButAFullDiskDoes() {
+    assertThat(size.of(status(100, 0, 0), 5, 70)).isEqualTo(35);
+    assertThat(size.of(status(100, 0, 0), 5, 170)).isEqualTo(5);
+    assertThat(size.of(status(100, 0, MIB), 0, 100)).isEqualTo(LIMIT);
   }
 
   @Test
   void aStoreThatHasFailedIsNotAFullOne() {
-    assertThat(size.of(new StoreStatus(1, 1, 1, 0, 0, MIB, "a write failed"), 0)).isZero();
+    assertThat(size.of(new StoreStatus(1, 1, 1, 0, 0, MIB, "a write failed"), 0, 0)).isZero();
   }
 }

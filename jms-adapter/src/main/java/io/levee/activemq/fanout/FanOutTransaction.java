@@ -1,0 +1,132 @@
+package io.levee.activemq.fanout;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
+import io.levee.store.CommitDurability;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.command.ConnectionId;
+import org.apache.activemq.command.LocalTransactionId;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.transaction.Synchronization;
+import org.apache.activemq.transaction.Transaction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The transaction of one {@link FanOut}. Unlike the broker's local transaction, it syncs only if
+ * the send needs that, and fails with the store's own exception.
+ */
+final class FanOutTransaction extends Transaction {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final ConnectionId OWNER = new ConnectionId("levee");
+  private static final AtomicLong NUMBERS = new AtomicLong();
+
+  private final TransactionId id = new LocalTransactionId(OWNER, NUMBERS.incrementAndGet());
+  private final TransactionStoreAdapter store;
+  private final CommitDurability durability;
+  private final List<Synchronization> copies = new ArrayList<>();
+  private boolean rolledBack;
+  private volatile boolean committed;
+  private volatile Throwable refusal;
+
+  FanOutTransaction(TransactionStoreAdapter store, CommitDurability durability) {
+    this.store = store;
+    this.durability = durability;
+  }
+
+  /** With {@code concurrentSend}, a copy can arrive after another one has failed the send. */
+  @Override
+  public synchronized void addSynchronization(Synchronization copy) {
+    copies.add(copy);
+    if (rolledBack) {
+      rollback();
+    }
+  }
+
+  /** A log topic refuses its copy in this way. */
+  @Override
+  public void setRollbackOnly(Throwable cause) {
+    refusal = cause;
+  }
+
+  @Override
+  public boolean isRollbackOnly() {
+    return refusal != null;
+  }
+
+  @Override
+  public boolean isCommitted() {
+    return committed;
+  }
+
+  @Override
+  public void commit(boolean onePhase) throws IOException {
+    if (refusal != null) {
+      throw refusal instanceof IOException e ? e : new IOException(refusal.getMessage(), refusal);
+    }
+    store.commitCollected(id, durability);
+    committed = true;
+    boolean interrupted = Thread.interrupted(); // a queue locks interruptibly
+    takeCopies().forEach(this::dispatch);
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** The send has succeeded. An error would make the producer send all copies again. */
+  private void dispatch(Synchronization copy) {
+    try {
+      copy.afterCommit();
+    } catch (Exception e) {
+      LOG.warn("Cannot dispatch a copy of a message after its send was committed", e);
+    }
+  }
+
+  @Override
+  public synchronized void rollback() {
+    if (committed) {
+      return;
+    }
+    rolledBack = true;
+    try {
+      store.rollback(id);
+    } catch (IOException e) {
+      LOG.warn("Cannot discard the copies of a failed send; the next start does", e);
+    }
+    takeCopies().forEach(this::release);
+  }
+
+  private void release(Synchronization copy) {
+    try {
+      copy.afterRollback();
+      RolledBackCopies.endSend(copy);
+    } catch (Exception e) {
+      LOG.warn("Cannot release a copy of a failed send", e);
+    }
+  }
+
+  private synchronized List<Synchronization> takeCopies() {
+    List<Synchronization> taken = List.copyOf(copies);
+    copies.clear();
+    return taken;
+  }
+
+  @Override
+  public int prepare() {
+    throw new UnsupportedOperationException("A fan-out commits in one phase");
+  }
+
+  @Override
+  public TransactionId getTransactionId() {
+    return id;
+  }
+
+  @Override
+  public Logger getLog() {
+    return LOG;
+  }
+}

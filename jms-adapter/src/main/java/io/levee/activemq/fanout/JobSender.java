@@ -1,0 +1,92 @@
+package io.levee.activemq.fanout;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import jakarta.jms.ResourceAllocationException;
+import java.util.Optional;
+import org.apache.activemq.DestinationDoesNotExistException;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.scheduler.SchedulerBroker;
+import org.apache.activemq.command.Message;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the message of a scheduled job as a {@link FanOut}, and tells the {@link FiredJob} the
+ * outcome. The broker's own listener only logs a failure, and blocks on a full destination. A
+ * second instance of it therefore builds the message, and sends it through this filter.
+ */
+final class JobSender extends BrokerFilter {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  private final FanOuts fanOuts;
+
+  private JobSender(Broker next, FanOuts fanOuts) {
+    super(new UntransactedEvents(next));
+    this.fanOuts = fanOuts;
+  }
+
+  /** Takes the place of {@code original} as a listener. Call before the first job is fired. */
+  static void install(StoredJobSchedulers jobs, SchedulerBroker original, FanOuts fanOuts) {
+    SchedulerBroker listener;
+    try {
+      listener =
+          new SchedulerBroker(
+              original.getBrokerService(), new JobSender(original.getNext(), fanOuts), jobs);
+    } catch (Exception e) {
+      throw new IllegalStateException("Cannot set up the delivery of scheduled messages", e);
+    }
+    listener.setMaxRepeatAllowed(Integer.MAX_VALUE); // checked when the job was accepted
+    jobs.replaceListener(original, listener);
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    Optional<FiredJob> job = FiredJob.current().filter(fired -> !fired.delivery().hasBegun());
+    if (job.isEmpty()) { // a message that the job's own has caused, such as a dead letter
+      super.send(producer, message);
+    } else if (job.get().delivery().tryBegin(message.getDestination().getQualifiedName())) {
+      send(job.get(), producer, message);
+    }
+  }
+
+  private void send(FiredJob job, ProducerBrokerExchange producer, Message message) {
+    try {
+      if (wouldBlockOnTempStore(message)) {
+        job.delivery().waitBriefly();
+        return;
+      }
+      FanOut fanOut =
+          fanOuts.begin(
+              message,
+              job.delivery().isAdmitted() ? FanOut.WhenFull.ACCEPT : FanOut.WhenFull.POSTPONE);
+      if (!fanOut.send(getNext(), producer, message)) {
+        job.delivery().waitFor(fanOut.room());
+      }
+    } catch (ResourceAllocationException e) {
+      LOG.debug("Scheduled message {} waits for room", message.getMessageId(), e);
+      job.delivery().waitBriefly();
+    } catch (DestinationDoesNotExistException e) {
+      if (message.getDestination().isTemporary()) {
+        LOG.warn(
+            "Dropped scheduled message {}: temporary destination {} no longer exists",
+            message.getMessageId(),
+            message.getDestination());
+      } else {
+        job.refused(e);
+      }
+    } catch (Exception e) {
+      job.refused(e);
+    }
+  }
+
+  private boolean wouldBlockOnTempStore(Message message) {
+    return !message.isPersistent()
+        && message.getDestination().isQueue()
+        && getBrokerService().getProducerSystemUsage().getTempUsage().isFull();
+  }
+}

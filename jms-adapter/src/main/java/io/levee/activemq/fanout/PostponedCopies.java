@@ -1,0 +1,106 @@
+package io.levee.activemq.fanout;
+
+import jakarta.jms.ResourceAllocationException;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.Connection;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.command.ExceptionResponse;
+import org.apache.activemq.command.Response;
+
+/**
+ * The copies of one {@link FanOut} that flow control has postponed. Their only use is to hold the
+ * send's place among the waiting producers: a destination replies when the turn has come.
+ */
+final class PostponedCopies {
+
+  private static final Executor IN_A_SECOND =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
+  private final BrokerService broker;
+  private final AtomicInteger outstanding = new AtomicInteger(1); // one for the running attempt
+  private final CompletableFuture<Void> room = new CompletableFuture<>();
+
+  PostponedCopies(BrokerService broker) {
+    this.broker = broker;
+  }
+
+  void add() {
+    outstanding.incrementAndGet();
+  }
+
+  /** Call once, after the attempt. The result may complete under a destination's locks. */
+  CompletableFuture<Void> room() {
+    countDown();
+    IN_A_SECOND.execute(this::checkForLostReplies);
+    return room;
+  }
+
+  private void countDown() {
+    if (outstanding.decrementAndGet() == 0) {
+      room.complete(null);
+    }
+  }
+
+  /** A destination that is removed or stopped never replies. */
+  private void checkForLostReplies() {
+    if (room.isDone()) {
+      return;
+    }
+    if (broker.isStopping() || broker.isStopped()) {
+      room.completeExceptionally(new IOException("The broker stopped while the send was blocked."));
+    } else if (isAnyDestinationFull()) {
+      IN_A_SECOND.execute(this::checkForLostReplies);
+    } else {
+      room.complete(null);
+    }
+  }
+
+  private boolean isAnyDestinationFull() {
+    return broker.getRegionBroker() instanceof RegionBroker regions
+        && Stream.of(
+                regions.getQueueRegion(),
+                regions.getTopicRegion(),
+                regions.getTempQueueRegion(),
+                regions.getTempTopicRegion())
+            .flatMap(region -> region.getDestinationMap().values().stream())
+            .anyMatch(destination -> destination.getMemoryUsage().isFull());
+  }
+
+  /** A view of {@code client} that keeps the destinations' replies from it. */
+  Connection interceptReplies(Connection client) {
+    return (Connection)
+        Proxy.newProxyInstance(
+            Connection.class.getClassLoader(),
+            new Class<?>[] {Connection.class},
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("dispatchAsync")
+                  && arguments[0] instanceof Response reply) {
+                onReply(reply);
+                return null;
+              }
+              try {
+                return method.invoke(client, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+  }
+
+  /** Any reply but that of {@code sendFailIfNoSpaceAfterTimeout} means that there is room. */
+  private void onReply(Response reply) {
+    if (reply instanceof ExceptionResponse failed
+        && failed.getException() instanceof ResourceAllocationException timeout) {
+      room.completeExceptionally(timeout);
+    } else {
+      countDown();
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.levee.activemq.scheduler;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The due jobs of full destinations, in one line per destination. Only the first job of a line is
+ * tried, so the jobs keep their order. Used by the firing thread only.
+ */
+final class WaitingJobs {
+
+  /**
+   * The first job of a line.
+   *
+   * @param admitted whether the destination has reported room for it
+   */
+  record Turn(JobKey key, boolean admitted) {}
+
+  private static final Comparator<JobKey> DUE_ORDER =
+      Comparator.comparingLong(JobKey::dueAtMillis).thenComparingLong(JobKey::number);
+  private static final CompletableFuture<Boolean> TRY_NOW =
+      CompletableFuture.completedFuture(false);
+
+  private static final class Line {
+    final NavigableSet<JobKey> jobs = new TreeSet<>(DUE_ORDER);
+    CompletableFuture<Boolean> admitted = TRY_NOW;
+  }
+
+  private final Map<String, Line> lines = new HashMap<>();
+  private final Map<JobKey, String> destinations = new HashMap<>();
+
+  boolean contains(JobKey job) {
+    return destinations.containsKey(job);
+  }
+
+  /** Whether an earlier job waits for {@code destination}. */
+  boolean hasEarlier(String destination, JobKey job) {
+    Line line = lines.get(destination);
+    return line != null && line.jobs.lower(job) != null;
+  }
+
+  void add(String destination, JobKey job) {
+    lines.computeIfAbsent(destination, unused -> new Line()).jobs.add(job);
+    destinations.put(job, destination);
+  }
+
+  /** Holds the line of {@code destination} until {@code admitted} completes. */
+  void pause(String destination, CompletableFuture<Boolean> admitted) {
+    lines.get(destination).admitted = admitted;
+  }
+
+  /** Does nothing for a job that does not wait. */
+  void remove(JobKey job) {
+    String destination = destinations.remove(job);
+    if (destination != null) {
+      Line line = lines.get(destination);
+      line.jobs.remove(job);
+      line.admitted = TRY_NOW;
+      if (line.jobs.isEmpty()) {
+        lines.remove(destination);
+      }
+    }
+  }
+
+  /** The first job of each line that is not held. */
+  List<Turn> turns() {
+    return lines.values().stream()
+        .filter(line -> line.admitted.isDone())
+        .map(line -> new Turn(line.jobs.first(), line.admitted.join()))
+        .toList();
+  }
+
+  long firstDueAtMillis() {
+    return lines.values().stream()
+        .mapToLong(line -> line.jobs.first().dueAtMillis())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,242 @@
+package io.levee.activemq.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.PowerCutCase;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageFormatRuntimeException;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import jakarta.jms.TemporaryQueue;
+import jakarta.jms.TextMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.virtual.VirtualDestination;
+import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
+import org.apache.activemq.broker.region.virtual.VirtualTopic;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.apache.activemq.usage.MemoryUsage;
+import org.apache.activemq.util.ByteSequence;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scheduled messages of a running broker whose destinations are full or refuse them. */
+final class ScheduledDeliveryTest extends PowerCutCase {
+
+  private static final long A_DAY = 86_400_000;
+  private static final ActiveMQQueue OTHER = new ActiveMQQueue("other");
+  private static final ActiveMQTopic VIRTUAL = new ActiveMQTopic("VirtualTopic.t");
+  private static final ActiveMQQueue A = new ActiveMQQueue("Consumer.a.VirtualTopic.t");
+  private static final ActiveMQQueue B = new ActiveMQQueue("Consumer.b.VirtualTopic.t");
+
+  private final VirtualTopic virtual = new VirtualTopic();
+
+  @BeforeEach
+  void configure() {
+    broker.setSchedulerSupport(true);
+    virtual.setName("VirtualTopic.>");
+    VirtualDestinationInterceptor interceptor = new VirtualDestinationInterceptor();
+    interceptor.setVirtualDestinations(new VirtualDestination[] {virtual});
+    broker.setDestinationInterceptors(new DestinationInterceptor[] {interceptor});
+  }
+
+  private void startWithQueues() throws Exception {
+    startOnSimulatedDisk();
+    broker.getDestination(A);
+    broker.getDestination(B);
+  }
+
+  private static void schedule(MessageProducer producer, Message message, long delay)
+      throws JMSException {
+    message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delay);
+    producer.send(message);
+  }
+
+  private List<String> schedule(ActiveMQDestination to, int mode, int count) throws JMSException {
+    ActiveMQConnection connection = connect();
+    connection.setAlwaysSyncSend(true);
+    Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+    MessageProducer producer = session.createProducer(to);
+    producer.setDeliveryMode(mode);
+    List<String> texts = IntStream.range(0, count).mapToObj(i -> "m" + i).toList();
+    for (String text : texts) {
+      schedule(producer, session.createTextMessage(text), 1);
+    }
+    return texts;
+  }
+
+  private List<String> receive(ActiveMQQueue queue, int count) throws JMSException {
+    List<String> texts = new ArrayList<>();
+    MessageConsumer consumer = session().createConsumer(queue);
+    while (texts.size() < count) {
+      texts.add(((TextMessage) consumer.receive(60_000)).getText());
+    }
+    return texts;
+  }
+
+  private int jobs() throws Exception {
+    return broker.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs().size();
+  }
+
+  private long enqueued(ActiveMQQueue queue) throws Exception {
+    return broker.getDestination(queue).getDestinationStatistics().getEnqueues().getCount();
+  }
+
+  /** Returns when a job that is due after all earlier ones has been delivered. */
+  private void awaitLaterJob() throws Exception {
+    int left = jobs();
+    assertThat(schedule(OTHER, DeliveryMode.NON_PERSISTENT, 1)).isEqualTo(receive(OTHER, 1));
+    until(() -> jobs() <= left);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "queue, block, 2",
+    "queue, fail, 2",
+    "queue, timeout, 2",
+    "virtual, block, 2",
+    "virtual, fail, 1"
+  })
+  void aFullDestinationDelaysOnlyItsOwnJobs(String kind, String whenFull, int mode)
+      throws Exception {
+    policy(B).setMemoryLimit(1 << 20);
+    startWithQueues();
+    broker.getSystemUsage().setSendFailIfNoSpace(whenFull.equals("fail"));
+    broker.getSystemUsage().setSendFailIfNoSpaceAfterTimeout(whenFull.equals("timeout") ? 50 : 0);
+    MemoryUsage memory = broker.getDestination(B).getMemoryUsage();
+    memory.increaseUsage(1 << 20);
+    List<String> texts = schedule(kind.equals("queue") ? B : VIRTUAL, mode, 110);
+
+    awaitLaterJob();
+    assertThat(jobs()).isEqualTo(texts.size());
+    assertThat(enqueued(A) + enqueued(B)).isZero();
+
+    memory.decreaseUsage(1 << 20);
+    assertThat(receive(B, texts.size())).isEqualTo(texts);
+    until(() -> jobs() == 0);
+    assertThat(enqueued(A)).isEqualTo(kind.equals("queue") ? 0 : texts.size());
+    assertThat(enqueued(B)).isEqualTo(texts.size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {DeliveryMode.PERSISTENT, DeliveryMode.NON_PERSISTENT})
+  void aJobWhoseSendFailsStaysAndIsDeliveredOnce(int mode) throws Exception {
+    AtomicBoolean refusing = new AtomicBoolean(true);
+    policy(VIRTUAL)
+        .setMessageInterceptorStrategy(
+            (producer, message) -> {
+              if (refusing.get()) {
+                throw new MessageFormatRuntimeException("not now");
+              }
+            });
+    startWithQueues();
+    schedule(VIRTUAL, mode, 1);
+
+    until(() -> log.has("will retry: jakarta.jms.MessageFormatException: not now"));
+    assertThat(jobs()).isOne();
+    assertThat(enqueued(A)).isZero();
+
+    refusing.set(false);
+    until(() -> jobs() == 0);
+    assertThat(List.of(enqueued(A), enqueued(B))).containsOnly(1L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, true", "true, true"})
+  void aJobReachesEveryQueueOfAVirtualTopic(boolean transacted, boolean concurrent)
+      throws Exception {
+    virtual.setTransactedSend(transacted);
+    virtual.setConcurrentSend(concurrent);
+    startWithQueues();
+
+    List<String> texts = schedule(VIRTUAL, DeliveryMode.PERSISTENT, 3);
+
+    assertThat(receive(A, 3)).isEqualTo(texts);
+    assertThat(receive(B, 3)).isEqualTo(texts);
+    until(() -> jobs() == 0);
+  }
+
+  @Test
+  void theJobsOfACompositeNameAreStoredInOneCommit() throws Exception {
+    startWithQueues();
+    Session session = session();
+    schedule(session.createProducer(OTHER), session.createTextMessage("first"), A_DAY);
+    MessageProducer producer = session.createProducer(new ActiveMQQueue("x,y,z"));
+    long before = syncs();
+
+    schedule(producer, session.createTextMessage("m"), A_DAY);
+
+    assertThat(syncs() - before).isOne();
+    assertThat(jobs()).isEqualTo(4);
+  }
+
+  @Test
+  void aJobForADeletedTemporaryQueueIsDropped() throws Exception {
+    startWithQueues();
+    Session session = session();
+    TemporaryQueue temporary = session.createTemporaryQueue();
+    schedule(session.createProducer(temporary), session.createTextMessage("reply"), 1_500);
+
+    temporary.delete();
+
+    until(() -> jobs() == 0);
+    assertThat(log.has("no longer exists")).isTrue();
+  }
+
+  @Test
+  void aJobThatTheBrokerCannotReadStays() throws Exception {
+    startWithQueues();
+
+    broker
+        .getJobSchedulerStore()
+        .getJobScheduler("JMS")
+        .schedule("unreadable", new ByteSequence(new byte[] {1}), 1);
+
+    until(() -> log.has("scheduled job unreadable, will retry"));
+    assertThat(jobs()).isOne();
+  }
+
+  @Test
+  void jobsCountAgainstTheSchedulerLimitOnly() throws Exception {
+    start();
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    broker.getSystemUsage().getStoreUsage().setLimit(adapter.size() + (4 << 20));
+    Session session = session();
+    MessageProducer producer = session.createProducer(OTHER);
+    for (int i = 0; i < 20; i++) {
+      schedule(producer, session.createTextMessage("x".repeat(500_000)), A_DAY);
+    }
+
+    send("ordinary");
+
+    assertThat(enqueued(QUEUE)).isOne();
+    assertThat(broker.getSystemUsage().getJobSchedulerUsage().getUsage()).isGreaterThan(10_000_000);
+  }
+
+  @Test
+  void dueJobsWaitInOrderWhileTheStoreIsAtItsLimit() throws Exception {
+    start();
+    send("x".repeat(500_000));
+    broker.getSystemUsage().getStoreUsage().setLimit(100_000);
+    List<String> texts = schedule(B, DeliveryMode.PERSISTENT, 5);
+
+    awaitLaterJob();
+    assertThat(enqueued(B)).isZero();
+
+    broker.getSystemUsage().getStoreUsage().setLimit(1 << 30);
+    assertThat(receive(B, 5)).isEqualTo(texts);
+  }
+}
