@@ -20,6 +20,7 @@ import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.dtx.narayana.ResourceNames;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,8 +56,7 @@ final class NarayanaRuntime {
       throw new IllegalArgumentException("Narayana refuses the node identifier " + node, e);
     }
     core.setProcessImplementationClassName(UuidProcessId.class.getName()); // needs no port
-    BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class)
-        .setTransactionStatusManagerEnable(false);
+    configureCoordinator(BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class));
     configureRecovery(BeanPopulator.getDefaultInstance(RecoveryEnvironmentBean.class));
     configureOrphans(BeanPopulator.getDefaultInstance(JTAEnvironmentBean.class), node);
 
@@ -66,6 +66,17 @@ final class NarayanaRuntime {
     RecoveryManager.delayRecoveryManagerThread();
     recovery = RecoveryManager.manager(RecoveryManager.INDIRECT_MANAGEMENT);
     resources = XARecoveryModule.getRegisteredXARecoveryModule();
+  }
+
+  /**
+   * By default Narayana interrupts the rollback after a timeout within half a second. That breaks
+   * the connection of an ActiveMQ client that is waiting for a failover.
+   */
+  private static void configureCoordinator(CoordinatorEnvironmentBean coordinator) {
+    coordinator.setTransactionStatusManagerEnable(false);
+    if (coordinator.getTxReaperCancelWaitPeriod() == TransactionReaper.defaultCancelWaitPeriod) {
+      coordinator.setTxReaperCancelWaitPeriod(Duration.ofMinutes(1).toMillis());
+    }
   }
 
   private static void configureRecovery(RecoveryEnvironmentBean recovery) {

@@ -30,6 +30,7 @@ public class NamedResource implements XAResourceWrapper {
 
   private final String name;
   private final XAResource resource;
+  private volatile Xid failedToEnd;
 
   /**
    * Names {@code resource}.
@@ -93,9 +94,24 @@ public class NamedResource implements XAResourceWrapper {
     resource.start(xid, flags);
   }
 
+  /**
+   * Ends the association. If that has just failed, a second call with {@code TMFAIL} does not
+   * report {@code XAER_PROTO}, because Narayana would then skip the rollback. An ActiveMQ consumer
+   * that misses this rollback never acknowledges again.
+   */
   @Override
   public void end(Xid xid, int flags) throws XAException {
-    resource.end(xid, flags);
+    boolean repeated = flags == TMFAIL && xid != null && xid.equals(failedToEnd);
+    failedToEnd = null;
+    try {
+      resource.end(xid, flags);
+    } catch (XAException e) {
+      if (!repeated || e.errorCode != XAException.XAER_PROTO) {
+        failedToEnd = xid;
+        throw e;
+      }
+      log.log(Level.DEBUG, "The first attempt has already ended " + xid + " on " + name, e);
+    }
   }
 
   @Override
