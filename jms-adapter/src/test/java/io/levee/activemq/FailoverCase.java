@@ -45,7 +45,7 @@ public abstract class FailoverCase {
 
   public static final ActiveMQQueue A = new ActiveMQQueue("orders.a");
   public static final ActiveMQQueue B = new ActiveMQQueue("orders.b");
-  static final ActiveMQQueue DEAD_LETTERS = new ActiveMQQueue("ActiveMQ.DLQ");
+  public static final ActiveMQQueue DEAD_LETTERS = new ActiveMQQueue("ActiveMQ.DLQ");
   public static final ActiveMQTopic TOPIC = new ActiveMQTopic("prices");
 
   @TempDir Path directory;

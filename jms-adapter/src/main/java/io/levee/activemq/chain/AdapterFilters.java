@@ -2,8 +2,12 @@ package io.levee.activemq.chain;
 
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.failover.AcknowledgedRanges;
+import io.levee.activemq.failover.FailoverClients;
 import io.levee.activemq.failover.ReplayedOutcomes;
 import io.levee.activemq.failover.ReplayedTransactions;
+import io.levee.activemq.failover.SendsOutsideBranches;
+import io.levee.activemq.failover.SilentConsumers;
+import io.levee.activemq.failover.StaleMessages;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
@@ -17,7 +21,6 @@ import io.levee.activemq.xa.XaOutcomes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
@@ -30,24 +33,17 @@ public final class AdapterFilters {
 
   private AdapterFilters() {}
 
-  /**
-   * Replaces an earlier installation. Takes effect when the broker builds its filter chain.
-   *
-   * @param replicated whether the store is replicated
-   */
-  public static void install(
-      BrokerService broker,
-      StoreHandle handle,
-      BooleanSupplier replicated,
-      LeaderFence.Leader leader) {
+  /** Replaces an earlier installation. Takes effect when the broker builds its filter chain. */
+  public static void install(BrokerService broker, StoreHandle handle, LeaderFence.Leader leader) {
+    FailoverClients clients = new FailoverClients(handle);
     List<BrokerPlugin> all = new ArrayList<>();
-    all.add((Own) next -> belowPlugins(next, handle, replicated));
+    all.add((Own) next -> belowPlugins(next, handle, clients));
     all.addAll(userPlugins(broker));
     all.add(
         (Own)
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
-              return new LeaderFence(abovePlugins(next), leader, handle);
+              return new LeaderFence(abovePlugins(next, clients), leader, handle);
             });
     broker.setPlugins(all.toArray(BrokerPlugin[]::new));
   }
@@ -64,7 +60,7 @@ public final class AdapterFilters {
   }
 
   /** These filters act on requests, so security plug-ins must see each request first. */
-  private static Broker belowPlugins(Broker next, StoreHandle handle, BooleanSupplier replicated) {
+  private static Broker belowPlugins(Broker next, StoreHandle handle, FailoverClients clients) {
     Broker chain = new BrokerChain(new FanOutFilter(next, handle::transactions));
     chain = new JobsAfterStart(chain);
     if (next.getBrokerService().isSchedulerSupport()) {
@@ -72,15 +68,17 @@ public final class AdapterFilters {
     }
     chain = new OverlappingAcks(chain); // needs ranges in the broker's order
     chain = new AcknowledgedRanges(chain);
+    chain = new SendsOutsideBranches(chain, clients);
     chain = new NeededDestinations(chain, handle);
     chain = new WholeTransactions(chain);
-    chain = new ReplayedTransactions(chain, replicated);
+    chain = new ReplayedTransactions(chain, clients);
     chain = new XaOutcomes(chain, handle);
-    return new ReplayedOutcomes(chain, replicated);
+    return new ReplayedOutcomes(chain, clients);
   }
 
-  /** These filters only react to failures and events, and must see them before plug-ins do. */
-  private static Broker abovePlugins(Broker next) {
-    return new RefusalFilter(new DeadLetterSends(next));
+  /** These filters must see failures and events before plug-ins do, and hide aliases from them. */
+  private static Broker abovePlugins(Broker next, FailoverClients clients) {
+    Broker chain = new StaleMessages(new DeadLetterSends(next), clients);
+    return new RefusalFilter(new SilentConsumers(chain, clients));
   }
 }

@@ -43,7 +43,7 @@ public final class AcknowledgedRanges extends BrokerFilter {
 
   @Override
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    if (context.isReconnect() && ClientHistory.getsRedeliveries(info)) {
+    if (context.isReconnect() && FailoverClients.getsRedeliveries(info)) {
       orders.put(info.getConsumerId(), new ClientOrder());
     }
     try {
@@ -108,7 +108,9 @@ public final class AcknowledgedRanges extends BrokerFilter {
         () -> {
           order.settled(ack, meant, ranges);
           acknowledgeDeferred(consumer, order);
-          if (ack.isInTransaction() && meant.size() > 1 && order.matchesBroker()) {
+          // An XA client is checked for good: an old copy can still turn up inside a range.
+          boolean local = ack.isInTransaction() && ack.getTransactionId().isLocalTransaction();
+          if (local && meant.size() > 1 && order.matchesBroker()) {
             orders.remove(ack.getConsumerId(), order);
           }
         });

@@ -1,134 +1,105 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.failover.ClientHistory.Loss;
+import io.levee.activemq.limit.WholeTransactions;
 import jakarta.jms.TransactionRolledBackException;
-import java.util.Collections;
-import java.util.HashMap;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransactionBroker;
-import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.Subscription;
-import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.ConnectionInfo;
-import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.TransactionId;
-import org.apache.activemq.state.ConnectionState;
 import org.apache.activemq.transaction.Transaction;
-import org.apache.activemq.util.LRUCache;
+import org.apache.activemq.transaction.XATransaction;
 
 /**
- * Rolls back a transaction whose acknowledgements were lost with its connection.
+ * Rolls back a transaction unless the broker can show that it holds all of its sends and
+ * acknowledgements.
  *
  * <p>After a reconnect, a {@code failover:} client begins its open transactions again and replays
  * their sends, but not their acknowledgements. The broker would confirm the commit and redeliver
- * the messages. A replayed transaction looks like a new one, so this filter remembers what lost
- * connections were doing. Decision 022 lists the rules.
+ * the messages. Decision 022 explains the evidence.
  */
 public final class ReplayedTransactions extends BrokerFilter {
 
-  /** Many clients never come back. One that is forgotten is treated as after a restart. */
-  private static final int REMEMBERED_LOSSES = 10_000;
+  /** Not per connection, because any connection may join or complete an XA branch. */
+  private final Map<TransactionId, List<TransactionPart>> open = new ConcurrentHashMap<>();
 
-  private final Map<ConnectionId, ClientHistory> clients = new ConcurrentHashMap<>();
-  private final Map<ConnectionId, Loss> losses =
-      Collections.synchronizedMap(new LRUCache<>(REMEMBERED_LOSSES));
+  private final FailoverClients clients;
 
-  /** Not per connection, because any connection may join or complete an XA transaction. */
-  private final Map<TransactionId, TransactionWork> open = new ConcurrentHashMap<>();
-
-  private final BooleanSupplier replicated;
-
-  public ReplayedTransactions(Broker next, BooleanSupplier replicated) {
+  public ReplayedTransactions(Broker next, FailoverClients clients) {
     super(next);
-    this.replicated = replicated;
+    this.clients = clients;
   }
 
   @Override
   public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
     super.addConnection(context, info);
-    if (info.isFaultTolerant() || info.isFailoverReconnect()) {
-      Optional<Loss> loss = Optional.ofNullable(losses.remove(info.getConnectionId()));
-      clients.put(info.getConnectionId(), new ClientHistory(info.isFailoverReconnect(), loss));
+    try {
+      clients.add(context, info);
+    } catch (IOException e) {
+      super.removeConnection(context, info, e); // the broker would keep the client id reserved
+      throw e;
     }
   }
 
   @Override
   public void removeConnection(ConnectionContext context, ConnectionInfo info, Throwable error)
       throws Exception {
-    ConnectionId connection = info.getConnectionId();
-    ClientHistory client = connection == null ? null : clients.remove(connection);
-    if (client != null) {
-      Map<TransactionId, TransactionWork> own = new HashMap<>(open);
-      own.values().removeIf(work -> !work.wasBegunBy(client));
-      own.forEach(open::remove);
-      if (isLost(context)) {
-        client.lost(own).ifPresent(loss -> losses.put(connection, loss));
+    FailoverClient client = clients.remove(info);
+    try {
+      if (client != null) {
+        client.parts().forEach(part -> leave(context, part));
       }
+    } finally {
+      super.removeConnection(context, info, error);
     }
-    super.removeConnection(context, info, error);
   }
 
-  /** In an orderly close the client removes its connection before the transport stops. */
-  private static boolean isLost(ConnectionContext context) {
-    return context.getStopping().get();
-  }
-
-  @Override
-  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    Subscription subscription = super.addConsumer(context, info);
-    ClientHistory client = clientOf(context);
-    if (client != null && ClientHistory.getsRedeliveries(info)) {
-      // In a network the client may come from a broker with another store.
-      boolean mayHaveReceived =
-          !getBrokerService().getNetworkConnectors().isEmpty()
-              || (client.needsEvidence() && hasHadMessages(info, subscription));
-      client.consumerAdded(info.getConsumerId(), subscription, mayHaveReceived);
+  /** The broker rolls back what a connection began, but not a branch that it only joined. */
+  private void leave(ConnectionContext context, TransactionPart part) {
+    open.computeIfPresent(
+        part.id,
+        (id, parts) -> {
+          List<TransactionPart> others = parts.stream().filter(p -> !p.equals(part)).toList();
+          return others.isEmpty() ? null : others;
+        });
+    if (part.id.isXATransaction() && !isWhole(context, part)) {
+      WholeTransactions.find(this, context, part.id)
+          .ifPresent(branch -> branch.setRollbackOnly(rolledBack(part)));
     }
-    return subscription;
-  }
-
-  /** A message whose acknowledgement was lost is still stored, or was dispatched again. */
-  private boolean hasHadMessages(ConsumerInfo info, Subscription subscription) {
-    if (info.isDurable()) {
-      return subscription.getPendingQueueSize() > 0 || subscription.getDispatchedCounter() > 0;
-    }
-    return getDestinations(info.getDestination()).stream()
-        .map(Destination::getDestinationStatistics)
-        .anyMatch(
-            queue ->
-                !queue.isEnabled()
-                    || queue.getMessages().getCount() > 0
-                    || queue.getDequeues().getCount() > 0);
-  }
-
-  @Override
-  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    ClientHistory client = clientOf(context);
-    if (client != null) {
-      client.consumerRemoved(info.getConsumerId(), isLost(context));
-    }
-    super.removeConsumer(context, info);
   }
 
   @Override
   public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
     super.beginTransaction(context, id);
-    ClientHistory client = clientOf(context);
-    if (client != null && !isInternal(context, id) && !transaction(context, id).isPrepared()) {
-      open.computeIfAbsent(id, client::begin);
+    FailoverClient client = clients.of(context);
+    if (client != null && !isInternal(context, id)) {
+      TransactionPart part = client.begin(id);
+      if (id.isXATransaction() && part.mayBeReplay && !client.enableAliases()) {
+        client.fence.raise(part.begin - 1); // tells the next connection that the client uses XA
+        throw client.disconnect("Branch " + id + " may have consumed on a lost connection.");
+      }
+      if (id.isXATransaction() && transaction(context, id).isPrepared()) {
+        client.close(part);
+        client.fence.raiseAsync(part.begin); // the broker that prepared it may have died first
+        return;
+      }
+      open.merge(id, List.of(part), (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
+    }
+    if (id.isXATransaction()) {
+      fenceIfJoined(context, id);
     }
   }
 
@@ -138,25 +109,40 @@ public final class ReplayedTransactions extends BrokerFilter {
         && !context.getConnectionId().equals(local.getConnectionId());
   }
 
-  @Override
-  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    if (isReplayOfPrepared(producer.getConnectionContext(), message.getTransactionId())) {
+  /** After a restart, one connection could replay and prepare before the other is back. */
+  private void fenceIfJoined(ConnectionContext context, TransactionId id) throws Exception {
+    List<TransactionPart> parts = open.getOrDefault(id, List.of());
+    if (parts.isEmpty()
+        || (transaction(context, id) instanceof XATransaction branch
+            && context.getConnectionId().equals(branch.getConnectionId()))) {
       return;
     }
-    workOf(message.getTransactionId()).ifPresent(TransactionWork::sent);
-    super.send(producer, message);
+    for (TransactionPart part : parts) {
+      try {
+        part.client.fence.raise(part.begin);
+      } catch (IOException e) {
+        part.refuse("the broker could not record that several connections share it. Retry it.");
+        throw e;
+      }
+    }
   }
 
   @Override
-  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
-    ClientHistory client = clientOf(consumer.getConnectionContext());
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    ConnectionContext context = producer.getConnectionContext();
+    TransactionId id = message.getTransactionId();
+    FailoverClient client = id == null ? null : clients.reconnected(context);
     if (client != null) {
-      client.replayEnded();
-      if ((ack.isStandardAck() || ack.isIndividualAck()) && client.tracks(ack.getConsumerId())) {
-        workOf(ack.getTransactionId()).ifPresent(work -> work.acknowledged(ack.getConsumerId()));
+      client.sendArrived();
+      TransactionPart part = client.part(id);
+      if (part == null && isReplayOfPrepared(context, id)) {
+        return;
+      }
+      if (part != null && client.isSending(message)) {
+        part.sender = message.getProducerId().getParentId();
       }
     }
-    super.acknowledge(consumer, ack);
+    super.send(producer, message);
   }
 
   @Override
@@ -164,34 +150,27 @@ public final class ReplayedTransactions extends BrokerFilter {
     if (isReplayOfPrepared(context, id)) {
       return XAResource.XA_OK;
     }
-    ClientHistory client = clientOf(context);
-    if (client != null) {
-      client.prepared(sessionCount(context));
+    List<TransactionPart> parts = requireWhole(context, id);
+    int vote = super.prepareTransaction(context, id);
+    if (vote == XAResource.XA_OK) {
+      for (TransactionPart part : parts) {
+        part.client.prepared(id);
+        part.client.fence.raiseAsync(part.begin);
+      }
     }
-    requireNothingLost(context, id);
-    return super.prepareTransaction(context, id);
-  }
-
-  /** Without the pseudo-session that every connection has for its connection consumers. */
-  private static int sessionCount(ConnectionContext context) {
-    ConnectionState state = context.getConnectionState();
-    return state == null ? 0 : state.getSessionIds().size() - 1;
+    return vote;
   }
 
   @Override
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
-    ClientHistory client = clientOf(context);
-    if (client != null && onePhase) {
-      client.replayEnded();
-    }
-    requireNothingLost(context, id);
+    requireWhole(context, id);
     super.commitTransaction(context, id, onePhase);
   }
 
   @Override
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    close(context, id);
+    close(id);
     super.rollbackTransaction(context, id);
   }
 
@@ -200,61 +179,53 @@ public final class ReplayedTransactions extends BrokerFilter {
    * messages twice, and durable subscriptions would then drop them as duplicates.
    */
   private boolean isReplayOfPrepared(ConnectionContext context, TransactionId id) throws Exception {
-    return id != null
-        && id.isXATransaction()
-        && context.isReconnect()
-        && transaction(context, id).isPrepared();
+    return id.isXATransaction() && context.isReconnect() && transaction(context, id).isPrepared();
   }
 
-  private void requireNothingLost(ConnectionContext context, TransactionId id) throws Exception {
-    TransactionWork work = close(context, id);
-    if (work == null) {
-      return;
+  /** Stops tracking the transaction, and returns its parts. */
+  private List<TransactionPart> requireWhole(ConnectionContext context, TransactionId id)
+      throws Exception {
+    List<TransactionPart> parts = close(id);
+    for (TransactionPart part : parts) {
+      if (!isWhole(context, part)) {
+        parts.forEach(each -> each.client.refused(each));
+        super.rollbackTransaction(context, id);
+        throw rolledBack(part);
+      }
     }
-    if (work.isIncomplete()
-        || isSuspectBranch(context, id, work)
-        || (context.isReconnect() && work.isSuspectIfEmpty() && isEmpty(context, id))) {
-      super.rollbackTransaction(context, id);
-      throw rolledBack(id);
+    return parts;
+  }
+
+  private static boolean isWhole(ConnectionContext context, TransactionPart part) {
+    if (part.refusal != null || !part.mayBeReplay) {
+      return part.refusal == null;
     }
+    boolean complete = part.client.hasAllCommands(part);
+    return part.id.isXATransaction()
+        ? complete && !part.client.fence.covers(part.begin)
+        : complete || !hasConsumer(context, part);
   }
 
-  /**
-   * A new leader has never seen the acknowledgements that were sent to the old one. Failovers are
-   * routine in a cluster, so it rolls back even a branch with sends, which may have had none.
-   */
-  private boolean isSuspectBranch(
-      ConnectionContext context, TransactionId id, TransactionWork work) {
-    if (!id.isXATransaction() || !replicated.getAsBoolean()) {
-      return false;
+  /** The client keeps the consumers of a local transaction open until it ends. */
+  private static boolean hasConsumer(ConnectionContext context, TransactionPart part) {
+    return context.getConnectionState().getSessionStates().stream()
+        .filter(
+            state -> {
+              SessionId id = state.getInfo().getSessionId();
+              // Connection consumers are in session -1, and acknowledge through any session.
+              return id.getValue() < 0 || part.mayBelongTo(id);
+            })
+        .flatMap(state -> state.getConsumerStates().stream())
+        .anyMatch(consumer -> FailoverClients.getsRedeliveries(consumer.getInfo()));
+  }
+
+  private List<TransactionPart> close(TransactionId id) {
+    List<TransactionPart> parts = open.remove(id);
+    if (parts == null) {
+      return List.of();
     }
-    ClientHistory client = clientOf(context);
-    return work.mayHaveLostAcknowledgements()
-        || (client != null && client.mustResetConsumers(work));
-  }
-
-  /** Stops tracking a transaction. Returns null if it was not tracked. */
-  private TransactionWork close(ConnectionContext context, TransactionId id) {
-    ClientHistory client = clientOf(context);
-    if (client != null) {
-      client.completing(id);
-    }
-    return open.remove(id);
-  }
-
-  private Optional<TransactionWork> workOf(TransactionId id) {
-    return Optional.ofNullable(id).map(open::get);
-  }
-
-  /** Null unless the connection is a failover client's. */
-  private ClientHistory clientOf(ConnectionContext context) {
-    return context == null || context.getConnectionId() == null
-        ? null
-        : clients.get(context.getConnectionId());
-  }
-
-  private boolean isEmpty(ConnectionContext context, TransactionId id) throws Exception {
-    return transaction(context, id).getState() == Transaction.START_STATE;
+    parts.forEach(part -> part.client.close(part));
+    return parts;
   }
 
   private Transaction transaction(ConnectionContext context, TransactionId id) throws Exception {
@@ -262,11 +233,10 @@ public final class ReplayedTransactions extends BrokerFilter {
         .getTransaction(context, id, true);
   }
 
-  private static Exception rolledBack(TransactionId id) {
-    String message =
-        "Transaction %s was rolled back: part of it may have been lost with the connection. Retry it."
-            .formatted(id);
-    return id.isXATransaction()
+  private static Exception rolledBack(TransactionPart part) {
+    String reason = Objects.requireNonNullElse(part.refusal, TransactionPart.LOST);
+    String message = "Transaction %s was rolled back: %s".formatted(part.id, reason);
+    return part.id.isXATransaction()
         ? Transaction.newXAException(message, XAException.XA_RBCOMMFAIL)
         : new TransactionRolledBackException(message);
   }

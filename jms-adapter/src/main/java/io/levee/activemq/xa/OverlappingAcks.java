@@ -36,6 +36,10 @@ public final class OverlappingAcks extends BrokerFilter {
       super.acknowledge(consumer, ack);
       return;
     }
+    Transaction branch =
+        ((TransactionBroker) getAdaptor(TransactionBroker.class))
+            .getTransaction(consumer.getConnectionContext(), ack.getTransactionId(), false);
+    int before = branch.size();
     ConsumerId id = ack.getConsumerId();
     MessageAck earlier = claims.get(id);
     if (earlier != null
@@ -45,10 +49,7 @@ public final class OverlappingAcks extends BrokerFilter {
     } else {
       super.acknowledge(consumer, ack);
     }
-    Transaction branch =
-        ((TransactionBroker) getAdaptor(TransactionBroker.class))
-            .getTransaction(consumer.getConnectionContext(), ack.getTransactionId(), false);
-    if (branch.getState() == Transaction.IN_USE_STATE) { // else the broker ignored the range
+    if (branch.size() > before) { // else the broker ignored the range
       claims.put(id, ack);
       branch.addSynchronization(new Release(ack));
     }

@@ -1,6 +1,7 @@
 package io.levee.activemq.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.XaBrokerCase;
@@ -13,16 +14,22 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.ServerSession;
 import jakarta.jms.Session;
+import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
+import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.TransactionInfo;
+import org.apache.activemq.transport.Transport;
+import org.apache.activemq.transport.TransportFilter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -151,14 +158,60 @@ final class ReplayedTransactionsTest extends FailoverCase {
     assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
   }
 
-  @ParameterizedTest
-  @EnumSource(Store.class)
-  void aNonDurableSubscriberHasNoAcknowledgementsToLose(Store store) throws Exception {
-    startWithXaClient(store);
-    receiveInBranch(session.createConsumer(TOPIC), TOPIC);
-    end();
-    reconnect(client);
-    assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
+  @Test
+  void theAcknowledgementOfAConsumerThatIsClosedSinceCountsAsLost() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    try (MessageConsumer consumer = session.createConsumer(A)) {
+      receiveInBranch(consumer, A);
+      send(session, B, "reply");
+      end();
+    }
+    start(Store.LEVEE);
+    roundTrip(client);
+    assertRolledBack();
+    assertThat(stored(A)).isEqualTo(1);
+    assertThat(stored(B)).isZero();
+  }
+
+  @Test
+  void aLocalTransactionThatAlsoSendsRollsBackIfItsAcknowledgementWasLostInARestart()
+      throws Exception {
+    start(Store.LEVEE);
+    put(A, "first");
+    client = connect(restartingBeforeCommit());
+    Session local = client.createSession(Session.SESSION_TRANSACTED);
+    receive(local.createConsumer(A), 1);
+    local.createProducer(B).send(local.createTextMessage("reply"));
+    assertThatThrownBy(local::commit).isInstanceOf(TransactionRolledBackException.class);
+    assertThat(stored(A)).isEqualTo(1);
+    assertThat(stored(B)).isZero();
+  }
+
+  /** The client has then sent its acknowledgement, and has checked for a failover. */
+  private ActiveMQConnectionFactory restartingBeforeCommit() {
+    return new ActiveMQConnectionFactory(url()) {
+      @Override
+      protected Transport createTransport() throws JMSException {
+        return new TransportFilter(super.createTransport()) {
+          @Override
+          public Object request(Object command) throws IOException {
+            if (command instanceof TransactionInfo) {
+              restart();
+            }
+            return super.request(command);
+          }
+        };
+      }
+    };
+  }
+
+  private void restart() throws IOException {
+    try {
+      start(Store.LEVEE);
+      roundTrip(client);
+    } catch (Exception e) {
+      throw new IOException(e);
+    }
   }
 
   @ParameterizedTest
@@ -311,9 +364,10 @@ final class ReplayedTransactionsTest extends FailoverCase {
     startReplicated();
     put(A, "second");
     begin(); // as after a prepare that failed in the client
-    assertThat(receive(consumer, 1)).containsExactly("second");
-    end();
-    assertRolledBack();
+    assertThat(receive(consumer, 2)).containsExactly("first", "second");
+    assertThatThrownBy(this::end).isInstanceOf(XAException.class);
+    resource.rollback(xid);
+    assertThat(stored(A)).isEqualTo(2);
 
     begin();
     assertThat(receive(consumer, 2)).containsExactlyInAnyOrder("first", "second");
@@ -360,7 +414,7 @@ final class ReplayedTransactionsTest extends FailoverCase {
   }
 
   @Test
-  void aConnectionConsumersAcknowledgementLostInTransitRollsBack() throws Exception {
+  void aConnectionConsumersLostAcknowledgementRollsBack() throws Exception {
     startWithXaClient(Store.LEVEE);
     put(A, "first");
     CountDownLatch dispatched = new CountDownLatch(1);
@@ -373,15 +427,18 @@ final class ReplayedTransactionsTest extends FailoverCase {
 
           @Override
           public void start() {
-            dispatched.countDown(); // the broker sees no acknowledgement
+            dispatched.countDown();
           }
         };
+    session.setMessageListener(message -> {});
     client.createConnectionConsumer(A, null, () -> worker, 1);
     eventually(() -> dispatched.getCount() == 0);
     begin();
+    session.run();
     end();
     reconnect(client);
     assertRolledBack();
+    assertThat(stored(A)).isEqualTo(1);
   }
 
   @ParameterizedTest

@@ -1,0 +1,39 @@
+package io.levee.activemq.failover;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The numbers of the commands that arrived on one connection, stored as runs. A client counts in an
+ * {@code int}, which wraps. Not thread-safe.
+ */
+final class CommandNumbers {
+
+  /** From the first number of each run to its last. */
+  private final NavigableMap<Long, Long> runs = new TreeMap<>();
+
+  private long latest;
+
+  void add(int number) {
+    latest = unwrap(number, latest);
+    Map.Entry<Long, Long> before = runs.floorEntry(latest);
+    if (before != null && before.getValue() >= latest) {
+      return;
+    }
+    long first = before != null && before.getValue() == latest - 1 ? before.getKey() : latest;
+    Long last = runs.remove(latest + 1);
+    runs.put(first, last == null ? latest : last);
+  }
+
+  boolean containsAll(int first, int last) {
+    Map.Entry<Long, Long> run = runs.floorEntry(unwrap(first, latest));
+    return run != null && run.getValue() >= unwrap(last, latest);
+  }
+
+  /** The value closest to {@code near} whose low 32 bits are {@code number}. */
+  static long unwrap(int number, long near) {
+    int distance = number - (int) near;
+    return near + distance;
+  }
+}

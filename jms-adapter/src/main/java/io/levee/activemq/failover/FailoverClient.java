@@ -1,0 +1,220 @@
+package io.levee.activemq.failover;
+
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.activemq.command.Command;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.command.TransactionInfo;
+import org.apache.activemq.transport.Transport;
+import org.apache.activemq.transport.TransportListener;
+
+/**
+ * One connection of a {@code failover:} client. It listens on the transport, because a broker
+ * filter sees neither command numbers, nor the end of a branch, nor a suppressed send.
+ *
+ * <p>The client numbers its commands consecutively over all its reconnects, and replays them under
+ * their first numbers. A lost command therefore leaves a gap. Thread-safe.
+ */
+final class FailoverClient implements TransportListener {
+
+  final ReplayFence fence;
+
+  private final Transport transport;
+  private final TransportListener broker;
+  private final CommandNumbers received = new CommandNumbers();
+  private final Map<TransactionId, TransactionPart> open = new HashMap<>();
+  private final Set<TransactionId> possibleReplays = new HashSet<>();
+  private final Map<TransactionId, TransactionPart> refusedReplays = new HashMap<>();
+
+  private Command current;
+  private int currentNumber;
+  private boolean currentArrived;
+  private boolean mayBeReplaying;
+  private boolean dispatchedWithoutAlias;
+  private boolean aliases;
+  private boolean hasBegun;
+  private volatile boolean disconnected;
+  private TransactionId lastPrepared;
+
+  FailoverClient(Transport transport, boolean reconnected, ReplayFence fence) {
+    this.transport = transport;
+    this.fence = fence;
+    broker = transport.getTransportListener();
+    mayBeReplaying = reconnected;
+    aliases = fence.exists();
+  }
+
+  void attach() {
+    transport.setTransportListener(this);
+  }
+
+  void detach() {
+    if (equals(transport.getTransportListener())) {
+      transport.setTransportListener(broker);
+    }
+  }
+
+  @Override
+  public void onCommand(Object object) {
+    if (disconnected) {
+      return; // the broker stops the transport on another thread
+    }
+    if (object instanceof Command command) {
+      before(command);
+      broker.onCommand(command);
+      after(command);
+    } else {
+      broker.onCommand(object);
+    }
+  }
+
+  private synchronized void before(Command command) {
+    current = command;
+    currentArrived = false;
+    if (command.getCommandId() != 0) { // the failover transport does not number its own commands
+      currentNumber = command.getCommandId();
+      if (mayBeReplaying || !possibleReplays.isEmpty()) {
+        received.add(currentNumber);
+      }
+    }
+    mayBeReplaying = mayBeReplaying && !isNeverReplayed(command);
+    if (command instanceof TransactionInfo info
+        && (info.getType() == TransactionInfo.BEGIN || info.getType() == TransactionInfo.END)) {
+      TransactionPart part = open.get(info.getTransactionId());
+      if (part != null) {
+        part.end = info.getType() == TransactionInfo.END ? Integer.valueOf(currentNumber) : null;
+      }
+    }
+  }
+
+  /**
+   * The client sends nothing new before its replay is complete. It can have a commit to replay only
+   * if an earlier connection has prepared the branch.
+   */
+  private boolean isNeverReplayed(Command command) {
+    return command.isMessageAck()
+        || (command instanceof TransactionInfo info
+            && (info.getType() == TransactionInfo.COMMIT_ONE_PHASE
+                || (info.getType() == TransactionInfo.COMMIT_TWO_PHASE
+                    && info.getTransactionId().equals(lastPrepared))));
+  }
+
+  /** The broker drops a replayed send if it has seen a later one of the same producer. */
+  private synchronized void after(Command command) {
+    if (command instanceof Message message && !currentArrived) {
+      TransactionPart part = open.get(message.getTransactionId());
+      if (part != null && part.mayBeReplay) {
+        part.refuse(TransactionPart.LOST);
+      }
+    }
+    current = null;
+  }
+
+  /** Whether the client itself has just sent {@code message}. Plug-ins also use its context. */
+  synchronized boolean isSending(Message message) {
+    return current instanceof Message sent && sent.getMessageId().equals(message.getMessageId());
+  }
+
+  /** The current send has reached the broker's filters. */
+  synchronized void sendArrived() {
+    currentArrived = true;
+  }
+
+  /**
+   * Whether messages are dispatched under a {@link DeliveryAlias}, as to a reconnected XA client.
+   */
+  synchronized boolean usesAliases() {
+    return aliases;
+  }
+
+  /** As {@link #usesAliases}, and fixes the answer for the rest of the connection. */
+  synchronized boolean dispatchesAliases() {
+    dispatchedWithoutAlias |= !aliases;
+    return aliases;
+  }
+
+  /** Returns false if it is too late, because messages were dispatched under their own ids. */
+  synchronized boolean enableAliases() {
+    aliases |= !dispatchedWithoutAlias;
+    return aliases;
+  }
+
+  /** The client restores its consumers before it replays a transaction. */
+  synchronized boolean isRestoring() {
+    return mayBeReplaying && !hasBegun;
+  }
+
+  /** Ignores all further commands. The broker closes the connection when it catches the result. */
+  IOException disconnect(String reason) {
+    disconnected = true;
+    return new IOException(
+        reason + " Closing the connection, so that the client drops its messages and reconnects.");
+  }
+
+  synchronized TransactionPart begin(TransactionId id) {
+    TransactionPart part = new TransactionPart(this, id, currentNumber, mayBeReplaying);
+    open.put(id, part);
+    hasBegun = true;
+    if (mayBeReplaying) {
+      possibleReplays.add(id);
+    }
+    return part;
+  }
+
+  /** Null if the transaction is not open on this connection. */
+  synchronized TransactionPart part(TransactionId id) {
+    return open.get(id);
+  }
+
+  synchronized List<TransactionPart> parts() {
+    return List.copyOf(open.values());
+  }
+
+  /** Whether every command that the client sent while the part was active has arrived here. */
+  synchronized boolean hasAllCommands(TransactionPart part) {
+    Integer end = part.end;
+    return received.containsAll(part.begin, end == null ? currentNumber : end);
+  }
+
+  synchronized void close(TransactionPart part) {
+    open.remove(part.id);
+    possibleReplays.remove(part.id);
+  }
+
+  /** The client may still replay the outcome that the part had on an earlier connection. */
+  synchronized void refused(TransactionPart part) {
+    if (part.mayBeReplay && part.id.isXATransaction()) {
+      refusedReplays.put(part.id, part);
+    }
+  }
+
+  /** Returns and forgets a part that was passed to {@link #refused}; null if there is none. */
+  synchronized TransactionPart takeRefused(TransactionId id) {
+    return refusedReplays.remove(id);
+  }
+
+  /** This connection has prepared a branch that no earlier one had prepared. */
+  synchronized void prepared(TransactionId id) {
+    lastPrepared = id;
+  }
+
+  @Override
+  public void onException(IOException error) {
+    broker.onException(error);
+  }
+
+  @Override
+  public void transportInterupted() {
+    broker.transportInterupted();
+  }
+
+  @Override
+  public void transportResumed() {
+    broker.transportResumed();
+  }
+}

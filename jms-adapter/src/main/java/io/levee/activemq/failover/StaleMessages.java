@@ -1,0 +1,151 @@
+package io.levee.activemq.failover;
+
+import io.levee.activemq.limit.WholeTransactions;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.RedeliveryPolicy;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.command.ConsumerId;
+import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.transaction.Transaction;
+
+/**
+ * Keeps the messages that a client still holds from a lost connection out of its transactions.
+ *
+ * <p>An XA client must not recognize a redelivery. It would hide the message from the application
+ * and acknowledge it with whichever branch comes next, or dead-letter it as a duplicate. So it gets
+ * each message under a {@link DeliveryAlias}. It then drops its old copies itself, with one
+ * rollback, and the broker can tell an acknowledgement of a copy that survived.
+ */
+public final class StaleMessages extends BrokerFilter {
+
+  /** By then a client with default settings has given up a copy by itself. */
+  private static final int MAX_REFUSALS = RedeliveryPolicy.DEFAULT_MAXIMUM_REDELIVERIES + 1;
+
+  private record Consumer(
+      FailoverClient client, DeliveryAlias alias, AtomicInteger refusalsInARow) {}
+
+  private final Map<ConsumerId, Consumer> consumers = new ConcurrentHashMap<>();
+  private final FailoverClients clients;
+
+  public StaleMessages(Broker next, FailoverClients clients) {
+    super(next);
+    this.clients = clients;
+  }
+
+  @Override
+  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    FailoverClient client = clients.reconnected(context);
+    if (client != null && FailoverClients.getsRedeliveries(info)) {
+      consumers.put(
+          info.getConsumerId(), new Consumer(client, new DeliveryAlias(), new AtomicInteger()));
+    }
+    try {
+      return super.addConsumer(context, info);
+    } catch (Exception e) {
+      consumers.remove(info.getConsumerId());
+      throw e;
+    }
+  }
+
+  @Override
+  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
+    try {
+      super.removeConsumer(context, info);
+    } finally {
+      consumers.remove(info.getConsumerId());
+    }
+  }
+
+  @Override
+  public void preProcessDispatch(MessageDispatch dispatch) {
+    super.preProcessDispatch(dispatch);
+    Consumer consumer = consumers.get(dispatch.getConsumerId());
+    if (consumer != null
+        && dispatch.getMessage() != null
+        && consumer.client().dispatchesAliases()) {
+      dispatch.setMessage(consumer.alias().apply(dispatch.getMessage()));
+    }
+  }
+
+  @Override
+  public void acknowledge(ConsumerBrokerExchange exchange, MessageAck ack) throws Exception {
+    Consumer consumer = consumers.get(ack.getConsumerId());
+    if (consumer == null) {
+      super.acknowledge(exchange, ack);
+      return;
+    }
+    FailoverClient client = consumer.client();
+    boolean current = !client.usesAliases() || resolve(consumer.alias(), ack);
+    TransactionPart part = client.part(ack.getTransactionId());
+    if (part != null && (ack.isStandardAck() || ack.isIndividualAck())) {
+      boolean applied = false;
+      try {
+        applied = current && apply(exchange, ack);
+      } catch (JMSException e) {
+        countRefusal(consumer, part, ack);
+        throw e;
+      }
+      if (applied) {
+        consumer.refusalsInARow().set(0);
+      } else {
+        part.refuse(TransactionPart.LOST);
+        countRefusal(consumer, part, ack);
+      }
+    } else if (current) {
+      super.acknowledge(exchange, ack);
+    } else if (ack.getMessageCount() > 1 && (ack.isPoisonAck() || ack.isStandardAck())) {
+      throw disconnect(client, ack); // the client has forgotten the current messages of the range
+    }
+  }
+
+  /** Puts the broker's ids into {@code ack}. Returns false if it names an old copy. */
+  private static boolean resolve(DeliveryAlias alias, MessageAck ack) {
+    Optional<MessageId> last = Optional.ofNullable(ack.getLastMessageId()).flatMap(alias::resolve);
+    Optional<MessageId> first =
+        Optional.ofNullable(ack.getFirstMessageId()).flatMap(alias::resolve);
+    // The broker ignores the start of a receipt, which can be left over from an earlier branch.
+    boolean needsFirst = ack.getFirstMessageId() != null && !ack.isDeliveredAck();
+    if (last.isEmpty() || (needsFirst && first.isEmpty())) {
+      return false;
+    }
+    ack.setLastMessageId(last.get());
+    first.ifPresent(ack::setFirstMessageId);
+    return true;
+  }
+
+  /** The broker ignores an individual or early acknowledgement that it cannot match. */
+  private boolean apply(ConsumerBrokerExchange exchange, MessageAck ack) throws Exception {
+    Optional<Transaction> transaction =
+        WholeTransactions.find(this, exchange.getConnectionContext(), ack.getTransactionId());
+    int before = transaction.map(Transaction::size).orElse(0);
+    super.acknowledge(exchange, ack);
+    return transaction.filter(open -> open.size() > before).isPresent();
+  }
+
+  /** Without a redelivery limit, the client would retry the copy for ever. */
+  private static void countRefusal(Consumer consumer, TransactionPart part, MessageAck ack)
+      throws IOException {
+    if (part.id.isXATransaction() && consumer.refusalsInARow().incrementAndGet() > MAX_REFUSALS) {
+      part.refuse(TransactionPart.LOST);
+      throw disconnect(consumer.client(), ack);
+    }
+  }
+
+  private static IOException disconnect(FailoverClient client, MessageAck ack) {
+    return client.disconnect(
+        "Consumer %s still holds a message from a lost connection, at or before %s."
+            .formatted(ack.getConsumerId(), ack.getLastMessageId()));
+  }
+}

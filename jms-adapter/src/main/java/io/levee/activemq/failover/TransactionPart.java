@@ -1,0 +1,56 @@
+package io.levee.activemq.failover;
+
+import org.apache.activemq.command.SessionId;
+import org.apache.activemq.command.TransactionId;
+
+/**
+ * What one connection did in a transaction that is neither prepared nor complete. Only an XA branch
+ * can have several parts.
+ */
+final class TransactionPart {
+
+  static final String LOST = "part of it may have been lost with the connection. Retry it.";
+
+  final FailoverClient client;
+  final TransactionId id;
+
+  /** The number of the command that began it. */
+  final int begin;
+
+  /** Whether it began before the client's replay was known to be over. */
+  final boolean mayBeReplay;
+
+  final long since = System.nanoTime();
+
+  /** The number of the command that ended it; null while the client can add to it. */
+  volatile Integer end;
+
+  /** The session of its latest send; null if it has none. */
+  volatile SessionId sender;
+
+  volatile boolean acknowledged;
+
+  /** Why it must roll back, with advice; null if no reason is known. */
+  volatile String refusal;
+
+  TransactionPart(FailoverClient client, TransactionId id, int begin, boolean mayBeReplay) {
+    this.client = client;
+    this.id = id;
+    this.begin = begin;
+    this.mayBeReplay = mayBeReplay;
+  }
+
+  void refuse(String reason) {
+    refusal = reason;
+  }
+
+  /** Only a send tells the session of a transaction. */
+  boolean mayBelongTo(SessionId session) {
+    return sender == null || sender.equals(session);
+  }
+
+  /** Whether it is an XA branch that the client may have given up after a reconnect. */
+  boolean isUnfinishedBranch() {
+    return id.isXATransaction() && mayBeReplay && end != null;
+  }
+}

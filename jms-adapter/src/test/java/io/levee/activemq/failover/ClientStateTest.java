@@ -1,0 +1,178 @@
+package io.levee.activemq.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.activemq.FailoverCase;
+import io.levee.activemq.XaBrokerCase;
+import jakarta.jms.IllegalStateException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.List;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQMessageConsumer;
+import org.apache.activemq.RedeliveryPolicy;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a reconnect or a timeout leaves behind in the client causes no loss and no duplicate. */
+@Timeout(60)
+final class ClientStateTest extends FailoverCase {
+
+  private final List<String> booked = new ArrayList<>();
+  private XaClient client;
+  private int branch;
+
+  @BeforeEach
+  void startBroker() throws Exception {
+    start(Store.LEVEE);
+  }
+
+  /** Runs one branch as a container does, and returns the id of the message that it received. */
+  private String process(MessageConsumer orders, long waitMillis) throws Exception {
+    client.begin(++branch);
+    Message order = orders.receive(waitMillis);
+    if (order != null) {
+      client.send(order.getBody(String.class));
+    }
+    try {
+      client.end(branch);
+      if (client.prepare(branch) == XAResource.XA_OK) {
+        client.commit(branch);
+      }
+      if (order != null) {
+        booked.add(order.getBody(String.class));
+      }
+    } catch (XAException e) {
+      if (e.errorCode == XAException.XAER_RMFAIL) {
+        client.rollback(branch);
+      }
+    }
+    return order == null ? null : order.getJMSMessageID();
+  }
+
+  private void processUntil(MessageConsumer orders, String last) throws Exception {
+    while (!booked.contains(last)) {
+      process(orders, 100);
+    }
+  }
+
+  private void assertBookedOnce(String... orders) throws Exception {
+    assertThat(booked).containsExactlyInAnyOrder(orders);
+    assertThat(stored(B)).isEqualTo(orders.length);
+    assertThat(stored(A)).isZero();
+    assertThat(stored(DEAD_LETTERS)).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theOnlyMessageOfAnAbandonedBranchComesAgainUnderItsId(boolean individualAcks)
+      throws Exception {
+    client = new XaClient(this, url() + "&jms.transactedIndividualAck=" + individualAcks);
+    MessageConsumer orders = client.session.createConsumer(A);
+    put(A, "order");
+    client.begin(++branch);
+    String id = orders.receive(30_000).getJMSMessageID();
+    client.end(branch); // then the prepare fails in the client, and no rollback follows
+    reconnect(client.connection);
+
+    assertThat(process(orders, 30_000)).isEqualTo(id);
+    processUntil(orders, "order");
+    assertBookedOnce("order");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      ints = {
+        RedeliveryPolicy.DEFAULT_MAXIMUM_REDELIVERIES,
+        RedeliveryPolicy.NO_MAXIMUM_REDELIVERIES
+      })
+  void aCopyThatAwaitedItsRedeliveryDelayIsNeverCommitted(int limit) throws Exception {
+    client = new XaClient(this, url() + "&jms.redeliveryPolicy.maximumRedeliveries=" + limit);
+    ActiveMQMessageConsumer orders = (ActiveMQMessageConsumer) client.session.createConsumer(A);
+    put(A, "first");
+    processUntil(orders, "first");
+    put(A, "delayed");
+    client.begin(++branch);
+    receive(orders, 1);
+    client.end(branch);
+    orders.getRedeliveryPolicy().setInitialRedeliveryDelay(1_000);
+    client.rollback(branch);
+    orders.getRedeliveryPolicy().setInitialRedeliveryDelay(0);
+    orders.getRedeliveryPolicy().setRedeliveryDelay(0);
+    reconnect(client.connection);
+    awaitPrefetched(orders, 2);
+
+    put(A, "last");
+    processUntil(orders, "last");
+    assertBookedOnce("first", "delayed", "last");
+  }
+
+  /** Narayana sends no rollback if the end fails inside its commit. */
+  @Test
+  @Tag("slow")
+  void aConsumerThatNoLongerAcknowledgesCommitsNothingAndIsClosed() throws Exception {
+    client = new XaClient(this, url());
+    MessageConsumer orders = client.session.createConsumer(A);
+    put(A, "first");
+    put(A, "second");
+    client.begin(++branch);
+    receive(orders, 1);
+    reconnect(client.connection);
+    assertThatThrownBy(() -> client.end(branch)).isInstanceOf(XAException.class);
+
+    assertThatThrownBy(() -> processUntil(orders, "first")).hasMessageContaining("is closed");
+    assertThat(booked).isEmpty();
+    assertThat(stored(B)).isZero();
+
+    client.resource.end(XaBrokerCase.xid(branch), XAResource.TMFAIL);
+    client.rollback(branch);
+    processUntil(client.session.createConsumer(A), "second");
+    assertBookedOnce("first", "second");
+  }
+
+  @Test
+  void aSendBetweenTheEndAndTheRollbackOfATimeoutIsRefused() throws Exception {
+    client = new XaClient(this, broker.getTransportConnectors().get(0).getUri().toString());
+    client.begin(1);
+    client.send("in time");
+    client.resource.end(XaBrokerCase.xid(1), XAResource.TMFAIL);
+    assertThatThrownBy(() -> client.send("too late"))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("outside its XA transaction");
+    client.rollback(1);
+    assertThat(stored(B)).isZero();
+  }
+
+  @Test
+  void aSessionWithAnAbandonedBranchCannotSendOutsideABranch() throws Exception {
+    client = new XaClient(this, url());
+    client.sendAndEnd(1, "abandoned");
+    reconnect(client.connection);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> send(client.session, B, "too late"))
+          .hasMessageContaining("outside its XA transaction");
+    }
+    assertThat(stored(B)).isZero();
+  }
+
+  @Test
+  void aSessionThatAllowsItSendsOutsideBranchesBesideAnXaSession() throws Exception {
+    client = new XaClient(this, url() + "&jms.xaAckMode=" + Session.AUTO_ACKNOWLEDGE);
+    client.sendAndEnd(1, "in a branch");
+    client.prepareAndCommit(1);
+    client.send("after the commit");
+    client.sendAndEnd(2, "rolled back");
+    send(client.connection.createXASession(), B, "by another session");
+    client.rollback(2);
+    send(client.session, B, "by a new producer");
+    assertThat(stored(B)).isEqualTo(4);
+  }
+}

@@ -1,0 +1,181 @@
+package io.levee.activemq.failover;
+
+import static javax.transaction.xa.XAException.XA_RBCOMMFAIL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.FailoverCase;
+import io.levee.activemq.XaBrokerCase;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.util.List;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rule for XA branches holds over repeated failovers of one connection. */
+final class ReplayedBranchesTest extends FailoverCase {
+
+  private enum Failover {
+    RECONNECT,
+    RESTART,
+    NEW_LEADER
+  }
+
+  private XaClient startWithClient(Failover failover) throws Exception {
+    if (failover == Failover.NEW_LEADER) {
+      startReplicated();
+    } else {
+      start(Store.LEVEE);
+    }
+    return new XaClient(this, url());
+  }
+
+  private void fail(Failover failover, XaClient client) throws Exception {
+    switch (failover) {
+      case RECONNECT -> reconnect(client.connection);
+      case RESTART -> start(Store.LEVEE);
+      case NEW_LEADER -> startReplicated();
+    }
+    roundTrip(client.connection);
+  }
+
+  private void assertNothingInDoubt() throws Exception {
+    assertThat(broker.getBroker().getPreparedTransactions(null)).isEmpty();
+  }
+
+  /** The client replays each refused branch, with its prepare, after every later failover. */
+  @ParameterizedTest
+  @EnumSource(Failover.class)
+  void everyFailoverRollsBackItsBranchAndTheRetryCommits(Failover failover) throws Exception {
+    XaClient client = startWithClient(failover);
+    MessageConsumer orders = client.session.createConsumer(A);
+    for (int round = 1; round <= 3; round++) {
+      put(A, "order " + round);
+      forward(client, orders, 2 * round);
+      fail(failover, client);
+      assertThat(client.failureOfPrepare(2 * round)).isEqualTo(XA_RBCOMMFAIL);
+      assertNothingInDoubt();
+
+      assertThat(forward(client, orders, 2 * round + 1)).isEqualTo("order " + round);
+      client.prepareAndCommit(2 * round + 1);
+      assertThat(stored(A)).isZero();
+      assertThat(stored(B)).isEqualTo(round);
+    }
+    assertThat(stored(DEAD_LETTERS)).isZero();
+  }
+
+  private static String forward(XaClient client, MessageConsumer orders, int branch)
+      throws Exception {
+    client.begin(branch);
+    String order = receive(orders, 1).get(0);
+    client.send(order);
+    client.end(branch);
+    return order;
+  }
+
+  @Test
+  void interleavedBranchesOfOneSessionAllRollBack() throws Exception {
+    XaClient client = startWithClient(Failover.RESTART);
+    MessageConsumer orders = client.session.createConsumer(A);
+    for (int branch = 1; branch <= 3; branch++) {
+      put(A, "order " + branch);
+      forward(client, orders, branch);
+    }
+    fail(Failover.RESTART, client);
+    for (int branch = 1; branch <= 3; branch++) {
+      assertThat(client.failureOfPrepare(branch)).isEqualTo(XA_RBCOMMFAIL);
+    }
+    assertThat(stored(A)).isEqualTo(3);
+    assertThat(stored(B)).isZero();
+  }
+
+  /** In one of the two replay orders, the broker takes the earlier send for a duplicate. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aBranchDoesNotCommitWithoutASuppressedSend(int first) throws Exception {
+    XaClient client = startWithClient(Failover.RECONNECT);
+    List<Integer> branches = List.of(first, 3 - first);
+    for (int branch : branches) {
+      client.sendAndEnd(branch, "message " + branch);
+    }
+    fail(Failover.RECONNECT, client);
+    int committed = 0;
+    for (int branch : branches) {
+      try {
+        if (client.prepare(branch) == XAResource.XA_OK) {
+          client.commit(branch);
+        }
+        committed++;
+      } catch (XAException e) {
+        assertThat(e.errorCode).isEqualTo(XA_RBCOMMFAIL);
+      }
+    }
+    assertThat(stored(B)).isEqualTo(committed).isPositive();
+  }
+
+  /** Only the fence shows the commit, because the store has no record of such a message. */
+  @Test
+  void theReplayOfACommittedBranchIsConfirmedAndSendsNothing() throws Exception {
+    XaClient client = startWithClient(Failover.RECONNECT);
+    client.producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+    client.sendAndEnd(1, "once");
+    client.prepare(1);
+    new XaClient(this, url()).commit(1); // for the client, as if the reply had been lost
+    fail(Failover.RECONNECT, client);
+    client.commit(1);
+
+    client.sendAndEnd(2, "next");
+    client.prepareAndCommit(2);
+    MessageConsumer consumer = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(B);
+    assertThat(receive(consumer, 2)).containsExactly("once", "next");
+  }
+
+  @Test
+  void aBranchThatRecoveryRolledBackIsNotPreparedAgain() throws Exception {
+    XaClient client = startWithClient(Failover.RESTART);
+    client.sendAndEnd(1, "rolled back");
+    client.prepare(1);
+    new XaClient(this, url()).rollback(1);
+    fail(Failover.RESTART, client);
+    assertNothingInDoubt();
+  }
+
+  @Test
+  void anotherStoreDoesNotConfirmTheCommitOfABranchThatItNeverHad() throws Exception {
+    XaClient client = startWithClient(Failover.RESTART);
+    put(A, "order");
+    forward(client, client.session.createConsumer(A), 1);
+    client.prepare(1);
+    fail(Failover.NEW_LEADER, client); // has a directory of its own
+    assertThat(XaBrokerCase.codeOf(() -> client.commit(1))).isEqualTo(XAException.XAER_NOTA);
+  }
+
+  @Test
+  void oneConnectionCannotRebuildABranchThatAnotherHadJoined() throws Exception {
+    XaClient client = startWithClient(Failover.RESTART);
+    client.sendAndEnd(1, "first half");
+    XaClient joiner = new XaClient(this, url());
+    joiner.resource.start(XaBrokerCase.xid(1), XAResource.TMJOIN);
+    joiner.send("second half");
+    joiner.end(1);
+    joiner.connection.close();
+    fail(Failover.RESTART, client);
+    assertThat(client.failureOfPrepare(1)).isEqualTo(XA_RBCOMMFAIL);
+    assertThat(stored(B)).isZero();
+  }
+
+  @Test
+  void aClientThatOnlySendsCommitsOverEveryFailover() throws Exception {
+    XaClient client = startWithClient(Failover.RECONNECT);
+    for (int branch = 1; branch <= 3; branch++) {
+      client.sendAndEnd(branch, "message " + branch);
+      fail(Failover.RECONNECT, client);
+      client.prepareAndCommit(branch);
+    }
+    assertThat(stored(B)).isEqualTo(3);
+  }
+}
