@@ -18,6 +18,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import javax.transaction.xa.XAResource;
 import org.apache.activemq.command.ActiveMQMessage;
 
 /** One XA transaction: receives an order, inserts its row and sends its invoice. */
@@ -80,6 +81,10 @@ final class OrderTransaction {
       if (order != null) {
         book(order, database);
       }
+    }
+    // Containers delist a resource before the commit. Most plain programs do not.
+    if (!timedOut && session.random().nextBoolean()) {
+      transaction.delistResource(session.resource(), XAResource.TMSUCCESS);
     }
     workReturned = true;
   }
