@@ -1,6 +1,7 @@
 package io.levee.activemq.destination;
 
 import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.limit.PostponableSend;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.transaction.BrokerTransaction;
@@ -38,6 +39,7 @@ final class MessageAdditions {
   void add(ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
       throws IOException {
     try {
+      PostponableSend.requireOpenTransaction(context);
       addByOrigin(context, message, also);
     } catch (IOException | SuppressReplyException e) {
       RefusalFilter.reportIfDeferred(context, message, e);

@@ -14,8 +14,12 @@ import org.apache.activemq.command.Command;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.ProducerAck;
+import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.state.ProducerState;
+import org.apache.activemq.transport.Transport;
+import org.apache.activemq.transport.vm.VMTransport;
 import org.apache.activemq.wireformat.WireFormat;
 
 /**
@@ -127,28 +131,50 @@ public final class RefusalFilter extends BrokerFilter {
 
   /** A producer with {@code producerWindowSize} would block once refused messages fill it. */
   private static void releaseWindow(ProducerBrokerExchange producer, Message message) {
-    ProducerState state = producer.getProducerState();
-    if (!message.isResponseRequired() && state != null && state.getInfo().getWindowSize() > 0) {
+    if (!message.isResponseRequired() && hasWindow(producer)) {
+      ProducerId id = producer.getProducerState().getInfo().getProducerId();
       producer
           .getConnectionContext()
           .getConnection()
-          .dispatchAsync(new ProducerAck(state.getInfo().getProducerId(), message.getSize()));
+          .dispatchAsync(new ProducerAck(id, message.getSize()));
     }
+  }
+
+  static boolean hasWindow(ProducerBrokerExchange producer) {
+    ProducerState state = producer.getProducerState();
+    return state != null && state.getInfo().getWindowSize() > 0;
   }
 
   /**
    * A client that waits for the reply decides itself whether to commit. Any other may commit before
-   * it hears of the failure. In a local transaction, failures outside the store are left to the
-   * broker's {@code rollbackOnlyOnAsyncException}.
+   * it hears of the failure. In a local transaction, failures outside the store follow the broker's
+   * {@code rollbackOnlyOnAsyncException}.
    */
   private Exception failed(
       ConnectionContext context, Command command, TransactionId id, Exception failure) {
     Optional<Exception> refusal = Refusals.find(failure).map(Refusals::toJms);
     if (id != null
-        && !command.isResponseRequired()
-        && (id.isXATransaction() || refusal.isPresent() || failure instanceof IOException)) {
+        && !waitsForReply(context, command)
+        && (id.isXATransaction()
+            || refusal.isPresent()
+            || failure instanceof IOException
+            || getBrokerService().isRollbackOnlyOnAsyncException())) {
       WholeTransactions.find(this, context, id).ifPresent(open -> open.setRollbackOnly(failure));
     }
     return refusal.orElse(failure);
+  }
+
+  /**
+   * Only an OpenWire client blocks for a reply. The AMQP connector asks for one with every command,
+   * and a STOMP client may send its commit before it reads its receipts.
+   */
+  private static boolean waitsForReply(ConnectionContext context, Command command) {
+    if (command.isResponseRequired()
+        && context.getConnection() instanceof TransportConnection client) {
+      Transport transport = client.getTransport();
+      return transport.getWireFormat() instanceof OpenWireFormat
+          || transport.narrow(VMTransport.class) != null;
+    }
+    return command.isResponseRequired();
   }
 }

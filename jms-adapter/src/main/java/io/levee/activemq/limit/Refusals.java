@@ -57,6 +57,13 @@ public final class Refusals {
     return error;
   }
 
+  /** Wraps a failure for which the broker alone would not have rolled the transaction back. */
+  static TransactionRolledBackException rollbackCause(Throwable failure) {
+    TransactionRolledBackException cause = new TransactionRolledBackException(failure.getMessage());
+    cause.initCause(failure);
+    return cause;
+  }
+
   /** The exception for a transaction that was rolled back because of {@code cause}. */
   static Exception rolledBack(TransactionId id, Throwable cause) {
     String message = "Transaction " + id + " was rolled back: " + cause.getMessage();

@@ -2,17 +2,21 @@ package io.levee.activemq.limit;
 
 import io.levee.store.StoreException;
 import jakarta.jms.JMSException;
+import jakarta.jms.TransactionRolledBackException;
 import java.util.Optional;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransactionBroker;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Transaction;
 
 /**
- * Rolls back a transaction of which a part was refused, and tells the client why.
+ * Commits a transaction only with all of its operations. It waits for sends that flow control has
+ * postponed. If an operation was refused or is still postponed, it rolls back and says why.
  *
  * <p>The broker alone would report "COMMIT FAILED" without the reason, leave a rollback-only
  * transaction open, and commit an XA transaction whose only operation was refused.
@@ -21,6 +25,19 @@ public final class WholeTransactions extends BrokerFilter {
 
   public WholeTransactions(Broker next) {
     super(next);
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    Optional<Transaction> open =
+        PostponableSend.applies(producer, message)
+            ? findUnprepared(producer.getConnectionContext(), message.getTransactionId())
+            : Optional.empty();
+    if (open.isPresent()) {
+      PostponableSend.run(getNext(), open.get(), producer, message);
+    } else {
+      super.send(producer, message);
+    }
   }
 
   @Override
@@ -48,21 +65,42 @@ public final class WholeTransactions extends BrokerFilter {
   }
 
   private void requireWhole(ConnectionContext context, TransactionId id) throws Exception {
-    Optional<Transaction> marked =
-        find(this, context, id).filter(open -> open.isRollbackOnly() && !open.isPrepared());
-    if (marked.isEmpty()) {
+    Optional<Transaction> open = findUnprepared(context, id);
+    if (open.isEmpty()) {
+      return;
+    }
+    PostponedSends.await(open.get());
+    if (!open.get().isRollbackOnly()) {
       return;
     }
     try {
-      marked.get().prePrepare(); // throws, and is the only way to read the cause
+      open.get().prePrepare(); // throws, and is the only way to read the cause
     } catch (XAException e) {
-      Optional<StoreException> refusal = Refusals.find(e);
-      if (refusal.isEmpty() && !id.isXATransaction()) {
-        throw e; // as on any other store
-      }
       super.rollbackTransaction(context, id);
-      throw Refusals.rolledBack(id, refusal.isPresent() ? refusal.get() : rootCause(e));
+      throw explain(id, e);
     }
+  }
+
+  private Optional<Transaction> findUnprepared(ConnectionContext context, TransactionId id) {
+    return find(this, context, id).filter(open -> !open.isPrepared());
+  }
+
+  private static Exception explain(TransactionId id, XAException marked) {
+    Optional<StoreException> refusal = Refusals.find(marked);
+    if (refusal.isPresent()) {
+      return Refusals.rolledBack(id, refusal.get());
+    }
+    Throwable wrapper = marked.getCause();
+    if (id.isXATransaction() || wrapper.getCause() instanceof TransactionRolledBackException) {
+      return Refusals.rolledBack(id, rootCause(marked));
+    }
+    // The exception of any other store, with the reason added.
+    XAException explained =
+        Transaction.newXAException(
+            "COMMIT FAILED: Transaction marked rollback only: " + rootCause(marked).getMessage(),
+            marked.errorCode);
+    explained.initCause(wrapper);
+    return explained;
   }
 
   private static Throwable rootCause(Throwable failure) {
