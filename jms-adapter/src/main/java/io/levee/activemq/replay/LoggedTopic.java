@@ -5,7 +5,6 @@ import java.util.List;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
-import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.Topic;
@@ -78,16 +77,11 @@ final class LoggedTopic extends Topic {
     }
     appended.remove(message); // an earlier send of this object may have been rolled back
     super.send(producer, message);
-  }
-
-  /** Called at the end of an accepted send, while its transaction is still open. */
-  @Override
-  public void messageDelivered(ConnectionContext context, MessageReference reference) {
-    Message message = reference.getMessage();
-    if (message.isInTransaction() && context.isInTransaction()) {
+    ConnectionContext context = producer.getConnectionContext();
+    // Also if flow control has postponed the send: the transaction does not commit without it.
+    if (message.isInTransaction() && context.isInTransaction() && !message.isExpired()) {
       appendAtCommit(context.getTransaction(), message);
     }
-    super.messageDelivered(context, reference);
   }
 
   private void appendAtCommit(Transaction transaction, Message message) {
@@ -106,19 +100,9 @@ final class LoggedTopic extends Topic {
     if (appended.remove(message)) {
       replays.wake();
     } else {
-      appender.append(context, withoutTransaction(message));
+      appender.append(context, message);
     }
     super.dispatch(context, message);
-  }
-
-  /** A postponed send skips {@link #messageDelivered}; by now its transaction has committed. */
-  private static Message withoutTransaction(Message message) {
-    if (!message.isInTransaction()) {
-      return message;
-    }
-    Message copy = message.copy();
-    copy.setTransactionId(null);
-    return copy;
   }
 
   /** A replaying consumer takes no part in dispatch: it gets everything from the log. */
