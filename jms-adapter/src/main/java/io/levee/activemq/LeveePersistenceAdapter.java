@@ -2,9 +2,11 @@ package io.levee.activemq;
 
 import io.levee.activemq.chain.AdapterFilters;
 import io.levee.activemq.codec.ScheduledPayload;
+import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.lifecycle.FailureReporter;
+import io.levee.activemq.lifecycle.SequenceGenerator;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
@@ -195,6 +197,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
           new FailureReporter(() -> brokerService, this::stopBroker),
           newJobSchedulers());
     }
+    handle.opened().sequence().start();
+    SequenceGenerator.raise(brokerService, getLastMessageBrokerSequenceId());
     TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
     registerMBean();
     LOG.info("The store in {} is open, {} bytes on disk", place(), lifecycle.diskBytes());
@@ -380,10 +384,13 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     return handle.opened().lastProducerSequence(id);
   }
 
-  /** The broker counts its own sequences from here; the store has sequences of its own. */
+  /** Where the broker starts to number its messages: above the numbers of all earlier runs. */
   @Override
   public long getLastMessageBrokerSequenceId() {
-    return 0;
+    return handle
+        .current()
+        .map(open -> open.sequence().startValue())
+        .orElseGet(BrokerSequence::fromClock);
   }
 
   /** The store keeps whether a subscription wants messages of its own connection. */

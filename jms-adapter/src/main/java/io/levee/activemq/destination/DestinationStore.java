@@ -138,9 +138,15 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   /** Checks the size of {@code message} and converts it to its stored form. */
   public final io.levee.store.Message toStored(Message message) throws IOException {
-    session.limits().requireSize(message);
-    mark(message);
+    admit(message);
     return session.messages().toStored(message, laneOf(message));
+  }
+
+  /** Checks the size of {@code message} and makes it ready for marshalling. */
+  protected final void admit(Message message) throws IOException {
+    session.limits().requireSize(message);
+    session.sequence().cover(message.getMessageId());
+    mark(message);
   }
 
   /** Stores a message, and returns when its producer may be answered. */
@@ -279,6 +285,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     if (message.isEmpty()) {
       return false;
     }
+    BrokerSequence.renumberIfCountedFromZero(message.get().getMessageId(), stored.position());
     markHandedOut(message.get());
     return offer(message.get(), listener);
   }

@@ -16,6 +16,7 @@ import io.levee.activemq.xa.PreparedBranches;
  * @param messages turns the broker's messages into stored ones and back
  * @param transactions the open and the prepared transactions
  * @param cursors how far the queues have read
+ * @param sequence the broker's sequence numbers
  * @param room whether the store takes new messages
  * @param limits the size limits of messages and transactions
  * @param earlyBodyBytes the largest body of a message that consumers may have while it is being
@@ -27,6 +28,7 @@ public record StoreSession(
     JmsMessages messages,
     TransactionStoreAdapter transactions,
     QueueCursors cursors,
+    BrokerSequence sequence,
     DiskRoom room,
     TransactionLimits limits,
     long earlyBodyBytes,
@@ -47,6 +49,7 @@ public record StoreSession(
         new JmsMessages(gate),
         transactions,
         cursors,
+        new BrokerSequence(gate),
         new DiskRoom(gate),
         limits,
         earlyBodyBytes,

@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.limit.Refusals;
@@ -180,6 +181,10 @@ public final class BrokerStores implements AutoCloseable {
 
   public StoreGate gate() {
     return session.gate();
+  }
+
+  public BrokerSequence sequence() {
+    return session.sequence();
   }
 
   public JmsMessages messages() {

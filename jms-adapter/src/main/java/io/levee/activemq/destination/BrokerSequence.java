@@ -1,0 +1,122 @@
+package io.levee.activemq.destination;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.limit.Refusals;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.MessageStore;
+import io.levee.store.Position;
+import io.levee.store.StoreTransaction;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.command.MessageId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the broker's sequence numbers rising across restarts. When a consumer closes, the broker
+ * compares them to tell delivered messages from those that were only prefetched. A message that it
+ * mistakes for delivered too often goes to the dead-letter queue unseen.
+ *
+ * <p>A broker starts counting at the clock's microseconds, which needs no stored state. In case the
+ * clock goes back, or the next leader's is behind, the store also records a limit that is above the
+ * numbers of all its messages.
+ */
+public final class BrokerSequence {
+
+  /** The collection that holds the limit. */
+  public static final String COLLECTION = "activemq.sequence";
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Bytes LIMIT = Bytes.utf8("limit");
+
+  /**
+   * How many numbers one write reserves. The clock passes them in less time than a restart takes,
+   * so the numbers also rise when the store is deleted.
+   */
+  static final long RANGE = 50_000;
+
+  /** No start from the clock is below this, and no count from zero gets here. */
+  private static final long LOWEST_START = 1_000_000_000_000_000L;
+
+  private final StoreGate gate;
+  private volatile long start;
+  private volatile long limit = Long.MAX_VALUE; // nothing is reserved before the start
+  private boolean warned;
+
+  BrokerSequence(StoreGate gate) {
+    this.gate = gate;
+  }
+
+  /** Where a broker starts if the store has no higher limit. */
+  public static long fromClock() {
+    return Math.max(LOWEST_START, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
+  }
+
+  /** Chooses the broker's start, and reserves the numbers after it. */
+  public synchronized void start() throws IOException {
+    limit = gate.ask(BrokerSequence::readLimit);
+    start = Math.max(limit, fromClock());
+    reserve(start);
+  }
+
+  /** A number that no earlier run of the broker has exceeded. */
+  public long startValue() {
+    return start;
+  }
+
+  /** Called before a message is stored, so that the limit precedes it in the commit log. */
+  public void cover(MessageId id) throws IOException {
+    if (id.getBrokerSequenceId() > limit) {
+      reserve(id.getBrokerSequenceId());
+    }
+  }
+
+  /** A broker must start, and move dead letters, on a full disk too. */
+  private synchronized void reserve(long number) throws IOException {
+    if (number < limit) {
+      return;
+    }
+    try {
+      gate.tell(store -> writeLimit(store, number + RANGE));
+      limit = number + RANGE;
+    } catch (IOException e) {
+      Refusals.find(e).orElseThrow(() -> e);
+      if (!warned) {
+        warned = true;
+        LOG.warn(
+            "Cannot reserve broker sequence numbers; each send tries again: {}", e.getMessage());
+      }
+    }
+  }
+
+  private static long readLimit(MessageStore store) {
+    return store
+        .collections()
+        .find(COLLECTION)
+        .flatMap(found -> store.collections().get(COLLECTION, LIMIT))
+        .map(value -> Long.parseLong(value.toUtf8()))
+        .orElse(0L);
+  }
+
+  private static void writeLimit(MessageStore store, long limit) {
+    if (store.collections().find(COLLECTION).isEmpty()) {
+      store.collections().declare(COLLECTION);
+    }
+    StoreTransaction transaction = store.begin();
+    transaction.useReserve();
+    transaction.put(COLLECTION, LIMIT, Bytes.utf8(Long.toString(limit)));
+    transaction.commit(CommitDurability.BUFFERED);
+  }
+
+  /**
+   * KahaDB and earlier versions of Levee count from zero at every start, so the numbers in their
+   * backlogs repeat and fall. Such a message is numbered by its position when it is read.
+   */
+  static void renumberIfCountedFromZero(MessageId id, Position position) {
+    if (id.getBrokerSequenceId() < LOWEST_START) {
+      id.setBrokerSequenceId(position.sequence());
+    }
+  }
+}
