@@ -130,8 +130,7 @@ public final class QueueStoreAdapter extends DestinationStore {
 
   private ListenableFuture<Object> addEarlyIfSmall(ConnectionContext context, Message message)
       throws IOException {
-    session().limits().requireSize(message);
-    mark(message);
+    admit(message);
     super.beforeStoring();
     io.levee.store.Message stored =
         session().messages().toStored(message, laneOf(message), EarlyAdditions.STREAMED_BYTES);
