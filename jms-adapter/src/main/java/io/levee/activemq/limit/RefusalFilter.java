@@ -16,11 +16,7 @@ import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.ProducerAck;
 import org.apache.activemq.command.ProducerId;
 import org.apache.activemq.command.TransactionId;
-import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.state.ProducerState;
-import org.apache.activemq.transport.Transport;
-import org.apache.activemq.transport.vm.VMTransport;
-import org.apache.activemq.wireformat.WireFormat;
 
 /**
  * Reports refused sends and acknowledgements to the client as JMS exceptions.
@@ -92,16 +88,11 @@ public final class RefusalFilter extends BrokerFilter {
   private static void disconnectIfMqtt(ConnectionContext context, Exception failure) {
     if (context != null
         && context.getConnection() instanceof TransportConnection client
-        && isMqtt(client.getTransport().getWireFormat())) {
+        && Protocols.isMqtt(context)) {
       Refusals.find(failure)
           .ifPresent(
               refusal -> client.serviceException(new IOException(refusal.getMessage(), refusal)));
     }
-  }
-
-  /** By name, because the broker's MQTT module is optional. */
-  private static boolean isMqtt(WireFormat format) {
-    return format != null && format.getClass().getSimpleName().equals("MQTTWireFormat");
   }
 
   /**
@@ -154,7 +145,7 @@ public final class RefusalFilter extends BrokerFilter {
       ConnectionContext context, Command command, TransactionId id, Exception failure) {
     Optional<Exception> refusal = Refusals.find(failure).map(Refusals::toJms);
     if (id != null
-        && !waitsForReply(context, command)
+        && !(command.isResponseRequired() && Protocols.blocksForReplies(context))
         && (id.isXATransaction()
             || refusal.isPresent()
             || failure instanceof IOException
@@ -162,19 +153,5 @@ public final class RefusalFilter extends BrokerFilter {
       WholeTransactions.find(this, context, id).ifPresent(open -> open.setRollbackOnly(failure));
     }
     return refusal.orElse(failure);
-  }
-
-  /**
-   * Only an OpenWire client blocks for a reply. The AMQP connector asks for one with every command,
-   * and a STOMP client may send its commit before it reads its receipts.
-   */
-  private static boolean waitsForReply(ConnectionContext context, Command command) {
-    if (command.isResponseRequired()
-        && context.getConnection() instanceof TransportConnection client) {
-      Transport transport = client.getTransport();
-      return transport.getWireFormat() instanceof OpenWireFormat
-          || transport.narrow(VMTransport.class) != null;
-    }
-    return command.isResponseRequired();
   }
 }

@@ -8,9 +8,12 @@ import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransactionBroker;
+import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Transaction;
 
@@ -37,6 +40,23 @@ public final class WholeTransactions extends BrokerFilter {
       PostponableSend.run(getNext(), open.get(), producer, message);
     } else {
       super.send(producer, message);
+    }
+  }
+
+  @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    ConnectionContext context = consumer.getConnectionContext();
+    try {
+      super.acknowledge(consumer, ack);
+    } finally {
+      if (ack.isInTransaction()
+          && ack.isIndividualAck()
+          && Protocols.isAmqp(context)
+          && consumer.getSubscription() instanceof PrefetchSubscription subscription) {
+        find(this, context, ack.getTransactionId())
+            .ifPresent(
+                open -> AmqpRedelivery.note(open, context, subscription, ack.getLastMessageId()));
+      }
     }
   }
 

@@ -24,7 +24,7 @@ final class FanOutContextTest {
     assertThat(Arrays.stream(ConnectionContext.class.getDeclaredFields()))
         .filteredOn(field -> !Modifier.isStatic(field.getModifiers()))
         .extracting(Field::getName)
-        .as("copy a new field in FanOutContext, and then list it here")
+        .as("copy a new field in FanOutContext and SendContext, and then list it here")
         .containsExactlyInAnyOrder(HANDLED_FIELDS.strip().split("\\s+", -1));
   }
 }

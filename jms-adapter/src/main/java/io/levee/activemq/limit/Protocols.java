@@ -1,0 +1,36 @@
+package io.levee.activemq.limit;
+
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.TransportConnection;
+import org.apache.activemq.transport.vm.VMTransport;
+
+/** Tells a client's protocol by the name of its wire format, because the modules are optional. */
+final class Protocols {
+
+  private Protocols() {}
+
+  static boolean isAmqp(ConnectionContext context) {
+    return hasFormat(context, "AmqpWireFormat");
+  }
+
+  static boolean isMqtt(ConnectionContext context) {
+    return hasFormat(context, "MQTTWireFormat");
+  }
+
+  /**
+   * Whether the caller blocks when a command asks for a reply. An OpenWire client and the broker's
+   * own code do. The AMQP connector asks for a reply to every command, and a STOMP client may send
+   * its commit before it reads its receipts.
+   */
+  static boolean blocksForReplies(ConnectionContext context) {
+    return !(context.getConnection() instanceof TransportConnection client)
+        || hasFormat(context, "OpenWireFormat")
+        || client.getTransport().narrow(VMTransport.class) != null;
+  }
+
+  private static boolean hasFormat(ConnectionContext context, String name) {
+    return context.getConnection() instanceof TransportConnection client
+        && client.getTransport().getWireFormat() != null
+        && client.getTransport().getWireFormat().getClass().getSimpleName().equals(name);
+  }
+}
