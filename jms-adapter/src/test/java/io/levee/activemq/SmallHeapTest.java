@@ -6,22 +6,25 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.TransactedClient.Kind;
+import io.levee.activemq.xa.BranchParts;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.DiskHolder;
 import jakarta.jms.Session;
-import jakarta.jms.TransactionRolledBackException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Large transactions on a broker process with little heap, which is killed at the end. */
@@ -30,7 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SmallHeapTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
+  private static final ActiveMQQueue INPUT = new ActiveMQQueue("input");
   private static final int BODY = 50_000;
+  private static final int SMALL_SENDS = 36_000;
 
   @TempDir Path directory;
 
@@ -111,19 +116,65 @@ final class SmallHeapTest {
     assertThat(storedAfterRecovery()).isIn(failure == null ? List.of(2400L) : List.of(0L, 2400L));
   }
 
-  @Test
-  void aCommitThatWouldExhaustTheHeapIsRefusedAndTheBrokerGoesOn() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "96m");
-        TransactedClient client = new TransactedClient(url(broker), Kind.LOCAL)) {
-      client.send(QUEUE, 55_000, 1, 0);
-      assertThatThrownBy(client::commit)
-          .isInstanceOf(TransactionRolledBackException.class)
-          .hasMessageContainingAll("TRANSACTION_TOO_LARGE", "-Xmx");
+  /** Receives one message, and sends so many that they nearly fill {@code memoryUsage}. */
+  private static void fillMemoryUsage(TransactedClient client) throws Exception {
+    client.begin();
+    client.send(INPUT, 1, 1, 0);
+    client.commit();
+    client.begin();
+    TransactedClient.expect(client.session.createConsumer(INPUT), 1, 1, 0);
+    client.send(QUEUE, SMALL_SENDS, 1, 0);
+  }
 
-      client.send(QUEUE, 1, 1, 0);
-      client.commit();
+  private static void expectSmallSends(BrokerProcess broker) throws Exception {
+    try (TransactedClient reader = new TransactedClient(url(broker), Kind.LOCAL)) {
+      Session session = reader.connection.createSession(false, Session.DUPS_OK_ACKNOWLEDGE);
+      TransactedClient.expect(session.createConsumer(QUEUE), SMALL_SENDS, 1, 0);
     }
-    assertThat(storedAfterRecovery()).isEqualTo(1);
+  }
+
+  private void assertInputIsConsumedAndNoPartIsLeft() {
+    try (LevelDbMessageStore store =
+        LevelDbMessageStore.openExisting(directory.resolve("levee/store"), StoreOptions.DEFAULT)) {
+      assertThat(store.find(Destination.queue("input")).orElseThrow().messageCount()).isZero();
+      assertThat(store.dtx().list(0, 1).items()).isEmpty();
+      assertThat(store.collections().find(BranchParts.COLLECTION).orElseThrow().count()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LOCAL", "XA_TWO_PHASE"})
+  void smallMessagesThatFillMemoryUsageCommitInParts(Kind kind) throws Exception {
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "64m");
+        TransactedClient client = new TransactedClient(url(broker), kind)) {
+      fillMemoryUsage(client);
+      client.commit();
+      expectSmallSends(broker);
+    }
+    assertInputIsConsumedAndNoPartIsLeft();
+  }
+
+  @Test
+  void aBranchInPartsIsRecoveredAsOneBranchAfterAKill() throws Exception {
+    Xid xid;
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "64m");
+        TransactedClient client = new TransactedClient(url(broker), Kind.XA_TWO_PHASE)) {
+      fillMemoryUsage(client);
+      client.prepare();
+      xid = client.xid();
+      kill(broker, client);
+    }
+    assertThat(storedAfterRecovery()).isZero();
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "64m");
+        TransactedClient manager = new TransactedClient(url(broker), Kind.XA_TWO_PHASE)) {
+      assertThat(manager.resource().recover(XAResource.TMSTARTRSCAN))
+          .singleElement()
+          .extracting(Xid::getGlobalTransactionId)
+          .isEqualTo(xid.getGlobalTransactionId());
+      manager.resource().commit(xid, false);
+      expectSmallSends(broker);
+    }
+    assertInputIsConsumedAndNoPartIsLeft();
   }
 
   @Test

@@ -63,28 +63,51 @@ public record TransactionLimits(
 
   /** An {@link OutOfMemoryError} in the committer would stop the broker. */
   public void requireHeapForBatch(int operations, long bytes, boolean twoPhase) {
-    if (bytes > ORDINARY_BATCH_BYTES) {
-      double factor = twoPhase ? HEAP_PER_BRANCH_BYTE : HEAP_PER_BATCH_BYTE;
-      requireHeap(operations, (long) (bytes * factor));
-    }
+    requireHeap(operations, heapForBatch(bytes, twoPhase));
+  }
+
+  /** With a quarter to spare for other threads, because the caller can commit in parts instead. */
+  public boolean hasHeapForBatch(long bytes, boolean twoPhase) {
+    return hasHeap(heapForBatch(bytes, twoPhase) * 5 / 4);
+  }
+
+  /**
+   * Refuses a transaction that is too large even in parts. A prepared send frees more heap than its
+   * commit takes later, but a prepared acknowledgement is held in memory.
+   */
+  public void requireHeapForParts(int sends, int otherOperations) {
+    long heldBytes = otherOperations * ENQUEUE_BYTES / 2;
+    requireHeap(
+        sends + otherOperations, ORDINARY_BATCH_BYTES + (long) (heldBytes * HEAP_PER_BATCH_BYTE));
+  }
+
+  private static long heapForBatch(long bytes, boolean twoPhase) {
+    double factor = twoPhase ? HEAP_PER_BRANCH_BYTE : HEAP_PER_BATCH_BYTE;
+    return bytes > ORDINARY_BATCH_BYTES ? (long) (bytes * factor) : 0;
   }
 
   public void requireHeap(int operations, long needed) {
-    // Both estimates are cautious: the JVM counts garbage, and the broker counts shared bodies
-    // once per queue. A full collection is the last resort before a refusal.
-    long unaccounted =
-        Runtime.getRuntime().maxMemory() - BASE_HEAP_BYTES - brokerMemoryBytes.getAsLong();
-    if (needed <= freeHeap() || 2 * needed <= unaccounted) {
-      return;
-    }
-    System.gc();
-    long free = freeHeap();
-    if (needed > free) {
+    if (!hasHeap(needed)) {
       throw new StoreException(
           Code.TRANSACTION_TOO_LARGE,
           "Committing %d operations needs about %d MiB of heap; the broker has %d MiB free. Commit more often, or raise the broker's -Xmx."
-              .formatted(operations, needed >> 20, free >> 20));
+              .formatted(operations, needed >> 20, freeHeap() >> 20));
     }
+  }
+
+  private boolean hasHeap(long needed) {
+    if (needed == 0) {
+      return true; // the usual commit does not ask the JVM, which takes a lock
+    }
+    // Both estimates are cautious: the JVM counts garbage, and the broker counts shared bodies
+    // once per queue. A full collection is the last resort.
+    long unaccounted =
+        Runtime.getRuntime().maxMemory() - BASE_HEAP_BYTES - brokerMemoryBytes.getAsLong();
+    if (needed <= freeHeap() || 2 * needed <= unaccounted) {
+      return true;
+    }
+    System.gc();
+    return needed <= freeHeap();
   }
 
   private static long freeHeap() {

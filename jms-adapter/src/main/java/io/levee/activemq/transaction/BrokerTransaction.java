@@ -2,6 +2,7 @@ package io.levee.activemq.transaction;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.xa.BranchParts;
 import io.levee.activemq.xa.BranchWork;
 import io.levee.activemq.xa.DurableAck;
 import io.levee.store.BranchId;
@@ -13,15 +14,20 @@ import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.StoreException;
+import io.levee.store.StoreException.Category;
+import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.TransactionId;
 import org.slf4j.Logger;
@@ -38,6 +44,9 @@ public final class BrokerTransaction implements BranchWork {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
+  /** A part of this many operations is smaller than an ordinary group commit. */
+  private static final int PART_OPERATIONS = 2_000;
+
   private final TransactionId id; // null for a single send or acknowledgement
   private final MessageStore store;
   private final TransactionLimits limits;
@@ -47,7 +56,12 @@ public final class BrokerTransaction implements BranchWork {
   private final Set<Destination> removed = new HashSet<>();
 
   // Applied at the end, because a message changes when its body is written ahead.
-  private final List<Consumer<StoreTransaction>> steps = new ArrayList<>();
+  private final Queue<Consumer<StoreTransaction>> steps = new ArrayDeque<>(2);
+  private final List<Consumer<StoreTransaction>> joined = new ArrayList<>(0);
+
+  // Where the additions of each part end. Empty unless the transaction is written in parts.
+  private final List<Integer> partEnds = new ArrayList<>(0);
+  private int appliedMessages;
   private int batchOperations;
   private long batchBytes;
 
@@ -73,6 +87,7 @@ public final class BrokerTransaction implements BranchWork {
     messages.add(messageId, message);
     steps.add(
         tx -> {
+          appliedMessages++;
           if (isRemoved(destination.place())) {
             messages.discard(index);
             return;
@@ -84,7 +99,7 @@ public final class BrokerTransaction implements BranchWork {
 
   /** Adds what is not a message of the broker; {@code more} runs at the commit or prepare. */
   public synchronized void join(Consumer<StoreTransaction> more) {
-    steps.add(more);
+    joined.add(more);
   }
 
   public synchronized void remove(Position position) {
@@ -132,11 +147,12 @@ public final class BrokerTransaction implements BranchWork {
   }
 
   synchronized void commit(CommitDurability durability) {
-    if (!steps.isEmpty()) {
+    if (!isEmpty()) {
       end(
           false,
+          () -> BranchParts.unnamed(store),
           tx -> {
-            tx.beforeVisible(this::announce);
+            tx.beforeVisible(receipt -> announce(receipt, 0));
             return tx.commit(durability);
           });
     }
@@ -149,27 +165,112 @@ public final class BrokerTransaction implements BranchWork {
    */
   @Override
   public synchronized boolean prepare(BranchId branch) {
-    return !steps.isEmpty() && end(true, tx -> store.dtx().prepare(branch, tx)) == Vote.PREPARED;
+    return !isEmpty()
+        && end(true, () -> BranchParts.of(store, branch), tx -> store.dtx().prepare(branch, tx))
+            == Vote.PREPARED;
   }
 
-  private <T> T end(boolean twoPhase, Function<StoreTransaction, T> write) {
+  private boolean isEmpty() {
+    return steps.isEmpty() && joined.isEmpty();
+  }
+
+  private <T> T end(
+      boolean twoPhase, Supplier<BranchParts> parts, Function<StoreTransaction, T> write) {
     try {
-      batchOperations = steps.size();
-      batchBytes =
-          limits.requireBatchSize(
-              messages.size(), steps.size() - messages.size(), messages.heapBytes());
-      limits.requireHeapForBatch(batchOperations, batchBytes, twoPhase);
-      StoreTransaction operations = store.begin();
-      steps.forEach(step -> step.accept(operations));
-      steps.clear();
+      int sends = messages.size();
+      int operations = steps.size() + joined.size();
+      long bytes = limits.requireBatchSize(sends, operations - sends, messages.heapBytes(0, sends));
+      if (steps.size() <= PART_OPERATIONS) {
+        limits.requireHeapForBatch(operations, bytes, twoPhase);
+      } else if (!limits.hasHeapForBatch(bytes, twoPhase)) {
+        limits.requireHeapForParts(sends, operations - sends);
+        return endInParts(twoPhase, parts.get(), write);
+      }
+      batchOperations = operations;
+      batchBytes = bytes;
+      StoreTransaction whole = takeSteps(steps.size());
+      applyJoined(whole);
       beforeStoring();
-      return write.apply(operations);
+      return write.apply(whole);
     } catch (StoreException e) {
       messages.discard();
       throw e;
     } finally {
       messages.clear();
     }
+  }
+
+  private StoreTransaction takeSteps(int count) {
+    StoreTransaction operations = store.begin();
+    for (int i = 0; i < count; i++) {
+      steps.remove().accept(operations);
+    }
+    return operations;
+  }
+
+  private void applyJoined(StoreTransaction operations) {
+    joined.forEach(more -> more.accept(operations));
+    joined.clear();
+  }
+
+  /** Joined operations stay with the decision, because their owners look for its outcome. */
+  private <T> T endInParts(
+      boolean twoPhase, BranchParts parts, Function<StoreTransaction, T> write) {
+    StoreTransaction decision = parts.begin();
+    partEnds.add(0); // the decision is part 0, and adds no message
+    T result;
+    try {
+      while (!steps.isEmpty()) {
+        preparePart(parts);
+      }
+      applyJoined(decision);
+      beforeStoring();
+      result = write.apply(decision);
+    } catch (RuntimeException e) {
+      // After a failure of the store, only the next start can find out the outcome.
+      if (!(e instanceof StoreException failure && failure.category() == Category.FATAL)) {
+        finish(parts);
+      }
+      throw e;
+    }
+    if (!twoPhase) {
+      finish(parts);
+    }
+    return result;
+  }
+
+  private void preparePart(BranchParts parts) {
+    int firstMessage = appliedMessages;
+    int firstAddition = additions.size();
+    StoreTransaction part = takeSteps(Math.min(PART_OPERATIONS, steps.size()));
+    limits.requireHeapForBatch(
+        part.size(), messages.heapBytes(firstMessage, appliedMessages), true);
+    if (parts.add(part)) {
+      partEnds.add(additions.size());
+    } else {
+      additions.subList(firstAddition, additions.size()).clear(); // all are duplicates
+    }
+    messages.release(firstMessage, appliedMessages);
+  }
+
+  /** The outcome is decided, so a refusal here must not reach the client as a rollback. */
+  private void finish(BranchParts parts) {
+    try {
+      parts.finish(this::announce);
+    } catch (StoreException e) {
+      throw e.category() == Category.FATAL && e.code() != Code.STORE_CLOSED
+          ? e
+          : new StoreException(
+              Code.STORE_FAILED,
+              "Cannot complete transaction %s; the next start does: %s"
+                  .formatted(id, e.getMessage()),
+              e);
+    }
+  }
+
+  @Override
+  public boolean hasParts() {
+    return !partEnds.isEmpty();
   }
 
   /** Deletes the bodies that were written ahead for a commit that will not come. */
@@ -197,8 +298,10 @@ public final class BrokerTransaction implements BranchWork {
 
   /** Tells everybody who has to hear of it what became of the additions. */
   @Override
-  public void announce(Receipt receipt) {
-    for (Addition addition : additions) {
+  public void announce(Receipt receipt, int part) {
+    int from = part == 0 ? 0 : partEnds.get(part - 1);
+    int to = hasParts() ? partEnds.get(part) : additions.size();
+    for (Addition addition : additions.subList(from, to)) {
       addition.announcement().accept(receipt.outcomes().get(addition.operation()));
     }
   }

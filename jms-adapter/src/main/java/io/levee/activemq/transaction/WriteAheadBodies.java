@@ -11,8 +11,10 @@ import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.activemq.command.MessageId;
 import org.slf4j.Logger;
@@ -118,13 +120,18 @@ final class WriteAheadBodies {
     return messages.get(index);
   }
 
-  /** The header and body bytes that the commit still has to write. */
-  long heapBytes() {
+  /** The header and body bytes that the commit still has to write for the messages in a range. */
+  long heapBytes(int from, int to) {
     long bytes = 0;
-    for (Message message : messages) {
-      bytes += heapBytes(message);
+    for (int index = from; index < to; index++) {
+      bytes += heapBytes(messages.get(index));
     }
     return bytes;
+  }
+
+  /** Frees a range of messages that the store has taken. */
+  void release(int from, int to) {
+    Collections.fill(messages.subList(from, to), null);
   }
 
   private static long heapBytes(Message message) {
@@ -151,6 +158,7 @@ final class WriteAheadBodies {
   private void discard(List<Message> unwanted) {
     List<Content> bodies =
         unwanted.stream()
+            .filter(Objects::nonNull)
             .map(Message::body)
             .filter(Content.class::isInstance)
             .map(Content.class::cast)

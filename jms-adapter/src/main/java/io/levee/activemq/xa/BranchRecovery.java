@@ -59,13 +59,14 @@ public final class BranchRecovery {
       page = gate.ask(store -> store.dtx().list(from, PAGE));
       for (BranchInfo branch : page.items()) {
         after = branch.number();
-        if (branch.state() == State.PREPARED) {
-          settle(branch, inDoubt, listener);
-        } else {
+        if (branch.state() != State.PREPARED) {
           LOG.info("{} has a heuristic outcome and waits to be forgotten", described(branch));
+        } else if (!BranchParts.isPart(branch.id())) {
+          settle(branch, inDoubt, listener);
         }
       }
     }
+    gate.tell(BranchParts::recover);
   }
 
   private void settle(BranchInfo branch, InDoubt inDoubt, TransactionRecoveryListener listener)
@@ -113,13 +114,26 @@ public final class BranchRecovery {
         operation.position().ifPresent(heldInQueues::add);
       }
     }
-    prepared.recovered(id, heldInQueues);
+    prepared.recovered(id, heldInQueues, !parts(gate, id).isEmpty());
     xid.setPreparedAcks(acks);
     listener.recover(xid, additions.toArray(Message[]::new), acks.toArray(MessageAck[]::new));
   }
 
-  /** All that a branch in doubt holds. */
+  private static List<BranchId> parts(StoreGate gate, BranchId id) throws IOException {
+    return gate.ask(store -> BranchParts.of(store, id).ids());
+  }
+
+  /** All that a branch in doubt and its parts hold. */
   static List<BranchOperation> operations(StoreGate gate, BranchId id) throws IOException {
+    List<BranchOperation> all = ownOperations(gate, id);
+    for (BranchId part : parts(gate, id)) {
+      all.addAll(ownOperations(gate, part));
+    }
+    return all;
+  }
+
+  private static List<BranchOperation> ownOperations(StoreGate gate, BranchId id)
+      throws IOException {
     List<BranchOperation> all = new ArrayList<>();
     Page<BranchOperation> page = new Page<>(List.of(), true);
     while (page.more()) {

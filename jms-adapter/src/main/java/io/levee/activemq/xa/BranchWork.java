@@ -13,8 +13,15 @@ public interface BranchWork {
   /** Runs before the second phase. If it throws, the branch stays in doubt. */
   void beforeBranchCommit();
 
-  /** Tells the destinations about the committed sends, on the store's commit thread. */
-  void announce(Receipt receipt);
+  /** Whether it was prepared with {@link BranchParts}. */
+  boolean hasParts();
+
+  /**
+   * Tells the destinations about the committed sends, on the store's commit thread.
+   *
+   * @param part the number of the part that was committed, or 0 for the branch itself
+   */
+  void announce(Receipt receipt, int part);
 
   /** The acknowledgements for durable subscriptions. */
   Set<DurableAck> durableAcks();

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,12 +42,14 @@ public final class PreparedBranches {
    * @param heldInQueues the messages that a rollback gives back and no consumer has; empty unless
    *     the branch is of before the start
    * @param durableAcks what was acknowledged for durable subscriptions since the start
+   * @param hasParts whether {@link BranchParts} have to follow its outcome
    */
   private record Branch(
       Runnable beforeCommit,
-      Consumer<Receipt> announcement,
+      ObjIntConsumer<Receipt> announcement,
       List<Position> heldInQueues,
-      Set<DurableAck> durableAcks) {}
+      Set<DurableAck> durableAcks,
+      boolean hasParts) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(PreparedBranches.class);
   private static final String FORCED =
@@ -68,14 +71,23 @@ public final class PreparedBranches {
   public void prepare(BranchId id, BranchWork work) throws IOException {
     if (gate.ask(store -> work.prepare(id))) {
       known.put(
-          id, new Branch(work::beforeBranchCommit, work::announce, List.of(), work.durableAcks()));
+          id,
+          new Branch(
+              work::beforeBranchCommit,
+              work::announce,
+              List.of(),
+              work.durableAcks(),
+              work.hasParts()));
     }
   }
 
   /** Takes up a branch of before the start. */
-  void recovered(BranchId id, List<Position> heldInQueues) {
+  void recovered(BranchId id, List<Position> heldInQueues, boolean hasParts) {
     Set<Position> held = Set.copyOf(heldInQueues);
-    known.put(id, new Branch(() -> {}, receipt -> appear(receipt, held), heldInQueues, Set.of()));
+    known.put(
+        id,
+        new Branch(
+            () -> {}, (receipt, part) -> appear(receipt, held), heldInQueues, Set.of(), hasParts));
   }
 
   /** What a branch has stored is found by reading. */
@@ -126,7 +138,9 @@ public final class PreparedBranches {
     }
     List<Position> gone = dismissedBy(id);
     gate.tell(store -> branch.beforeCommit().run());
-    unlessEnded(() -> gate.tell(store -> end.accept(store.dtx(), branch.announcement())));
+    Consumer<Receipt> announcement = receipt -> branch.announcement().accept(receipt, 0);
+    unlessEnded(() -> gate.tell(store -> end.accept(store.dtx(), announcement)));
+    finishParts(id, branch);
     known.remove(id);
     gone.forEach(dismissed::remove);
   }
@@ -154,6 +168,7 @@ public final class PreparedBranches {
     boolean back = false;
     try {
       unlessEnded(() -> gate.tell(store -> end.accept(store.dtx())));
+      finishParts(id, branch);
       back = true;
     } finally {
       for (Position position : branch.heldInQueues()) {
@@ -162,6 +177,12 @@ public final class PreparedBranches {
     }
     known.remove(id);
     remove(unwanted);
+  }
+
+  private void finishParts(BranchId id, Branch branch) throws IOException {
+    if (branch.hasParts()) {
+      gate.tell(store -> BranchParts.of(store, id).finish(branch.announcement()));
+    }
   }
 
   /** Leaves a branch that an operator ended out of the list of prepared branches. */
@@ -207,6 +228,8 @@ public final class PreparedBranches {
     Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
     if (branch.isPresent() && branch.get().state() == BranchInfo.State.PREPARED) {
       gate.tell(store -> end.accept(store.dtx()));
+      gate.tell(
+          store -> BranchParts.of(store, id).finish((receipt, part) -> appear(receipt, Set.of())));
     }
   }
 

@@ -1,0 +1,163 @@
+package io.levee.activemq.xa;
+
+import io.levee.store.BranchId;
+import io.levee.store.BranchInfo;
+import io.levee.store.BranchInfo.State;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.DtxStore.Vote;
+import io.levee.store.MessageStore;
+import io.levee.store.Page;
+import io.levee.store.Receipt;
+import io.levee.store.StoreTransaction;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * The parts of a transaction whose single batch would not fit the heap. Each part is prepared as a
+ * branch of the store. The transaction itself then only writes a marker, in one phase or in two.
+ * The parts follow that marker, after a crash too: they commit if it is there, and roll back if it
+ * is neither there nor in doubt.
+ */
+public final class BranchParts {
+
+  /** The collection that holds the markers. */
+  public static final String COLLECTION = "activemq.parts";
+
+  /** The format id of a part's XID: "LVPT". */
+  private static final int FORMAT = 0x4C565054;
+
+  private static final int PAGE = 1_000;
+
+  private final MessageStore store;
+  private final Bytes key; // of the marker, and the global id of the parts
+  private int count;
+
+  private BranchParts(MessageStore store, Bytes key) {
+    this.store = store;
+    this.key = key;
+  }
+
+  /** The parts of the XA branch {@code owner}. */
+  public static BranchParts of(MessageStore store, BranchId owner) {
+    return new BranchParts(store, keyOf(owner));
+  }
+
+  /** The parts of a new transaction that commits in one phase. */
+  public static BranchParts unnamed(MessageStore store) {
+    return new BranchParts(store, Bytes.utf8(UUID.randomUUID().toString()));
+  }
+
+  /** A whole XID does not fit into a global id. */
+  private static Bytes keyOf(BranchId owner) {
+    try {
+      return Bytes.wrap(
+          MessageDigest.getInstance("SHA-256").digest(Bytes.utf8(owner.toString()).toArray()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every JVM has SHA-256", e);
+    }
+  }
+
+  /** Whether {@code id} names a part, which only {@link #finish} may end. */
+  public static boolean isPart(BranchId id) {
+    return id.formatId() == FORMAT;
+  }
+
+  private BranchId id(int number) {
+    return new BranchId(FORMAT, key, Bytes.utf8(Integer.toString(number)));
+  }
+
+  /** Clears what an earlier use of the XID has left, and returns the marker's transaction. */
+  public StoreTransaction begin() {
+    finish((receipt, number) -> {});
+    if (store.collections().find(COLLECTION).isEmpty()) {
+      store.collections().declare(COLLECTION);
+    }
+    StoreTransaction decision = store.begin();
+    decision.put(COLLECTION, key, Bytes.EMPTY);
+    return decision;
+  }
+
+  /**
+   * Prepares the next part. Parts are numbered from 1.
+   *
+   * @return false if it changes nothing, and so has no number
+   */
+  public boolean add(StoreTransaction part) {
+    boolean prepared = store.dtx().prepare(id(count + 1), part) == Vote.PREPARED;
+    count += prepared ? 1 : 0;
+    return prepared;
+  }
+
+  /** The parts of an owner that is in doubt, in order. */
+  List<BranchId> ids() {
+    List<BranchId> ids = new ArrayList<>();
+    while (store.dtx().find(id(ids.size() + 1)).isPresent()) {
+      ids.add(id(ids.size() + 1));
+    }
+    return ids;
+  }
+
+  /**
+   * Commits or rolls back the remaining parts. The owner must have ended. After a failure, call it
+   * again.
+   *
+   * @param announcement gets each receipt with its part's number, on the store's commit thread
+   */
+  public void finish(ObjIntConsumer<Receipt> announcement) {
+    boolean committed =
+        store.collections().find(COLLECTION).isPresent()
+            && store.collections().get(COLLECTION, key).isPresent();
+    for (BranchId part : inDoubt(store)) {
+      if (!isPart(part) || !part.globalId().equals(key)) {
+        continue;
+      }
+      if (committed) {
+        int number = Integer.parseInt(part.qualifier().toUtf8());
+        store.dtx().commit(part, receipt -> announcement.accept(receipt, number));
+      } else {
+        store.dtx().rollback(part);
+      }
+    }
+    if (committed) {
+      StoreTransaction removal = store.begin();
+      removal.delete(COLLECTION, key);
+      removal.commit(CommitDurability.BUFFERED);
+    }
+  }
+
+  /** Finishes the parts whose owner has ended or was never prepared. No commit may be running. */
+  public static void recover(MessageStore store) {
+    List<BranchId> branches = inDoubt(store);
+    Set<Bytes> seen = new HashSet<>();
+    branches.stream().filter(id -> !isPart(id)).forEach(owner -> seen.add(keyOf(owner)));
+    for (BranchId id : branches) {
+      if (isPart(id) && seen.add(id.globalId())) {
+        new BranchParts(store, id.globalId()).finish((receipt, number) -> {});
+      }
+    }
+  }
+
+  /** In the order of their prepares. */
+  private static List<BranchId> inDoubt(MessageStore store) {
+    List<BranchId> ids = new ArrayList<>();
+    Page<BranchInfo> page = new Page<>(List.of(), true);
+    long after = 0;
+    while (page.more()) {
+      page = store.dtx().list(after, PAGE);
+      for (BranchInfo branch : page.items()) {
+        after = branch.number();
+        if (branch.state() == State.PREPARED) {
+          ids.add(branch.id());
+        }
+      }
+    }
+    return ids;
+  }
+}
