@@ -1,7 +1,9 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.activemq.xa.BranchParts;
 
 /** The collections in which Levee's tools keep their own state. They are never exported. */
 public final class ToolCollections {
@@ -14,11 +16,13 @@ public final class ToolCollections {
 
   private ToolCollections() {}
 
-  /** Whether the collection belongs to a tool or to the scheduler, and not to an application. */
+  /** Whether the collection belongs to a tool or to the broker, and not to an application. */
   public static boolean contains(String name) {
     return name.equals(IMPORTS)
         || name.equals(UNDO)
         || name.equals(StoreCopy.NOTES)
+        || name.equals(BrokerSequence.COLLECTION)
+        || name.equals(BranchParts.COLLECTION)
         || OfflineJobs.schedulerOf(name).isPresent();
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.cli.transfer.scan;
 
+import io.levee.activemq.xa.BranchParts;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -23,7 +24,9 @@ final class BranchOutcomes {
     StoreOptions options =
         StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
     try (MessageStore store = LevelDbMessageStore.open(overlay, options)) {
-      List<BranchInfo> all = branches(store);
+      BranchParts.recover(store);
+      List<BranchInfo> all =
+          branches(store).stream().filter(branch -> !BranchParts.isPart(branch.id())).toList();
       List<BranchId> prepared =
           all.stream()
               .filter(branch -> branch.state() == BranchInfo.State.PREPARED)
@@ -52,6 +55,7 @@ final class BranchOutcomes {
           store.dtx().rollback(branch);
         }
       }
+      BranchParts.recover(store);
       totals.warn(
           "Exported %s as %s. The store itself is unchanged."
               .formatted(count, outcome == InDoubt.COMMIT ? "committed" : "rolled back"));
