@@ -78,7 +78,8 @@ class MonitoringTest {
         .containsExactlyInAnyOrder(
             "DESTINATION queue://orders 3",
             "DESTINATION topic://news 1",
-            "SUBSCRIPTION topic://news desk:all 1");
+            "SUBSCRIPTION topic://news desk:all 1",
+            "COLLECTION activemq.sequence 1");
     Object one = server.invoke(view, "listDiskHolders", new Object[] {1}, new String[] {"int"});
     assertThat(holders((TabularData) one)).containsExactly("DESTINATION queue://orders 3");
   }
@@ -89,7 +90,7 @@ class MonitoringTest {
     jobs.schedule("a", new ByteSequence(new byte[1_000]), 3_600_000);
 
     assertThat(holders((TabularData) attribute("DiskHolders")))
-        .containsExactly("COLLECTION activemq.scheduler.JMS 3");
+        .containsExactly("COLLECTION activemq.scheduler.JMS 3", "COLLECTION activemq.sequence 1");
   }
 
   @Test

@@ -432,7 +432,7 @@ final class ScheduledJobsTest {
             return true;
           });
     }
-    return count[0] - 1;
+    return count[0] - 2; // the numbering of jobs, and the limit of the broker's sequence
   }
 
   @Test
