@@ -2,14 +2,16 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.limit.Refusals;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Category;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.activemq.command.MessageId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +58,8 @@ public final class BrokerSequence {
 
   /** Chooses the broker's start, and reserves the numbers after it. */
   public synchronized void start() throws IOException {
-    limit = gate.ask(BrokerSequence::readLimit);
+    limit = 0;
+    attempt(store -> limit = readLimit(store));
     start = Math.max(limit, fromClock());
     reserve(start);
   }
@@ -73,22 +76,34 @@ public final class BrokerSequence {
     }
   }
 
-  /** A broker must start, and move dead letters, on a full disk too. */
   private synchronized void reserve(long number) throws IOException {
-    if (number < limit) {
-      return;
+    if (number >= limit) {
+      attempt(
+          store -> {
+            writeLimit(store, number + RANGE);
+            limit = number + RANGE;
+          });
     }
-    try {
-      gate.tell(store -> writeLimit(store, number + RANGE));
-      limit = number + RANGE;
-    } catch (IOException e) {
-      Refusals.find(e).orElseThrow(() -> e);
-      if (!warned) {
-        warned = true;
-        LOG.warn(
-            "Cannot reserve broker sequence numbers; each send tries again: {}", e.getMessage());
-      }
-    }
+  }
+
+  /** A broker must start, and move dead letters, on a full disk or a damaged store too. */
+  private void attempt(Consumer<MessageStore> step) throws IOException {
+    gate.tell(
+        store -> {
+          try {
+            step.accept(store);
+          } catch (StoreException e) {
+            if (e.category() == Category.FATAL) {
+              throw e;
+            }
+            if (!warned) {
+              warned = true;
+              LOG.warn(
+                  "Cannot keep the limit of the broker's sequence numbers. Until that works, do not set the clock back: {}",
+                  e.getMessage());
+            }
+          }
+        });
   }
 
   private static long readLimit(MessageStore store) {
