@@ -13,6 +13,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.jms.TransactionRolledBackException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
@@ -164,7 +165,8 @@ final class ProtocolTransactionsTest extends FaultCase {
 
   /** Sends a whole transaction before it reads a frame, and returns the reply to the commit. */
   private StompFrame commitOverStomp(String textForFullQueue, boolean receipts) throws Exception {
-    try (Socket socket = new Socket("127.0.0.1", stomp.getConnectUri().getPort())) {
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), stomp.getConnectUri().getPort())) {
       StompConnection client = new StompConnection();
       client.open(socket);
       client.connect("", "");
