@@ -5,7 +5,6 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
-import io.levee.store.Position;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreTransaction;
@@ -37,10 +36,10 @@ public final class BrokerSequence {
    * How many numbers one write reserves. The clock passes them in less time than a restart takes,
    * so the numbers also rise when the store is deleted.
    */
-  static final long RANGE = 50_000;
+  private static final long RANGE = 50_000;
 
   /** No start from the clock is below this, and no count from zero gets here. */
-  private static final long LOWEST_START = 1_000_000_000_000_000L;
+  static final long LOWEST_START = 1_000_000_000_000_000L;
 
   private final StoreGate gate;
   private volatile long start;
@@ -123,15 +122,5 @@ public final class BrokerSequence {
     transaction.useReserve();
     transaction.put(COLLECTION, LIMIT, Bytes.utf8(Long.toString(limit)));
     transaction.commit(CommitDurability.BUFFERED);
-  }
-
-  /**
-   * KahaDB and earlier versions of Levee count from zero at every start, so the numbers in their
-   * backlogs repeat and fall. Such a message is numbered by its position when it is read.
-   */
-  static void renumberIfCountedFromZero(MessageId id, Position position) {
-    if (id.getBrokerSequenceId() < LOWEST_START) {
-      id.setBrokerSequenceId(position.sequence());
-    }
   }
 }

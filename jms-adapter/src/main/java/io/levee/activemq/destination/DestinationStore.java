@@ -51,6 +51,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   private final Acknowledgements acknowledgements;
   private final MessageAdditions additions;
   private final MessageRemovals removals;
+  private final Renumbering renumbering = new Renumbering();
   private final MessageStoreStatistics statistics = new LiveStatistics(this::figuresIfAny);
 
   public DestinationStore(
@@ -285,7 +286,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     if (message.isEmpty()) {
       return false;
     }
-    BrokerSequence.renumberIfCountedFromZero(message.get().getMessageId(), stored.position());
+    renumbering.apply(listener, message.get().getMessageId(), stored.position().sequence());
     markHandedOut(message.get());
     return offer(message.get(), listener);
   }
