@@ -5,6 +5,7 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.Acknowledgements;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.cursor.PriorityBand;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.activemq.transaction.SendTarget;
 import io.levee.store.Bytes;
@@ -286,7 +287,11 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     if (message.isEmpty()) {
       return false;
     }
-    renumbering.apply(listener, message.get().getMessageId(), stored.position().sequence());
+    PriorityBand band =
+        isPrioritizedMessages()
+            ? PriorityBand.of(message.get().getPriority())
+            : PriorityBand.DEFAULT;
+    renumbering.apply(listener, message.get().getMessageId(), band, stored.position().sequence());
     markHandedOut(message.get());
     return offer(message.get(), listener);
   }

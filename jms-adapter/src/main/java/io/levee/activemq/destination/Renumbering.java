@@ -1,5 +1,6 @@
 package io.levee.activemq.destination;
 
+import io.levee.activemq.cursor.PriorityBand;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.apache.activemq.command.MessageId;
@@ -12,22 +13,22 @@ import org.apache.activemq.store.MessageRecoveryListener;
  */
 final class Renumbering {
 
-  private record Read(long position, long number) {}
+  private record Read(PriorityBand band, long position, long number) {}
 
   // Each durable subscription reads at its own pace.
   private final Map<MessageRecoveryListener, Read> lastRead = new WeakHashMap<>();
 
-  /** Raises the number of {@code id} above that of the message which precedes it for a reader. */
-  void apply(MessageRecoveryListener reader, MessageId id, long position) {
+  /** Raises the number of {@code id} above that of the message which precedes it in its band. */
+  void apply(MessageRecoveryListener reader, MessageId id, PriorityBand band, long position) {
     if (id.getBrokerSequenceId() >= BrokerSequence.LOWEST_START) {
       return;
     }
     synchronized (lastRead) {
       Read last = lastRead.get(reader);
-      if (last != null && position > last.position()) {
+      if (last != null && band == last.band() && position > last.position()) {
         id.setBrokerSequenceId(Math.max(id.getBrokerSequenceId(), last.number() + 1));
       }
-      lastRead.put(reader, new Read(position, id.getBrokerSequenceId()));
+      lastRead.put(reader, new Read(band, position, id.getBrokerSequenceId()));
     }
   }
 }
