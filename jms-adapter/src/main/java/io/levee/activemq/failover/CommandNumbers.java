@@ -26,9 +26,11 @@ final class CommandNumbers {
     runs.put(first, last == null ? latest : last);
   }
 
-  boolean containsAll(int first, int last) {
-    Map.Entry<Long, Long> run = runs.floorEntry(unwrap(first, latest));
-    return run != null && run.getValue() >= unwrap(last, latest);
+  /** The first number from {@code from} on that has not arrived. */
+  int firstMissing(int from) {
+    long start = unwrap(from, latest);
+    Map.Entry<Long, Long> run = runs.floorEntry(start);
+    return (int) (run == null ? start : Math.max(start, run.getValue() + 1));
   }
 
   /** The value closest to {@code near} whose low 32 bits are {@code number}. */

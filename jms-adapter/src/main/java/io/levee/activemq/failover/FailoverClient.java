@@ -2,10 +2,8 @@ package io.levee.activemq.failover;
 
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.TransactionId;
@@ -28,25 +26,28 @@ final class FailoverClient implements TransportListener {
   private final TransportListener broker;
   private final CommandNumbers received = new CommandNumbers();
   private final Map<TransactionId, TransactionPart> open = new HashMap<>();
-  private final Set<TransactionId> possibleReplays = new HashSet<>();
+  private final Map<TransactionId, Integer> checkedBefore;
   private final Map<TransactionId, TransactionPart> refusedReplays = new HashMap<>();
 
   private Command current;
   private int currentNumber;
   private boolean currentArrived;
   private boolean mayBeReplaying;
-  private boolean dispatchedWithoutAlias;
-  private boolean aliases;
   private boolean hasBegun;
   private volatile boolean disconnected;
   private TransactionId lastPrepared;
 
-  FailoverClient(Transport transport, boolean reconnected, ReplayFence fence) {
+  /** {@code checkedBefore} is the {@link #checked} of the previous connection, or empty. */
+  FailoverClient(
+      Transport transport,
+      boolean reconnected,
+      ReplayFence fence,
+      Map<TransactionId, Integer> checkedBefore) {
+    this.checkedBefore = checkedBefore;
     this.transport = transport;
     this.fence = fence;
     broker = transport.getTransportListener();
     mayBeReplaying = reconnected;
-    aliases = fence.exists();
   }
 
   void attach() {
@@ -78,9 +79,7 @@ final class FailoverClient implements TransportListener {
     currentArrived = false;
     if (command.getCommandId() != 0) { // the failover transport does not number its own commands
       currentNumber = command.getCommandId();
-      if (mayBeReplaying || !possibleReplays.isEmpty()) {
-        received.add(currentNumber);
-      }
+      received.add(currentNumber);
     }
     mayBeReplaying = mayBeReplaying && !isNeverReplayed(command);
     if (command instanceof TransactionInfo info
@@ -125,25 +124,6 @@ final class FailoverClient implements TransportListener {
     currentArrived = true;
   }
 
-  /**
-   * Whether messages are dispatched under a {@link DeliveryAlias}, as to a reconnected XA client.
-   */
-  synchronized boolean usesAliases() {
-    return aliases;
-  }
-
-  /** As {@link #usesAliases}, and fixes the answer for the rest of the connection. */
-  synchronized boolean dispatchesAliases() {
-    dispatchedWithoutAlias |= !aliases;
-    return aliases;
-  }
-
-  /** Returns false if it is too late, because messages were dispatched under their own ids. */
-  synchronized boolean enableAliases() {
-    aliases |= !dispatchedWithoutAlias;
-    return aliases;
-  }
-
   /** The client restores its consumers before it replays a transaction. */
   synchronized boolean isRestoring() {
     return mayBeReplaying && !hasBegun;
@@ -157,12 +137,11 @@ final class FailoverClient implements TransportListener {
   }
 
   synchronized TransactionPart begin(TransactionId id) {
-    TransactionPart part = new TransactionPart(this, id, currentNumber, mayBeReplaying);
+    TransactionPart part =
+        new TransactionPart(
+            this, id, currentNumber, checkedBefore.getOrDefault(id, currentNumber), mayBeReplaying);
     open.put(id, part);
     hasBegun = true;
-    if (mayBeReplaying) {
-      possibleReplays.add(id);
-    }
     return part;
   }
 
@@ -178,12 +157,22 @@ final class FailoverClient implements TransportListener {
   /** Whether every command that the client sent while the part was active has arrived here. */
   synchronized boolean hasAllCommands(TransactionPart part) {
     Integer end = part.end;
-    return received.containsAll(part.begin, end == null ? currentNumber : end);
+    return received.firstMissing(part.firstUnchecked) - (end == null ? currentNumber : end) > 0;
+  }
+
+  /** For each open transaction that a replay can restore, the first command that did not arrive. */
+  synchronized Map<TransactionId, Integer> checked() {
+    Map<TransactionId, Integer> checked = new HashMap<>();
+    for (TransactionPart part : open.values()) {
+      if (!part.acknowledged && part.refusal == null) {
+        checked.put(part.id, received.firstMissing(part.firstUnchecked));
+      }
+    }
+    return checked;
   }
 
   synchronized void close(TransactionPart part) {
     open.remove(part.id);
-    possibleReplays.remove(part.id);
   }
 
   /** The client may still replay the outcome that the part had on an earlier connection. */

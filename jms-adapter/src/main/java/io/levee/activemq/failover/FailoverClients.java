@@ -2,18 +2,27 @@ package io.levee.activemq.failover;
 
 import io.levee.activemq.registry.StoreHandle;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.ConsumerInfo;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.util.LRUCache;
 
 /** The connected {@code failover:} clients, shared by the filters of this package. Thread-safe. */
 public final class FailoverClients {
 
+  /** Many clients never come back. One that is forgotten is treated as after a restart. */
+  private static final int REMEMBERED_CONNECTIONS = 10_000;
+
   private final Map<ConnectionId, FailoverClient> clients = new ConcurrentHashMap<>();
+  private final Map<ConnectionId, Map<TransactionId, Integer>> lost =
+      Collections.synchronizedMap(new LRUCache<>(REMEMBERED_CONNECTIONS));
   private final StoreHandle handle;
 
   public FailoverClients(StoreHandle handle) {
@@ -33,7 +42,10 @@ public final class FailoverClients {
     if ((info.isFaultTolerant() || reconnect)
         && context.getConnection() instanceof TransportConnection connection) {
       ReplayFence fence = new ReplayFence(handle, info.getConnectionId(), reconnect);
-      FailoverClient client = new FailoverClient(connection.getTransport(), reconnect, fence);
+      Map<TransactionId, Integer> checked =
+          Objects.requireNonNullElse(lost.remove(info.getConnectionId()), Map.of());
+      FailoverClient client =
+          new FailoverClient(connection.getTransport(), reconnect, fence, checked);
       client.attach();
       clients.put(info.getConnectionId(), client);
     }
@@ -45,6 +57,10 @@ public final class FailoverClients {
     FailoverClient client = id == null ? null : clients.remove(id);
     if (client != null) {
       client.detach();
+      Map<TransactionId, Integer> checked = client.checked();
+      if (!checked.isEmpty()) {
+        lost.put(id, checked);
+      }
     }
     return client;
   }

@@ -51,17 +51,33 @@ final class ReplayFence {
     return inherited.stream().anyMatch(fence -> CommandNumbers.unwrap(begin, fence) <= fence);
   }
 
+  /** Makes the fence exist for the next connection, just before the client's first branch. */
+  void create(int begin) {
+    if (isUnset()) {
+      raiseAsync(begin - 1);
+    }
+  }
+
+  private synchronized boolean isUnset() {
+    return current.isEmpty();
+  }
+
   /** Does not wait: the branch's outcome is written later, and syncs the fence with it. */
-  void raiseAsync(int begin) throws IOException {
-    CompletableFuture<Receipt> unused =
-        handle
-            .ask(store -> raising(store, begin).commitAsync(CommitDurability.BUFFERED))
-            .whenComplete(
-                (receipt, failure) -> {
-                  if (failure != null) {
-                    LOG.warn("Cannot record an XA branch of connection {}", connection, failure);
-                  }
-                });
+  void raiseAsync(int begin) {
+    try {
+      CompletableFuture<Receipt> unused =
+          handle
+              .ask(store -> raising(store, begin).commitAsync(CommitDurability.BUFFERED))
+              .whenComplete((receipt, failure) -> warnOf(failure));
+    } catch (IOException e) {
+      warnOf(e); // must not replace the result of a prepare
+    }
+  }
+
+  private void warnOf(Throwable failure) {
+    if (failure != null) {
+      LOG.warn("Cannot record an XA branch of connection {}", connection, failure);
+    }
   }
 
   void raise(int begin) throws IOException {

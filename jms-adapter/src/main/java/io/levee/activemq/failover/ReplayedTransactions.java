@@ -13,11 +13,14 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransactionBroker;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Transaction;
@@ -87,10 +90,6 @@ public final class ReplayedTransactions extends BrokerFilter {
     FailoverClient client = clients.of(context);
     if (client != null && !isInternal(context, id)) {
       TransactionPart part = client.begin(id);
-      if (id.isXATransaction() && part.mayBeReplay && !client.enableAliases()) {
-        client.fence.raise(part.begin - 1); // tells the next connection that the client uses XA
-        throw client.disconnect("Branch " + id + " may have consumed on a lost connection.");
-      }
       if (id.isXATransaction() && transaction(context, id).isPrepared()) {
         client.close(part);
         client.fence.raiseAsync(part.begin); // the broker that prepared it may have died first
@@ -99,6 +98,9 @@ public final class ReplayedTransactions extends BrokerFilter {
       open.merge(id, List.of(part), (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
     }
     if (id.isXATransaction()) {
+      for (TransactionPart part : open.getOrDefault(id, List.of())) {
+        part.client.fence.create(part.begin);
+      }
       fenceIfJoined(context, id);
     }
   }
@@ -146,19 +148,45 @@ public final class ReplayedTransactions extends BrokerFilter {
   }
 
   @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    try {
+      super.acknowledge(consumer, ack);
+    } finally {
+      FailoverClient client =
+          ack.isInTransaction() && !ack.isDeliveredAck()
+              ? clients.of(consumer.getConnectionContext())
+              : null;
+      TransactionPart part = client == null ? null : client.part(ack.getTransactionId());
+      Subscription subscription = consumer.getSubscription(); // set by the call
+      if (part != null
+          && (subscription == null
+              || FailoverClients.getsRedeliveries(subscription.getConsumerInfo()))) {
+        part.acknowledged = true;
+      }
+    }
+  }
+
+  @Override
   public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
     if (isReplayOfPrepared(context, id)) {
       return XAResource.XA_OK;
     }
-    List<TransactionPart> parts = requireWhole(context, id);
-    int vote = super.prepareTransaction(context, id);
-    if (vote == XAResource.XA_OK) {
-      for (TransactionPart part : parts) {
-        part.client.prepared(id);
+    List<TransactionPart> parts = open.getOrDefault(id, List.of());
+    boolean readOnly = false;
+    try {
+      requireWhole(context, id);
+      readOnly = super.prepareTransaction(context, id) == XAResource.XA_RDONLY;
+    } finally {
+      // The client replays a refused prepare too, and the cause of the refusal may be gone by then.
+      for (TransactionPart part : readOnly ? List.<TransactionPart>of() : parts) {
         part.client.fence.raiseAsync(part.begin);
       }
     }
-    return vote;
+    if (readOnly) {
+      return XAResource.XA_RDONLY;
+    }
+    parts.forEach(part -> part.client.prepared(id));
+    return XAResource.XA_OK;
   }
 
   @Override
@@ -182,9 +210,8 @@ public final class ReplayedTransactions extends BrokerFilter {
     return id.isXATransaction() && context.isReconnect() && transaction(context, id).isPrepared();
   }
 
-  /** Stops tracking the transaction, and returns its parts. */
-  private List<TransactionPart> requireWhole(ConnectionContext context, TransactionId id)
-      throws Exception {
+  /** Also stops tracking the transaction. */
+  private void requireWhole(ConnectionContext context, TransactionId id) throws Exception {
     List<TransactionPart> parts = close(id);
     for (TransactionPart part : parts) {
       if (!isWhole(context, part)) {
@@ -193,7 +220,6 @@ public final class ReplayedTransactions extends BrokerFilter {
         throw rolledBack(part);
       }
     }
-    return parts;
   }
 
   private static boolean isWhole(ConnectionContext context, TransactionPart part) {

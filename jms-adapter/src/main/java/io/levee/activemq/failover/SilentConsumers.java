@@ -105,10 +105,6 @@ public final class SilentConsumers extends BrokerFilter {
     if (client != null
         && (ack.isStandardAck() || ack.isIndividualAck() || ack.isRedeliveredAck())) {
       forget(context, ack.getConsumerId());
-      TransactionPart part = client.part(ack.getTransactionId());
-      if (part != null) {
-        part.acknowledged = true;
-      }
     }
     super.acknowledge(consumer, ack);
   }

@@ -72,9 +72,7 @@ public final class StaleMessages extends BrokerFilter {
   public void preProcessDispatch(MessageDispatch dispatch) {
     super.preProcessDispatch(dispatch);
     Consumer consumer = consumers.get(dispatch.getConsumerId());
-    if (consumer != null
-        && dispatch.getMessage() != null
-        && consumer.client().dispatchesAliases()) {
+    if (consumer != null && dispatch.getMessage() != null && consumer.client().fence.exists()) {
       dispatch.setMessage(consumer.alias().apply(dispatch.getMessage()));
     }
   }
@@ -87,7 +85,11 @@ public final class StaleMessages extends BrokerFilter {
       return;
     }
     FailoverClient client = consumer.client();
-    boolean current = !client.usesAliases() || resolve(consumer.alias(), ack);
+    boolean aliased = client.fence.exists();
+    if (!aliased && mayHaveHiddenRedelivery(client, ack)) {
+      throw disconnect(client, ack); // the next connection finds the fence
+    }
+    boolean current = !aliased || resolve(consumer.alias(), ack);
     TransactionPart part = client.part(ack.getTransactionId());
     if (part != null && (ack.isStandardAck() || ack.isIndividualAck())) {
       boolean applied = false;
@@ -108,6 +110,14 @@ public final class StaleMessages extends BrokerFilter {
     } else if (ack.getMessageCount() > 1 && (ack.isPoisonAck() || ack.isStandardAck())) {
       throw disconnect(client, ack); // the client has forgotten the current messages of the range
     }
+  }
+
+  /** For a client whose first branch began on a lost connection, and never reached the broker. */
+  private static boolean mayHaveHiddenRedelivery(FailoverClient client, MessageAck ack) {
+    boolean recognized = ack.isDeliveredAck() && ack.getFirstMessageId() == null;
+    return client.parts().stream()
+        .filter(part -> part.id.isXATransaction() && part.mayBeReplay)
+        .anyMatch(part -> recognized || (ack.isIndividualAck() && !client.hasAllCommands(part)));
   }
 
   /** Puts the broker's ids into {@code ack}. Returns false if it names an old copy. */

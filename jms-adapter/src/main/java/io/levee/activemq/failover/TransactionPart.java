@@ -17,6 +17,9 @@ final class TransactionPart {
   /** The number of the command that began it. */
   final int begin;
 
+  /** The broker knows that the commands from its begin up to this one lost it nothing. */
+  final int firstUnchecked;
+
   /** Whether it began before the client's replay was known to be over. */
   final boolean mayBeReplay;
 
@@ -28,15 +31,18 @@ final class TransactionPart {
   /** The session of its latest send; null if it has none. */
   volatile SessionId sender;
 
+  /** Whether it has acknowledged a message that would be redelivered without it. */
   volatile boolean acknowledged;
 
   /** Why it must roll back, with advice; null if no reason is known. */
   volatile String refusal;
 
-  TransactionPart(FailoverClient client, TransactionId id, int begin, boolean mayBeReplay) {
+  TransactionPart(
+      FailoverClient client, TransactionId id, int begin, int firstUnchecked, boolean mayBeReplay) {
     this.client = client;
     this.id = id;
     this.begin = begin;
+    this.firstUnchecked = firstUnchecked;
     this.mayBeReplay = mayBeReplay;
   }
 

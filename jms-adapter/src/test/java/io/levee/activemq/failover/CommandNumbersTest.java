@@ -28,10 +28,14 @@ final class CommandNumbersTest {
       arrived.forEach(offset -> numbers.add(base + offset));
       for (int query = 0; query < 50; query++) {
         int first = random.nextInt(COUNT);
-        int last = random.nextInt(first, COUNT);
-        assertThat(numbers.containsAll(base + first, base + last))
-            .as("%d to %d with seed %d", first, last, seed)
-            .isEqualTo(IntStream.rangeClosed(first, last).allMatch(arrived::contains));
+        int missing =
+            IntStream.rangeClosed(first, COUNT)
+                .filter(n -> !arrived.contains(n))
+                .min()
+                .orElseThrow();
+        assertThat(numbers.firstMissing(base + first))
+            .as("from %d with seed %d", first, seed)
+            .isEqualTo(base + missing);
       }
     }
   }

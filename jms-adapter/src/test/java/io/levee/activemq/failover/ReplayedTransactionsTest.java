@@ -158,6 +158,32 @@ final class ReplayedTransactionsTest extends FailoverCase {
     assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
   }
 
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void aNonDurableSubscriberHasNoAcknowledgementsToLose(Store store) throws Exception {
+    startWithXaClient(store);
+    receiveInBranch(session.createConsumer(TOPIC), TOPIC);
+    end();
+    reconnect(client);
+    assertThat(resource.prepare(xid)).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  @Test
+  void aClosedProducerIsNoGapForTheBrokerThatSawIt() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    session.createConsumer(A);
+    begin();
+    send(session, B, "first");
+    roundTrip(client);
+    reconnect(client);
+    send(session, B, "second");
+    roundTrip(client);
+    reconnect(client);
+    end();
+    commit();
+    assertThat(stored(B)).isEqualTo(2);
+  }
+
   @Test
   void theAcknowledgementOfAConsumerThatIsClosedSinceCountsAsLost() throws Exception {
     startWithXaClient(Store.LEVEE);
