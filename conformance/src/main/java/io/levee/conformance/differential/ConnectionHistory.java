@@ -13,6 +13,7 @@ final class ConnectionHistory {
   private final Map<Xid, Boolean> prepared = new HashMap<>();
 
   private boolean sent;
+  private boolean sentBeforeReconnect;
   private boolean received;
   private boolean reconnected;
   private boolean receivedBeforeReconnect;
@@ -28,6 +29,7 @@ final class ConnectionHistory {
 
   void reconnected(boolean hasReceived) {
     reconnected = true;
+    sentBeforeReconnect |= sent;
     receivedBeforeReconnect |= hasReceived;
     if (endedElsewhere) {
       trace.note(Trace.STALE_REPLAY);
@@ -38,6 +40,9 @@ final class ConnectionHistory {
     if (receivedBeforeReconnect) {
       trace.note(Trace.RECEIVED_BEFORE_RECONNECT);
     }
+    if (sentBeforeReconnect) {
+      trace.note(Trace.SENT_BEFORE_RECONNECT);
+    }
     if (reconnected && !sent && !hasReceived) {
       trace.note(Trace.EMPTY_AFTER_RECONNECT);
     }
@@ -46,6 +51,7 @@ final class ConnectionHistory {
     }
     received = hasReceived;
     sent = false;
+    sentBeforeReconnect = false;
   }
 
   void committed() {

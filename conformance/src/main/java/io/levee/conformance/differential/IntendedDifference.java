@@ -13,6 +13,7 @@ enum IntendedDifference {
   RESUBSCRIPTION_WHILE_IN_DOUBT("cannot be changed while an XA branch uses it", Trace.IN_DOUBT),
   EMPTY_TRANSACTION_AFTER_RECONNECT("lost with the connection", Trace.EMPTY_AFTER_RECONNECT),
   LOST_ACKNOWLEDGEMENTS("lost with the connection", Trace.RECEIVED_BEFORE_RECONNECT),
+  UNPROVEN_REPLAY("lost with the connection", Trace.SENT_BEFORE_RECONNECT),
   AMBIGUOUS_ACKNOWLEDGEMENT(
       "range is ambiguous after a reconnect", Trace.RECEIVED_BEFORE_RECONNECT),
   REORDERED_ACKNOWLEDGEMENT("", Trace.RANGE_AFTER_RECONNECT),

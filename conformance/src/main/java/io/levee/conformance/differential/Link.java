@@ -30,6 +30,7 @@ final class Link {
   private final ScenarioBroker broker;
   private final Relay relay = new Relay();
   private final ActiveMQConnection connection;
+  private final UnnumberedFlush failoverFlush; // null over tcp:
   private volatile boolean interrupted;
   private volatile boolean used;
   private boolean closed;
@@ -38,6 +39,7 @@ final class Link {
     this.clientId = clientId;
     this.broker = broker;
     connection = (ActiveMQConnection) factory(spec, uri(relay.port())).createConnection();
+    failoverFlush = spec.failover() ? UnnumberedFlush.install(connection) : null;
     connection.addTransportListener(
         new DefaultTransportListener() {
           @Override
@@ -138,7 +140,11 @@ final class Link {
   }
 
   void roundTrip() throws JMSException {
-    connection.syncSendPacket(new FlushCommand());
+    if (failoverFlush == null) {
+      connection.syncSendPacket(new FlushCommand());
+    } else {
+      failoverFlush.roundTrip();
+    }
   }
 
   /** Breaks the connection and waits until both ends have noticed. */

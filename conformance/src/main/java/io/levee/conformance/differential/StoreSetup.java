@@ -31,6 +31,7 @@ interface StoreSetup {
     store.setConcurrentStoreAndDispatchQueues(isConcurrent(settings));
     broker.setPersistenceAdapter(store);
     addPlugin(broker, new PreparedReplayFilter());
+    addPlugin(broker, new VisibleRedeliveryFilter());
   }
 
   static void levee(BrokerService broker, Set<Setting> settings) throws Exception {

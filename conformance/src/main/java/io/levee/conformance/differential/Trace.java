@@ -19,6 +19,7 @@ final class Trace {
   static final String RANGE_AFTER_RECONNECT = "commit of a range that spans a reconnect";
   static final String IN_DOUBT = "a branch is in doubt";
   static final String EMPTY_AFTER_RECONNECT = "empty transaction after a reconnect";
+  static final String SENT_BEFORE_RECONNECT = "the sends of a transaction were replayed";
   static final String RECEIVED_BEFORE_RECONNECT = "unacknowledged messages at a reconnect";
 
   private final List<List<String>> steps = new ArrayList<>();
