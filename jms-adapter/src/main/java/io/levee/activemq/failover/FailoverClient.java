@@ -124,6 +124,10 @@ final class FailoverClient implements TransportListener {
     currentArrived = true;
   }
 
+  synchronized boolean mayBeReplaying() {
+    return mayBeReplaying;
+  }
+
   /** The client restores its consumers before it replays a transaction. */
   synchronized boolean isRestoring() {
     return mayBeReplaying && !hasBegun;

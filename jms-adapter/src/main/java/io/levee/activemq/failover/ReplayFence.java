@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * can be complete although its branch has committed, or has a part on another connection.
  *
  * <p>The number is stored as a producer's last sequence, so it survives a restart and fails over,
- * and the store forgets it some time after the client has gone. Thread-safe.
+ * and the store evicts it like any other producer. Thread-safe.
  */
 final class ReplayFence {
 

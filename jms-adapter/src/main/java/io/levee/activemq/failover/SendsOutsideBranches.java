@@ -1,132 +1,178 @@
 package io.levee.activemq.failover;
 
+import io.levee.activemq.limit.WholeTransactions;
 import jakarta.jms.IllegalStateException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.command.ProducerId;
-import org.apache.activemq.command.ProducerInfo;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.SessionInfo;
 import org.apache.activemq.command.TransactionId;
-import org.apache.activemq.state.ConnectionState;
 
 /**
  * Refuses a send that has escaped its XA branch, as when the work outlasts a timeout.
  *
  * <p>The client rejects a send outside a branch, except between a branch's end and its outcome.
  * Then it sends the message without a transaction, and the retry of the work duplicates it. That
- * state lasts for good if the client has failed a prepare by itself, which it does after a
- * reconnect.
+ * state lasts for good if the client has failed a prepare by itself, as it can after a reconnect.
+ *
+ * <p>Some sessions may send outside branches, and the broker is not told which. So this filter
+ * spares a session that has done so before, and any send whose caller would not see the error.
  */
 public final class SendsOutsideBranches extends BrokerFilter {
 
+  /** A timeout lasts a second or more, and a resource is enlisted after it has started. */
+  private static final long SLOW_BRANCH_NANOS = Duration.ofMillis(500).toNanos();
+
   /** Covers a send that passed the client's check just before the rollback was confirmed. */
-  private static final long IN_TRANSIT_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long IN_TRANSIT_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** A younger producer that has not sent yet was probably created for a send outside XA. */
-  private static final long SHORTEST_TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
+  private enum Use {
+    ONLY_XA,
+    ALSO_OUTSIDE
+  }
 
-  /** The producers whose last send, if any, was in a branch, and from when they can escape. */
-  private final Map<ProducerId, Long> guarded = new ConcurrentHashMap<>();
+  /** A connection that has used XA. */
+  private static final class Client {
+    /** For each open branch, when it starts to count as slow. */
+    final Map<TransactionId, Long> slowFrom = new ConcurrentHashMap<>();
 
-  private final Set<SessionId> xaSessions = ConcurrentHashMap.newKeySet();
-  private final Map<ConnectionId, Long> lastRollback = new ConcurrentHashMap<>();
-  private final FailoverClients clients;
+    final long since = System.nanoTime();
+    volatile long guardedUntil = since;
+  }
 
-  public SendsOutsideBranches(Broker next, FailoverClients clients) {
+  private final Map<SessionId, Use> sessions = new ConcurrentHashMap<>();
+  private final Map<ConnectionId, Client> xaClients = new ConcurrentHashMap<>();
+  private final FailoverClients failoverClients;
+
+  public SendsOutsideBranches(Broker next, FailoverClients failoverClients) {
     super(next);
-    this.clients = clients;
+    this.failoverClients = failoverClients;
   }
 
   @Override
-  public void addProducer(ConnectionContext context, ProducerInfo info) throws Exception {
-    super.addProducer(context, info);
-    if (info.getProducerId() != null) {
-      FailoverClient client = clients.reconnected(context);
-      boolean restored = client != null && client.isRestoring();
-      guarded.put(
-          info.getProducerId(), System.nanoTime() + (restored ? 0 : SHORTEST_TIMEOUT_NANOS));
+  public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    super.beginTransaction(context, id);
+    if (id.isXATransaction() && context.getConnectionState() != null) {
+      FailoverClient reconnected = failoverClients.reconnected(context);
+      boolean ageUnknown = reconnected != null && reconnected.mayBeReplaying();
+      xaClients
+          .computeIfAbsent(context.getConnectionId(), any -> new Client())
+          .slowFrom
+          .put(id, System.nanoTime() + (ageUnknown ? 0 : SLOW_BRANCH_NANOS));
     }
   }
 
   @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    if (isXa(ack.getTransactionId()) && ack.getConsumerId() != null) {
+      sessions.putIfAbsent(ack.getConsumerId().getParentId(), Use.ONLY_XA);
+    }
+    super.acknowledge(consumer, ack);
+  }
+
+  @Override
   public void send(ProducerBrokerExchange exchange, Message message) throws Exception {
-    ConnectionContext context = exchange.getConnectionContext();
-    // Copies that the broker makes, such as dead letters, keep the id of the first producer.
     if (isOwn(exchange, message)) {
-      ProducerId producer = message.getProducerId();
-      TransactionId id = message.getTransactionId();
-      if (id != null && id.isXATransaction()) {
-        guarded.put(producer, System.nanoTime());
-        xaSessions.add(producer.getParentId());
-      } else if (id == null && hasEscaped(context, producer)) {
-        throw new IllegalStateException(
-            ("Producer %s sent a message outside its XA transaction, which may have timed out."
-                    + " The message was not stored. Enlist the session, or use another one.")
-                .formatted(producer));
+      SessionId session = message.getProducerId().getParentId();
+      if (isXa(message.getTransactionId())) {
+        sessions.putIfAbsent(session, Use.ONLY_XA);
+      } else if (!message.isInTransaction() && sessions.get(session) != Use.ALSO_OUTSIDE) {
+        sendsOutside(exchange.getConnectionContext(), session, message);
       }
     }
     super.send(exchange, message);
   }
 
+  /** Copies that the broker makes, such as dead letters, keep the id of the first producer. */
   private static boolean isOwn(ProducerBrokerExchange exchange, Message message) {
-    return exchange.getProducerState() != null
+    return exchange.getConnectionContext().getConnectionState() != null
+        && exchange.getProducerState() != null
         && message.getProducerId() != null
         && message.getProducerId().equals(exchange.getProducerState().getInfo().getProducerId());
   }
 
-  /** A producer that leaves XA on purpose is refused at most once. */
-  private boolean hasEscaped(ConnectionContext context, ProducerId producer) {
-    Long from = guarded.remove(producer);
-    if (from != null && System.nanoTime() - from >= 0 && isCompletingBranch(context)) {
-      return true;
+  private void sendsOutside(ConnectionContext context, SessionId session, Message message)
+      throws IllegalStateException {
+    if (!mayHaveEscaped(context, session)) {
+      sessions.put(session, Use.ALSO_OUTSIDE);
+    } else if (message.isResponseRequired()) {
+      throw new IllegalStateException(
+          ("Session %s sent a message outside its XA transaction, which may have timed out."
+                  + " The message was not stored. Enlist the session, or use another one.")
+              .formatted(session));
     }
-    FailoverClient client = clients.reconnected(context);
-    return client != null
-        && xaSessions.contains(producer.getParentId())
-        && client.parts().stream().anyMatch(TransactionPart::isUnfinishedBranch);
   }
 
-  private boolean isCompletingBranch(ConnectionContext context) {
-    ConnectionState state = context.getConnectionState();
-    if (state == null) {
+  private boolean mayHaveEscaped(ConnectionContext context, SessionId session) {
+    Client client = xaClients.get(context.getConnectionId());
+    if (client == null) {
       return false;
     }
-    Long rollback = lastRollback.get(context.getConnectionId());
-    return (rollback != null && System.nanoTime() - rollback < IN_TRANSIT_NANOS)
-        || state.getTransactionStates().stream()
-            .anyMatch(open -> open.getId().isXATransaction() && !open.isPrepared());
+    long now = System.nanoTime();
+    boolean justRolledBack = now - client.guardedUntil < 0;
+    client.slowFrom.keySet().removeIf(id -> !isOpen(context, id));
+    if (sessions.containsKey(session)) {
+      return justRolledBack || client.slowFrom.values().stream().anyMatch(from -> now - from >= 0);
+    }
+    // The session's XA work can predate a reconnect. A replayed branch then times out at once.
+    return context.isReconnect() && (justRolledBack || now - client.since < IN_TRANSIT_NANOS);
+  }
+
+  /** Another connection, or a filter above this one, may have completed the branch. */
+  private boolean isOpen(ConnectionContext context, TransactionId id) {
+    return WholeTransactions.find(this, context, id).filter(open -> !open.isPrepared()).isPresent();
+  }
+
+  @Override
+  public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    forget(context, id);
+    return super.prepareTransaction(context, id);
+  }
+
+  @Override
+  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
+      throws Exception {
+    forget(context, id);
+    super.commitTransaction(context, id, onePhase);
   }
 
   @Override
   public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    Long slowFrom = forget(context, id);
+    boolean slow = slowFrom != null && System.nanoTime() - slowFrom >= 0;
     try {
       super.rollbackTransaction(context, id);
     } finally {
-      if (id.isXATransaction() && context.getConnectionState() != null) {
-        lastRollback.put(context.getConnectionId(), System.nanoTime());
+      Client client = slow ? xaClients.get(context.getConnectionId()) : null;
+      if (client != null) {
+        client.guardedUntil = System.nanoTime() + IN_TRANSIT_NANOS;
       }
     }
   }
 
-  @Override
-  public void removeProducer(ConnectionContext context, ProducerInfo info) throws Exception {
-    guarded.remove(info.getProducerId());
-    super.removeProducer(context, info);
+  private Long forget(ConnectionContext context, TransactionId id) {
+    ConnectionId connection = id.isXATransaction() ? context.getConnectionId() : null;
+    Client client = connection == null ? null : xaClients.get(connection);
+    return client == null ? null : client.slowFrom.remove(id);
+  }
+
+  private static boolean isXa(TransactionId id) {
+    return id != null && id.isXATransaction();
   }
 
   @Override
   public void removeSession(ConnectionContext context, SessionInfo info) throws Exception {
-    xaSessions.remove(info.getSessionId());
+    sessions.remove(info.getSessionId());
     super.removeSession(context, info);
   }
 
@@ -134,7 +180,7 @@ public final class SendsOutsideBranches extends BrokerFilter {
   public void removeConnection(ConnectionContext context, ConnectionInfo info, Throwable error)
       throws Exception {
     if (info.getConnectionId() != null) {
-      lastRollback.remove(info.getConnectionId());
+      xaClients.remove(info.getConnectionId());
     }
     super.removeConnection(context, info, error);
   }

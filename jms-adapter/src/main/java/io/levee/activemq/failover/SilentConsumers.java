@@ -2,6 +2,7 @@ package io.levee.activemq.failover;
 
 import io.levee.activemq.access.AdapterLog;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +16,6 @@ import org.apache.activemq.command.ConsumerControl;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageAck;
-import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.TransactionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -109,6 +109,17 @@ public final class SilentConsumers extends BrokerFilter {
     super.acknowledge(consumer, ack);
   }
 
+  /** After another reconnect, the consumer might no longer show that it had a message. */
+  @Override
+  public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    super.beginTransaction(context, id);
+    TransactionPart part = xaPart(context, id);
+    if (part != null
+        && unprovenOf(context).stream().anyMatch(each -> !unfinished(part, each).isEmpty())) {
+      part.client.fence.raise(part.begin);
+    }
+  }
+
   @Override
   public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
     check(context, id);
@@ -122,45 +133,63 @@ public final class SilentConsumers extends BrokerFilter {
     super.commitTransaction(context, id, onePhase);
   }
 
+  /** Null unless it is an XA branch of a reconnected client. */
+  private TransactionPart xaPart(ConnectionContext context, TransactionId id) {
+    FailoverClient client = id.isXATransaction() ? clients.reconnected(context) : null;
+    return client == null ? null : client.part(id);
+  }
+
+  private Collection<Unproven> unprovenOf(ConnectionContext context) {
+    return unproven.getOrDefault(context.getConnectionId(), Map.of()).values();
+  }
+
   private void check(ConnectionContext context, TransactionId id) {
-    FailoverClient client = clients.reconnected(context);
-    TransactionPart part = client == null ? null : client.part(id);
+    TransactionPart part = xaPart(context, id);
     if (part == null) {
       return;
     }
-    for (Unproven consumer : unproven.getOrDefault(context.getConnectionId(), Map.of()).values()) {
+    for (Unproven consumer : unprovenOf(context)) {
       if (refuseIfSuspect(part, consumer)
-          && System.nanoTime() - consumer.firstRefusal > GRACE_NANOS
+          && isOlderThanGrace(consumer.firstRefusal)
+          && unfinished(part, consumer).stream().anyMatch(other -> isOlderThanGrace(other.since))
           && !mayBeBusy(context, part)) {
         close(context, consumer.id());
       }
     }
   }
 
+  private static boolean isOlderThanGrace(long nanoTime) {
+    return System.nanoTime() - nanoTime > GRACE_NANOS;
+  }
+
   /** Whether {@code part} may have received from the consumer without acknowledging. */
   private static boolean refuseIfSuspect(TransactionPart part, Unproven consumer) {
-    SessionId session = consumer.id().getParentId();
-    boolean suspect =
-        part.id.isXATransaction()
-            && !part.acknowledged
-            && part.mayBelongTo(session)
-            && consumer.subscription.getDispatchedQueueSize() > 0
-            && others(part).stream()
-                .anyMatch(
-                    other ->
-                        other.id.isXATransaction()
-                            && (other.mayBeReplay || other.end != null)
-                            && other.mayBelongTo(session));
-    if (suspect) {
-      if (consumer.firstRefusal == null) {
-        consumer.firstRefusal = System.nanoTime();
-      }
-      part.refuse(
-          ("consumer %s may have stopped acknowledging, because an earlier branch had no outcome."
-                  + " Create the consumer again, and delist the resource before each commit.")
-              .formatted(consumer.id()));
+    if (!part.id.isXATransaction()
+        || part.acknowledged
+        || !part.mayBelongTo(consumer.id().getParentId())) {
+      return false;
     }
-    return suspect;
+    if (consumer.subscription.getDispatchedQueueSize() == 0
+        || unfinished(part, consumer).isEmpty()) {
+      consumer.firstRefusal = null;
+      return false;
+    }
+    if (consumer.firstRefusal == null) {
+      consumer.firstRefusal = System.nanoTime();
+    }
+    part.refuse(
+        ("consumer %s may have stopped acknowledging, because an earlier branch had no outcome."
+                + " Create the consumer again, and delist the resource before each commit.")
+            .formatted(consumer.id()));
+    return true;
+  }
+
+  /** The other branches whose missing rollback can have silenced the consumer. */
+  private static List<TransactionPart> unfinished(TransactionPart part, Unproven consumer) {
+    return others(part).stream()
+        .filter(other -> other.id.isXATransaction() && (other.mayBeReplay || other.end != null))
+        .filter(other -> other.mayBelongTo(consumer.id().getParentId()))
+        .toList();
   }
 
   /** A branch without sends can be another session's, while the consumer's own works for long. */
@@ -169,7 +198,7 @@ public final class SilentConsumers extends BrokerFilter {
     return part.sender == null
         && sessions > 1
         && others(part).stream()
-            .anyMatch(other -> other.end == null && System.nanoTime() - other.since > GRACE_NANOS);
+            .anyMatch(other -> other.end == null && isOlderThanGrace(other.since));
   }
 
   private static List<TransactionPart> others(TransactionPart part) {

@@ -54,9 +54,4 @@ final class TransactionPart {
   boolean mayBelongTo(SessionId session) {
     return sender == null || sender.equals(session);
   }
-
-  /** Whether it is an XA branch that the client may have given up after a reconnect. */
-  boolean isUnfinishedBranch() {
-    return id.isXATransaction() && mayBeReplay && end != null;
-  }
 }

@@ -143,6 +143,7 @@ final class ClientStateTest extends FailoverCase {
     client = new XaClient(this, broker.getTransportConnectors().get(0).getUri().toString());
     client.begin(1);
     client.send("in time");
+    Thread.sleep(600); // as long as a timeout
     client.resource.end(XaBrokerCase.xid(1), XAResource.TMFAIL);
     assertThatThrownBy(() -> client.send("too late"))
         .isInstanceOf(IllegalStateException.class)
@@ -172,7 +173,31 @@ final class ClientStateTest extends FailoverCase {
     client.sendAndEnd(2, "rolled back");
     send(client.connection.createXASession(), B, "by another session");
     client.rollback(2);
-    send(client.session, B, "by a new producer");
+    client.begin(3);
+    Thread.sleep(600); // as long as a timeout
+    client.end(3);
+    client.rollback(3);
+    client.send("an error report");
     assertThat(stored(B)).isEqualTo(4);
+  }
+
+  @Test
+  void aSilentConsumersBranchIsRefusedAfterItsMessageWentToAnotherConsumer() throws Exception {
+    client = new XaClient(this, url());
+    MessageConsumer orders = client.session.createConsumer(A);
+    put(A, "order");
+    client.begin(1);
+    receive(orders, 1);
+    reconnect(client.connection);
+    assertThatThrownBy(() -> client.end(1)).isInstanceOf(XAException.class);
+    client.begin(2);
+    client.send(receive(orders, 1).get(0));
+    client.end(2);
+
+    MessageConsumer rival = connect().createSession(Session.CLIENT_ACKNOWLEDGE).createConsumer(A);
+    reconnect(client.connection);
+    awaitPrefetched(rival, 1);
+    assertThat(client.failureOfPrepare(2)).isEqualTo(XAException.XA_RBCOMMFAIL);
+    assertThat(stored(B)).isZero();
   }
 }
