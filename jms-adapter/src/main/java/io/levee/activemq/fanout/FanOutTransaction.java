@@ -80,7 +80,7 @@ final class FanOutTransaction extends Transaction {
   /** The send has succeeded. An error would make the producer send all copies again. */
   private void dispatch(Synchronization copy) {
     try {
-      copy.afterCommit();
+      QueueCopies.afterCommit(copy);
     } catch (Exception e) {
       LOG.warn("Cannot dispatch a copy of a message after its send was committed", e);
     }
@@ -102,8 +102,7 @@ final class FanOutTransaction extends Transaction {
 
   private void release(Synchronization copy) {
     try {
-      copy.afterRollback();
-      RolledBackCopies.endSend(copy);
+      QueueCopies.afterRollback(copy);
     } catch (Exception e) {
       LOG.warn("Cannot release a copy of a failed send", e);
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.activemq.PowerCutCase;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -346,6 +347,26 @@ final class FanOutTest extends PowerCutCase {
     session.createProducer(VIRTUAL).send(session.createTextMessage("x".repeat(400_000)));
 
     assertThat(cutPower()).isEqualTo(inEachQueue(1));
+  }
+
+  /** A message above the cursor's high-water mark still finds room in an empty queue. */
+  @ParameterizedTest
+  @ValueSource(ints = {DeliveryMode.PERSISTENT, DeliveryMode.NON_PERSISTENT})
+  void aCopyDoesNotKeepItselfOutOfTheCursorCache(int mode) throws Exception {
+    policy(QUEUES.get(0)).setMemoryLimit(100_000);
+    startWithQueues(false);
+    Queue queue = unwrap(QUEUES.get(0), Queue.class);
+    ActiveMQConnection connection = connect();
+    connection.setAlwaysSyncSend(true);
+    Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+    MessageProducer producer = session.createProducer(VIRTUAL);
+    producer.setDeliveryMode(mode);
+
+    producer.send(session.createTextMessage("x".repeat(80_000)));
+
+    assertThat(queue.getMemoryUsage().getUsage()).isBetween(80_000L, 100_000L);
+    session.createConsumer(QUEUES.get(0)).receive(60_000).acknowledge();
+    until(() -> queue.getMemoryUsage().getUsage() == 0);
   }
 
   /** Sends with a callback overlap, like those of an AMQP producer or a network bridge. */
