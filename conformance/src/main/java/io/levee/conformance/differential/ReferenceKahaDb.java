@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Message;
@@ -32,6 +33,9 @@ import org.apache.activemq.store.kahadb.disk.journal.Location;
  * which hit them can still be compared to the end.
  */
 class ReferenceKahaDb extends KahaDBPersistenceAdapter {
+
+  /** Static, because each start of a broker has a new store. */
+  private static final AtomicLong STARTS = new AtomicLong();
 
   /**
    * With a branch in doubt, KahaDB replays its journal from that branch on, even after a clean
@@ -125,6 +129,15 @@ class ReferenceKahaDb extends KahaDBPersistenceAdapter {
   public void doStart() throws Exception {
     super.doStart();
     createTransactionStore().recover((xid, sends, acks) -> {});
+  }
+
+  /**
+   * KahaDB counts from zero at each start. The broker compares these numbers to tell delivered
+   * messages from prefetched ones, and then marks the wrong ones as redelivered.
+   */
+  @Override
+  public long getLastMessageBrokerSequenceId() {
+    return STARTS.getAndIncrement() << 32;
   }
 
   @Override

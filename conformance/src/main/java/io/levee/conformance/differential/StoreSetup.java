@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.DestinationInterceptor;
 
 /** Installs a store in a broker that has not started yet. */
 interface StoreSetup {
@@ -32,6 +33,11 @@ interface StoreSetup {
     broker.setPersistenceAdapter(store);
     addPlugin(broker, new PreparedReplayFilter());
     addPlugin(broker, new VisibleRedeliveryFilter());
+    broker.setDestinationInterceptors(
+        Stream.concat(
+                Stream.of(broker.getDestinationInterceptors()),
+                Stream.of(new TransactedJobInterceptor()))
+            .toArray(DestinationInterceptor[]::new));
   }
 
   static void levee(BrokerService broker, Set<Setting> settings) throws Exception {
