@@ -1,6 +1,5 @@
 package io.levee.activemq.limit;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.transaction.Transaction;
@@ -10,35 +9,13 @@ import org.apache.activemq.transaction.Transaction;
  * transaction of a postponed send. The connection's own context has by then forgotten it, or holds
  * the transaction of another send.
  */
-final class SendContext extends ConnectionContext {
+final class SendContext extends DerivedContext {
 
-  private final ConnectionContext original;
   private final PostponableSend send;
 
   SendContext(ConnectionContext original, PostponableSend send) {
-    super(original.getMessageEvaluationContext());
-    this.original = original;
+    super(original, send.transaction());
     this.send = send;
-    setBroker(original.getBroker());
-    setClientId(original.getClientId());
-    setClientMaster(original.isClientMaster());
-    setConnection(original.getConnection());
-    setConnectionId(original.getConnectionId());
-    setConnectionState(original.getConnectionState());
-    setConnector(original.getConnector());
-    setFaultTolerant(original.isFaultTolerant());
-    setInRecoveryMode(original.isInRecoveryMode());
-    setLongTermStoreContext(original.getLongTermStoreContext());
-    setMessageAuthorizationPolicy(original.getMessageAuthorizationPolicy());
-    setNetworkConnection(original.isNetworkConnection());
-    setProducerFlowControl(original.isProducerFlowControl());
-    setReconnect(original.isReconnect());
-    setSecurityContext(original.getSecurityContext());
-    setTransaction(send.transaction());
-    setTransactions(original.getTransactions());
-    setUserName(original.getUserName()); // after the security context, which overwrites it
-    setWireFormatInfo(original.getWireFormatInfo());
-    setXid(original.getXid());
   }
 
   PostponableSend send() {
@@ -50,11 +27,6 @@ final class SendContext extends ConnectionContext {
   public Transaction getTransaction() {
     Transaction current = super.getTransaction();
     return send.isFinished() && send.transaction().equals(current) ? null : current;
-  }
-
-  @Override
-  public boolean isInTransaction() {
-    return getTransaction() != null;
   }
 
   /** A destination calls this when it postpones its copy, before that copy can run. */
@@ -71,12 +43,7 @@ final class SendContext extends ConnectionContext {
   }
 
   @Override
-  public AtomicBoolean getStopping() {
-    return original.getStopping();
-  }
-
-  @Override
   public ConnectionContext copy() {
-    return new SendContext(original, send);
+    return new SendContext(original(), send);
   }
 }

@@ -1,4 +1,4 @@
-package io.levee.activemq.fanout;
+package io.levee.activemq.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,8 +8,8 @@ import java.util.Arrays;
 import org.apache.activemq.broker.ConnectionContext;
 import org.junit.jupiter.api.Test;
 
-/** {@link FanOutContext} copies ActiveMQ's context field by field, so a new field would be lost. */
-final class FanOutContextTest {
+/** {@link DerivedContext} copies ActiveMQ's context field by field, so a new field would be lost. */
+final class DerivedContextTest {
 
   private static final String HANDLED_FIELDS =
       """
@@ -24,7 +24,7 @@ final class FanOutContextTest {
     assertThat(Arrays.stream(ConnectionContext.class.getDeclaredFields()))
         .filteredOn(field -> !Modifier.isStatic(field.getModifiers()))
         .extracting(Field::getName)
-        .as("copy a new field in FanOutContext and SendContext, and then list it here")
+        .as("copy a new field in DerivedContext, and then list it here")
         .containsExactlyInAnyOrder(HANDLED_FIELDS.strip().split("\\s+", -1));
   }
 }
