@@ -1,7 +1,10 @@
 package io.levee.activemq.limit;
 
+import java.util.Optional;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.TransportConnection;
+import org.apache.activemq.transport.Transport;
+import org.apache.activemq.transport.TransportFilter;
 import org.apache.activemq.transport.vm.VMTransport;
 
 /** Tells a client's protocol by the name of its wire format, because the modules are optional. */
@@ -15,6 +18,20 @@ final class Protocols {
 
   static boolean isMqtt(ConnectionContext context) {
     return hasFormat(context, "MQTTWireFormat");
+  }
+
+  /** The filter that turns STOMP frames into commands. A WebSocket connection has none. */
+  static Optional<TransportFilter> stompConnector(ConnectionContext context) {
+    if (context.getConnection() instanceof TransportConnection client) {
+      Transport transport = client.getTransport();
+      while (transport instanceof TransportFilter filter) {
+        if (filter.getClass().getSimpleName().equals("StompTransportFilter")) {
+          return Optional.of(filter);
+        }
+        transport = filter.getNext();
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -12,10 +12,12 @@ import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransactionBroker;
 import org.apache.activemq.broker.region.PrefetchSubscription;
+import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.transaction.Transaction;
+import org.apache.activemq.transport.TransportFilter;
 
 /**
  * Commits a transaction only with all of its operations. It waits for sends that flow control has
@@ -28,6 +30,20 @@ public final class WholeTransactions extends BrokerFilter {
 
   public WholeTransactions(Broker next) {
     super(next);
+  }
+
+  @Override
+  public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
+    super.addConnection(context, info);
+    Optional<TransportFilter> stomp = Protocols.stompConnector(context);
+    if (stomp.isPresent()) {
+      StompRejections.watch(stomp.get(), id -> frameRejected(context, id));
+    }
+  }
+
+  private void frameRejected(ConnectionContext context, TransactionId id) {
+    Exception cause = new TransactionRolledBackException("One of its STOMP frames was rejected.");
+    find(this, context, id).ifPresent(open -> open.setRollbackOnly(cause));
   }
 
   @Override

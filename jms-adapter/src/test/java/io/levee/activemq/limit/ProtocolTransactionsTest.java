@@ -173,13 +173,53 @@ final class ProtocolTransactionsTest extends FaultCase {
       client.begin("tx");
       client.send("/queue/orders", "accepted", "tx", headers(receipts));
       client.send("/queue/full", textForFullQueue, "tx", headers(receipts));
-      client.sendFrame("COMMIT\ntransaction:tx\nreceipt:commit\n\n\0");
-      StompFrame reply;
-      do {
-        reply = client.receive(30_000);
-      } while (!"commit".equals(reply.getHeaders().get("receipt-id")));
-      return reply;
+      return commit(client, "tx");
     }
+  }
+
+  private static StompFrame commit(StompConnection client, String transaction) throws Exception {
+    client.sendFrame("COMMIT\ntransaction:" + transaction + "\nreceipt:commit\n\n\0");
+    StompFrame reply;
+    do {
+      reply = client.receive(30_000);
+    } while (!"commit".equals(reply.getHeaders().get("receipt-id")));
+    return reply;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "stomp, SEND, persistent:true",
+    "stomp, SEND, destination:/queue/orders amq-msg-type:unknown",
+    "stomp, ACK, message-id:unknown",
+    "stomp+nio, SEND, persistent:true",
+    "auto, SEND, persistent:true"
+  })
+  void aFrameThatTheStompConnectorRejectsFailsOnlyItsTransaction(
+      String scheme, String action, String headers) throws Exception {
+    TransportConnector connector = broker.addConnector(scheme + "://127.0.0.1:0");
+    broker.startTransportConnector(connector);
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), connector.getConnectUri().getPort())) {
+      StompConnection client = new StompConnection();
+      client.open(socket);
+      client.connect("", "");
+      client.begin("tx");
+      client.begin("other");
+      client.send("/queue/orders", "rolled back", "tx", headers(false));
+      client.send("/queue/orders", "other", "other", headers(false));
+      client.sendFrame(action + "\ntransaction:tx\n" + headers.replace(' ', '\n') + "\n\n\0");
+      assertThat(client.receive(30_000).getAction()).isEqualTo("ERROR");
+
+      StompFrame reply = commit(client, "tx");
+
+      assertThat(reply.getAction()).isEqualTo("ERROR");
+      assertThat(reply.getHeaders().get("message")).contains("rolled back", "was rejected");
+      assertThat(commit(client, "other").getAction()).isEqualTo("RECEIPT");
+      client.begin("tx");
+      client.send("/queue/orders", "again", "tx", headers(false));
+      assertThat(commit(client, "tx").getAction()).isEqualTo("RECEIPT");
+    }
+    assertThat(drainStored()).containsExactly("other", "again");
   }
 
   @SuppressWarnings("NonApiType") // the STOMP client wants this type

@@ -1,0 +1,119 @@
+package io.levee.activemq.limit;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.command.TransactionInfo;
+import org.apache.activemq.transport.TransportFilter;
+import org.apache.activemq.transport.TransportListener;
+
+/**
+ * Finds the frames of a transaction that the STOMP connector rejects. It answers them with an error
+ * and keeps the connection, but tells the broker nothing. This class listens on both sides of the
+ * connector: a frame is rejected if no command comes out while it is processed.
+ */
+final class StompRejections {
+
+  private final Method headers;
+  private final Consumer<TransactionId> onRejection;
+
+  // Frames arrive one at a time. Other threads send acknowledgements, and read only the first field.
+  private volatile Thread reader;
+  private final Map<Object, TransactionId> openByName = new HashMap<>();
+  private Object transactionName;
+  private boolean forwarded;
+
+  private StompRejections(Method headers, Consumer<TransactionId> onRejection) {
+    this.headers = headers;
+    this.onRejection = onRejection;
+  }
+
+  /** Call while {@code connector} processes the {@code CONNECT} frame. */
+  static void watch(TransportFilter connector, Consumer<TransactionId> onRejection)
+      throws ReflectiveOperationException {
+    Class<?> type = connector.getClass();
+    Class<?> frame =
+        Class.forName(type.getPackageName() + ".StompFrame", false, type.getClassLoader());
+    StompRejections watcher = new StompRejections(frame.getMethod("getHeaders"), onRejection);
+    TransportListener broker = connector.getTransportListener();
+    connector.setTransportListener(new Tap(broker, each -> watcher.onCommand(each, broker)));
+    // Second, because the call above makes the connector the listener of the socket again.
+    connector
+        .getNext()
+        .setTransportListener(new Tap(connector, each -> watcher.onFrame(each, connector)));
+  }
+
+  private void onFrame(Object frame, TransportListener connector) {
+    transactionName = transactionOf(frame);
+    forwarded = false;
+    reader = Thread.currentThread();
+    try {
+      connector.onCommand(frame);
+    } finally {
+      reader = null;
+      if (!forwarded) {
+        affectedBy(frame).forEach(onRejection);
+      }
+    }
+  }
+
+  private void onCommand(Object command, TransportListener broker) {
+    if (Thread.currentThread().equals(reader)) {
+      forwarded = true;
+      if (command instanceof TransactionInfo info) {
+        if (info.getType() == TransactionInfo.BEGIN) {
+          openByName.put(transactionName, info.getTransactionId());
+        } else {
+          openByName.remove(transactionName);
+        }
+      }
+    }
+    broker.onCommand(command);
+  }
+
+  /** A frame that could not be parsed may belong to any transaction. */
+  private List<TransactionId> affectedBy(Object frame) {
+    if (frame.getClass().getSimpleName().equals("StompFrameError")) {
+      return List.copyOf(openByName.values());
+    }
+    TransactionId id = openByName.get(transactionName);
+    return id == null ? List.of() : List.of(id);
+  }
+
+  private Object transactionOf(Object frame) {
+    try {
+      return ((Map<?, ?>) headers.invoke(frame)).get("transaction");
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Cannot read the headers of a STOMP frame", e);
+    }
+  }
+
+  /** Passes commands to {@code commands}, and all other events to {@code next}. */
+  private record Tap(TransportListener next, Consumer<Object> commands)
+      implements TransportListener {
+
+    @Override
+    public void onCommand(Object command) {
+      commands.accept(command);
+    }
+
+    @Override
+    public void onException(IOException error) {
+      next.onException(error);
+    }
+
+    @Override
+    public void transportInterupted() {
+      next.transportInterupted();
+    }
+
+    @Override
+    public void transportResumed() {
+      next.transportResumed();
+    }
+  }
+}
