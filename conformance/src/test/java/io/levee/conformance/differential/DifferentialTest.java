@@ -24,7 +24,7 @@ class DifferentialTest {
   /** Chosen to cover every dimension. A change to the generator may need other seeds. */
   private static final List<Long> SEEDS =
       List.of(
-          1L, 2L, 3L, 5L, 8L, 11L, 12L, 16L, 18L, 19L, 22L, 24L, 37L, 42L, 43L, 48L, 105L, 135L,
+          1L, 2L, 3L, 5L, 6L, 8L, 11L, 12L, 16L, 18L, 19L, 22L, 24L, 37L, 42L, 43L, 48L, 105L, 135L,
           164L, 414L, 465L);
 
   private static final List<Result> RESULTS = new ArrayList<>();

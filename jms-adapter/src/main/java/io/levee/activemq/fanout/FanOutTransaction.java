@@ -28,14 +28,20 @@ final class FanOutTransaction extends Transaction {
   private final TransactionId id = new LocalTransactionId(OWNER, NUMBERS.incrementAndGet());
   private final TransactionStoreAdapter store;
   private final CommitDurability durability;
+  private final boolean transactedSend;
   private final List<Synchronization> copies = new ArrayList<>();
   private boolean rolledBack;
   private volatile boolean committed;
   private volatile Throwable refusal;
 
-  FanOutTransaction(TransactionStoreAdapter store, CommitDurability durability) {
+  /**
+   * @param transactedSend whether the broker would use a transaction on any store, so that the
+   *     queues should see one
+   */
+  FanOutTransaction(TransactionStoreAdapter store, CommitDurability durability, boolean transactedSend) {
     this.store = store;
     this.durability = durability;
+    this.transactedSend = transactedSend;
   }
 
   /** With {@code concurrentSend}, a copy can arrive after another one has failed the send. */
@@ -80,7 +86,11 @@ final class FanOutTransaction extends Transaction {
   /** The send has succeeded. An error would make the producer send all copies again. */
   private void dispatch(Synchronization copy) {
     try {
-      QueueCopies.afterCommit(copy);
+      if (transactedSend) {
+        copy.afterCommit();
+      } else {
+        QueueCopies.afterCommit(copy);
+      }
     } catch (Exception e) {
       LOG.warn("Cannot dispatch a copy of a message after its send was committed", e);
     }

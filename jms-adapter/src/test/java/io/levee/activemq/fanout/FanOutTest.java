@@ -369,6 +369,18 @@ final class FanOutTest extends PowerCutCase {
     until(() -> queue.getMemoryUsage().getUsage() == 0);
   }
 
+  @Test
+  void transactedSendCountsACopyAsOnAnyStore() throws Exception {
+    policy(QUEUES.get(0)).setMemoryLimit(100_000);
+    virtualTopic.setTransactedSend(true);
+    startWithQueues(false);
+    Session session = session();
+
+    session.createProducer(VIRTUAL).send(session.createTextMessage("x".repeat(80_000)));
+
+    assertThat(unwrap(QUEUES.get(0), Queue.class).getMessages().isCacheEnabled()).isFalse();
+  }
+
   /** Sends with a callback overlap, like those of an AMQP producer or a network bridge. */
   @ParameterizedTest
   @ValueSource(strings = {"callback", "async", "window"})
