@@ -38,7 +38,8 @@ final class FanOutTransaction extends Transaction {
    * @param transactedSend whether the broker would use a transaction on any store, so that the
    *     queues should see one
    */
-  FanOutTransaction(TransactionStoreAdapter store, CommitDurability durability, boolean transactedSend) {
+  FanOutTransaction(
+      TransactionStoreAdapter store, CommitDurability durability, boolean transactedSend) {
     this.store = store;
     this.durability = durability;
     this.transactedSend = transactedSend;

@@ -51,6 +51,7 @@ public final class FanOuts {
                 each ->
                     each instanceof VirtualTopic topic
                         && topic.isTransactedSend()
-                        && DestinationFilter.parseFilter(topic.getVirtualDestination()).matches(name));
+                        && DestinationFilter.parseFilter(topic.getVirtualDestination())
+                            .matches(name));
   }
 }

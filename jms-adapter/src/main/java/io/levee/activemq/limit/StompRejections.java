@@ -21,7 +21,8 @@ final class StompRejections {
   private final Method headers;
   private final Consumer<TransactionId> onRejection;
 
-  // Frames arrive one at a time. Other threads send acknowledgements, and read only the first field.
+  // Frames arrive one at a time. Other threads send acknowledgements, and read only the first
+  // field.
   private volatile Thread reader;
   private final Map<Object, TransactionId> openByName = new HashMap<>();
   private Object transactionName;

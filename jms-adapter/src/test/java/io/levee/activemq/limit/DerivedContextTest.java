@@ -8,7 +8,9 @@ import java.util.Arrays;
 import org.apache.activemq.broker.ConnectionContext;
 import org.junit.jupiter.api.Test;
 
-/** {@link DerivedContext} copies ActiveMQ's context field by field, so a new field would be lost. */
+/**
+ * {@link DerivedContext} copies ActiveMQ's context field by field, so a new field would be lost.
+ */
 final class DerivedContextTest {
 
   private static final String HANDLED_FIELDS =
