@@ -140,7 +140,8 @@ public final class StoreLifecycle {
                 reportedSize.of(
                     status,
                     open.transactions().unwrittenBytes(),
-                    ReportedSize.jobBytes(open.gate())));
+                    ReportedSize.jobBytes(open.gate()),
+                    () -> reportedSize.liveBytes(open.gate())));
   }
 
   /** The size of the store's files; 0 while the store is closed. */

@@ -5,6 +5,7 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreStatus;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.apache.activemq.usage.SystemUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +35,14 @@ public final class ReportedSize {
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final ThreadLocal<AtomicLong> CEILING = new ThreadLocal<>();
 
+  /** Jobs keep a log segment on disk as long as they are a quarter of it. */
+  private static final int DISK_PER_JOB_BYTE = 4;
+
   private final Path directory;
   private final LongSupplier limitBytes;
   private final AtomicBoolean full = new AtomicBoolean();
+  private final AtomicLong peakJobBytes = new AtomicLong();
+  private final LiveBytes live = new LiveBytes();
 
   /** For the store in {@code directory} of a broker with these limits, or of none. */
   public ReportedSize(Path directory, SystemUsage usage) {
@@ -63,18 +70,19 @@ public final class ReportedSize {
    *
    * @param unwrittenBytes the sends of open transactions, which KahaDB writes at once
    * @param jobBytes the scheduled jobs, which count against {@code jobSchedulerUsage} instead
+   * @param liveBytes everything else that is stored, without dead space
    */
-  public long of(StoreStatus store, long unwrittenBytes, long jobBytes) {
+  public long of(StoreStatus store, long unwrittenBytes, long jobBytes, LongSupplier liveBytes) {
     if (DeadLetterSends.isUnderWay()) {
       return 0; // it would wait for room with its queue locked, and nobody could make any
     }
-    long used = Math.max(0, store.diskBytes() - jobBytes) + unwrittenBytes;
+    Optional<FiredJob> job = FiredJob.current();
+    long used = storedBytes(store, jobBytes, liveBytes, job.isPresent()) + unwrittenBytes;
     AtomicLong ceiling = CEILING.get();
     if (ceiling != null) {
       used = ceiling.accumulateAndGet(used, Math::min);
     }
     boolean diskIsFull = isFull(store);
-    Optional<FiredJob> job = FiredJob.current();
     if (job.isPresent()) { // it must not block the scheduler, so the store turns it away instead
       long limit = limitBytes.getAsLong();
       job.get().noteRoom(limit == 0 || used < limit, !diskIsFull);
@@ -84,14 +92,41 @@ public final class ReportedSize {
   }
 
   /**
+   * The files, less the jobs and the dead space that they can account for. No consumer can free
+   * that: a delivered job stays in a log segment until the later jobs in it are gone, and in the
+   * index until a compaction. A due job ignores all dead space, so it only waits for live data.
+   */
+  private long storedBytes(
+      StoreStatus store, long jobBytes, LongSupplier liveBytes, boolean forDueJob) {
+    long files = Math.max(0, store.diskBytes() - jobBytes);
+    long peak = peakJobBytes.accumulateAndGet(jobBytes, Math::max);
+    if (peak == 0) {
+      return files;
+    }
+    long notOfJobs = forDueJob ? 0 : store.diskBytes() - DISK_PER_JOB_BYTE * peak;
+    return Math.min(files, Math.max(notOfJobs, liveBytes.getAsLong()));
+  }
+
+  /**
+   * The stored bytes that are neither jobs nor dead; 0 for a failed store, as {@link #jobBytes}.
+   */
+  public long liveBytes(StoreGate gate) {
+    return bytes(gate, live::of);
+  }
+
+  /**
    * The bytes of the scheduled jobs. A failed store is left for the send to report, because the
    * broker holds its usage lock here.
    */
   public static long jobBytes(StoreGate gate) {
+    return bytes(gate, StoredJobSchedulers::bytes);
+  }
+
+  private static long bytes(StoreGate gate, ToLongFunction<MessageStore> count) {
     try {
-      return StoredJobSchedulers.bytes(gate.ask(Function.identity()));
+      return count.applyAsLong(gate.ask(Function.identity()));
     } catch (IOException | StoreException e) {
-      LOG.debug("Cannot read the size of the scheduled jobs", e);
+      LOG.debug("Cannot read the size of the stored data", e);
       return 0;
     }
   }

@@ -76,7 +76,8 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
     return isOfJobs(collection) && collection.count() > 1; // beside what numbers start from
   }
 
-  private static boolean isOfJobs(CollectionInfo collection) {
+  /** Whether a scheduler keeps its jobs in {@code collection}. */
+  public static boolean isOfJobs(CollectionInfo collection) {
     return collection.name().startsWith(COLLECTION_PREFIX);
   }
 

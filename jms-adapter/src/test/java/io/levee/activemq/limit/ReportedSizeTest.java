@@ -46,31 +46,47 @@ final class ReportedSizeTest {
   @Test
   void whoAsksForTheSizeKeepsNobodyFromIt() throws Exception {
     StoreStatus full = status(7, 0, MIB);
-    store.atWork = () -> CompletableFuture.supplyAsync(() -> size.of(full, 0, 0)).join();
+    store.atWork =
+        () -> CompletableFuture.supplyAsync(() -> size.of(full, 0, 0, () -> LIMIT + 1)).join();
 
-    CompletableFuture<Long> told = CompletableFuture.supplyAsync(() -> size.of(full, 0, 0));
+    CompletableFuture<Long> told =
+        CompletableFuture.supplyAsync(() -> size.of(full, 0, 0, () -> LIMIT + 1));
 
     assertThat(told.get(1, TimeUnit.MINUTES)).isEqualTo(LIMIT);
   }
 
   @Test
   void aStoreHasReachedItsLimitShortlyBeforeTheReserve() {
-    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0)).isEqualTo(7);
-    assertThat(size.of(status(7, 576 * MIB - 1, 512 * MIB), 0, 0)).isEqualTo(LIMIT);
-    assertThat(size.of(status(LIMIT + 1, 0, 512 * MIB), 0, 0)).isEqualTo(LIMIT + 1);
-    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0)).isEqualTo(7);
-    assertThat(size.of(status(7, 0, 0), 0, 0)).as("without a reserve").isEqualTo(7);
+    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0, () -> LIMIT + 1)).isEqualTo(7);
+    assertThat(size.of(status(7, 576 * MIB - 1, 512 * MIB), 0, 0, () -> LIMIT + 1))
+        .isEqualTo(LIMIT);
+    assertThat(size.of(status(LIMIT + 1, 0, 512 * MIB), 0, 0, () -> LIMIT + 1))
+        .isEqualTo(LIMIT + 1);
+    assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0, () -> LIMIT + 1)).isEqualTo(7);
+    assertThat(size.of(status(7, 0, 0), 0, 0, () -> LIMIT + 1))
+        .as("without a reserve")
+        .isEqualTo(7);
   }
 
   @Test
   void jobsDoNotCountButAFullDiskDoes() {
-    assertThat(size.of(status(100, 0, 0), 5, 70)).isEqualTo(35);
-    assertThat(size.of(status(100, 0, 0), 5, 170)).isEqualTo(5);
-    assertThat(size.of(status(100, 0, MIB), 0, 100)).isEqualTo(LIMIT);
+    assertThat(size.of(status(100, 0, 0), 5, 70, () -> LIMIT + 1)).isEqualTo(35);
+    assertThat(size.of(status(100, 0, 0), 5, 170, () -> LIMIT + 1)).isEqualTo(5);
+    assertThat(size.of(status(100, 0, MIB), 0, 100, () -> LIMIT + 1)).isEqualTo(LIMIT);
+  }
+
+  @Test
+  void deadSpaceDoesNotCountUpToWhatJobsCanAccountFor() {
+    assertThat(size.of(status(300, 0, 0), 0, 0, () -> 7)).as("before any job").isEqualTo(300);
+    assertThat(size.of(status(300, 0, 0), 0, 100, () -> 7)).isEqualTo(7);
+    assertThat(size.of(status(300, 0, 0), 0, 0, () -> 7)).as("after the last job").isEqualTo(7);
+    assertThat(size.of(status(1_000, 0, 0), 0, 0, () -> 7)).isEqualTo(600);
   }
 
   @Test
   void aStoreThatHasFailedIsNotAFullOne() {
-    assertThat(size.of(new StoreStatus(1, 1, 1, 0, 0, MIB, "a write failed"), 0, 0)).isZero();
+    assertThat(
+            size.of(new StoreStatus(1, 1, 1, 0, 0, MIB, "a write failed"), 0, 0, () -> LIMIT + 1))
+        .isZero();
   }
 }

@@ -226,6 +226,28 @@ final class ScheduledDeliveryTest extends PowerCutCase {
     assertThat(broker.getSystemUsage().getJobSchedulerUsage().getUsage()).isGreaterThan(10_000_000);
   }
 
+  /** Tomorrow's jobs keep the log segment, and with it the bytes of those that are gone. */
+  @Test
+  void deliveredJobsBlockNeitherDueJobsNorProducers() throws Exception {
+    start();
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    broker.getSystemUsage().getStoreUsage().setLimit(adapter.size() + (1 << 20));
+    Session session = session();
+    MessageProducer producer = session.createProducer(OTHER);
+    for (int i = 0; i < 40; i++) {
+      schedule(producer, session.createTextMessage("x".repeat(200_000)), i < 30 ? A_DAY : 1);
+    }
+
+    MessageConsumer consumer = session.createConsumer(OTHER);
+    for (int i = 0; i < 10; i++) {
+      assertThat(consumer.receive(20_000)).as("due job %d", i).isNotNull();
+    }
+    until(() -> jobs() == 30);
+    send("ordinary");
+
+    assertThat(enqueued(QUEUE)).isOne();
+  }
+
   @Test
   void dueJobsWaitInOrderWhileTheStoreIsAtItsLimit() throws Exception {
     start();

@@ -1,0 +1,41 @@
+package io.levee.activemq.limit;
+
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.store.CollectionInfo;
+import io.levee.store.DestinationInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.topic.TopicInfo;
+
+/** The bytes of a store's messages and records, without scheduled jobs and dead space. */
+final class LiveBytes {
+
+  /** Every send asks, and a count visits every destination, so a slow count is reused longer. */
+  private static final int REUSE_TIMES_WORK = 50;
+
+  private static final long MAX_REUSE_NANOS = 100_000_000;
+
+  private record Count(long bytes, long expiresAtNanos) {}
+
+  private volatile Count last = new Count(0, System.nanoTime());
+
+  long of(MessageStore store) {
+    long begin = System.nanoTime();
+    Count count = last;
+    if (begin - count.expiresAtNanos() >= 0) {
+      long bytes = count(store);
+      long end = System.nanoTime();
+      count = new Count(bytes, end + Math.min(MAX_REUSE_NANOS, REUSE_TIMES_WORK * (end - begin)));
+      last = count;
+    }
+    return count.bytes();
+  }
+
+  private static long count(MessageStore store) {
+    return store.destinations().stream().mapToLong(DestinationInfo::messageBytes).sum()
+        + store.topics().list().stream().mapToLong(TopicInfo::bytes).sum()
+        + store.collections().list().stream()
+            .filter(collection -> !StoredJobSchedulers.isOfJobs(collection))
+            .mapToLong(CollectionInfo::bytes)
+            .sum();
+  }
+}
