@@ -197,6 +197,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
           new FailureReporter(() -> brokerService, this::stopBroker),
           newJobSchedulers());
     }
+    handle.transactions().resolveAtStart();
     handle.opened().sequence().start();
     SequenceGenerator.raise(brokerService, getLastMessageBrokerSequenceId());
     TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());

@@ -2,7 +2,9 @@ package io.levee.activemq.jmx;
 
 import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.xa.BranchParts;
 import io.levee.activemq.xa.BranchRecovery;
+import io.levee.activemq.xa.PartIndex;
 import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
@@ -40,19 +42,33 @@ public final class BranchControl {
   }
 
   public TabularData list(long afterNumber, int limit) throws Exception {
-    return BranchTable.of(handle.gate().ask(store -> store.dtx().list(afterNumber, limit)).items());
+    return BranchTable.of(
+        handle.gate().ask(store -> store.dtx().list(afterNumber, limit)).items(), partIndex());
   }
 
-  /** A line for the branch, and one for each of its operations. */
+  private PartIndex partIndex() throws IOException {
+    return handle.gate().ask(PartIndex::new);
+  }
+
+  /** A line for the branch and one for each of its operations, then the same for its parts. */
   public List<String> show(String text) throws IOException {
     BranchInfo branch = require(text);
-    Page<BranchOperation> operations =
-        handle.gate().ask(store -> store.dtx().operations(branch.id(), -1, MAX_SHOWN));
+    PartIndex index = partIndex();
+    List<BranchInfo> shown = new ArrayList<>(List.of(branch));
+    shown.addAll(index.partsOf(branch.id()));
     List<String> lines = new ArrayList<>();
-    lines.add(BranchRecovery.described(branch));
-    operations.items().forEach(operation -> lines.add(described(operation)));
-    if (operations.more()) {
-      lines.add("Only the first " + MAX_SHOWN + " operations are shown.");
+    int left = MAX_SHOWN;
+    for (BranchInfo each : shown) {
+      lines.add(BranchRecovery.described(each) + index.label(each.id()));
+      int limit = left + 1; // one more tells whether any are left out
+      Page<BranchOperation> page =
+          handle.gate().ask(store -> store.dtx().operations(each.id(), -1, limit));
+      page.items().stream().limit(left).forEach(operation -> lines.add(described(operation)));
+      left -= page.items().size();
+      if (left < 0 || page.more()) {
+        lines.add("Only the first " + (MAX_SHOWN - Math.max(0, left)) + " operations are shown.");
+        break;
+      }
     }
     return lines;
   }
@@ -88,6 +104,10 @@ public final class BranchControl {
   /** Its transaction manager may be about to end it, too: the first of them does. */
   private void end(String text, InStore inStore, InBroker inBroker) throws Exception {
     BranchId id = BranchId.parse(text.trim());
+    if (BranchParts.isPart(id)) {
+      require(text);
+      handle.gate().tell(store -> new PartIndex(store).requireNotAPart(id));
+    }
     PreparedBranches prepared = handle.prepared();
     prepared
         .turns()
@@ -117,6 +137,9 @@ public final class BranchControl {
 
   public void forget(String text) throws IOException {
     BranchInfo branch = require(text);
+    if (BranchParts.isPart(branch.id())) {
+      handle.gate().tell(store -> new PartIndex(store).requireForgettable(branch.id()));
+    }
     handle.prepared().forget(branch.id());
     LOG.warn("{} was forgotten by an operator", BranchRecovery.described(branch));
   }

@@ -1,5 +1,8 @@
 package io.levee.activemq.jmx;
 
+import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.xa.PartIndex;
+import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import java.time.Instant;
 import java.util.List;
@@ -16,7 +19,16 @@ import javax.management.openmbean.TabularType;
 final class BranchTable {
 
   private static final String[] COLUMNS = {
-    "number", "branch", "state", "preparedAt", "endedAt", "operations", "bytes"
+    "number",
+    "branch",
+    "state",
+    "preparedAt",
+    "endedAt",
+    "operations",
+    "bytes",
+    "part",
+    "owner",
+    "parts"
   };
 
   private static final String[] DESCRIPTIONS = {
@@ -26,7 +38,10 @@ final class BranchTable {
     "Time of the prepare",
     "Time of the heuristic outcome, if any",
     "Number of operations",
-    "Approximate size of its commit, in bytes"
+    "Approximate size of its commit, in bytes",
+    "Its number if it is a part of a large transaction, otherwise 0",
+    "The in-doubt branch that this part belongs to, if any",
+    "Number of parts that follow this branch's outcome"
   };
 
   private static final OpenType<?>[] TYPES = {
@@ -36,23 +51,26 @@ final class BranchTable {
     SimpleType.STRING,
     SimpleType.STRING,
     SimpleType.INTEGER,
-    SimpleType.LONG
+    SimpleType.LONG,
+    SimpleType.INTEGER,
+    SimpleType.STRING,
+    SimpleType.INTEGER
   };
 
   private BranchTable() {}
 
-  static TabularData of(List<BranchInfo> branches) throws OpenDataException {
+  static TabularData of(List<BranchInfo> branches, PartIndex index) throws OpenDataException {
     CompositeType row = new CompositeType("Branch", "An XA branch", COLUMNS, DESCRIPTIONS, TYPES);
     TabularDataSupport table =
         new TabularDataSupport(
             new TabularType("Branches", "Branches", row, new String[] {COLUMNS[0]}));
     for (BranchInfo branch : branches) {
-      table.put(new CompositeDataSupport(row, COLUMNS, values(branch)));
+      table.put(new CompositeDataSupport(row, COLUMNS, values(branch, index)));
     }
     return table;
   }
 
-  private static Object[] values(BranchInfo branch) {
+  private static Object[] values(BranchInfo branch, PartIndex index) {
     return new Object[] {
       branch.number(),
       branch.id().toString(),
@@ -62,7 +80,10 @@ final class BranchTable {
           ? Instant.ofEpochMilli(branch.endedAtMillis().getAsLong()).toString()
           : "",
       branch.operations(),
-      branch.bytes()
+      branch.bytes(),
+      BranchParts.isPart(branch.id()) ? BranchParts.numberOf(branch.id()) : 0,
+      index.ownerOf(branch.id()).map(BranchId::toString).orElse(""),
+      index.partsOf(branch.id()).size()
     };
   }
 }

@@ -6,7 +6,9 @@ import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
 import io.levee.store.StoreStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -122,8 +124,21 @@ public final class StoreLifecycle {
   /** Reopens the store in {@code place} if it has failed and the broker has allowed it. */
   public void reopenIfAllowed(Path place) throws IOException {
     if (reopeningAllowed) {
-      handle.gate().resume(new StoreOpening(place, handle.options())::openAgain);
+      handle.gate().resume(() -> reopen(place));
       reopeningAllowed = false;
+    }
+  }
+
+  private MessageStore reopen(Path place) throws IOException {
+    PreparedBranches prepared = handle.prepared();
+    MessageStore store = new StoreOpening(place, handle.options()).openAgain();
+    try {
+      prepared.recoverParts(store);
+      return store;
+    } catch (StoreException e) {
+      store.close();
+      throw new IOException(
+          "Cannot complete a large transaction in %s: %s".formatted(place, e.getMessage()), e);
     }
   }
 

@@ -172,10 +172,15 @@ public final class TransactionStoreAdapter implements TransactionStore {
     }
   }
 
+  /** As {@link BranchRecovery#resolve}. */
+  public void resolveAtStart() throws IOException {
+    new BranchRecovery(gate, prepared).resolve(inDoubt);
+  }
+
   /** Hands over what was prepared and not ended; all else was never in the store. */
   @Override
   public void recover(TransactionRecoveryListener listener) throws IOException {
-    new BranchRecovery(gate, prepared).run(inDoubt, listener);
+    new BranchRecovery(gate, prepared).handOver(listener);
   }
 
   @Override

@@ -6,9 +6,13 @@ import io.levee.store.BranchInfo.State;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.DtxStore.Vote;
+import io.levee.store.Item;
+import io.levee.store.ItemRequest;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.Receipt;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Category;
 import io.levee.store.StoreTransaction;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -18,6 +22,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.ObjIntConsumer;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The parts of a transaction whose single batch would not fit the heap. Each part is prepared as a
@@ -33,10 +40,13 @@ public final class BranchParts {
   /** The format id of a part's XID: "LVPT". */
   private static final int FORMAT = 0x4C565054;
 
+  private static final Logger LOG = LoggerFactory.getLogger(BranchParts.class);
+  private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
   private static final int PAGE = 1_000;
 
   private final MessageStore store;
   private final Bytes key; // of the marker, and the global id of the parts
+  private StoreTransaction decision;
   private int count;
 
   private BranchParts(MessageStore store, Bytes key) {
@@ -55,7 +65,7 @@ public final class BranchParts {
   }
 
   /** A whole XID does not fit into a global id. */
-  private static Bytes keyOf(BranchId owner) {
+  static Bytes keyOf(BranchId owner) {
     try {
       return Bytes.wrap(
           MessageDigest.getInstance("SHA-256").digest(Bytes.utf8(owner.toString()).toArray()));
@@ -66,7 +76,12 @@ public final class BranchParts {
 
   /** Whether {@code id} names a part, which only {@link #finish} may end. */
   public static boolean isPart(BranchId id) {
-    return id.formatId() == FORMAT;
+    return id.formatId() == FORMAT && NUMBER.matcher(id.qualifier().toUtf8()).matches();
+  }
+
+  /** The number of a part, from 1. */
+  public static int numberOf(BranchId part) {
+    return Integer.parseInt(part.qualifier().toUtf8());
   }
 
   private BranchId id(int number) {
@@ -79,8 +94,7 @@ public final class BranchParts {
     if (store.collections().find(COLLECTION).isEmpty()) {
       store.collections().declare(COLLECTION);
     }
-    StoreTransaction decision = store.begin();
-    decision.put(COLLECTION, key, Bytes.EMPTY);
+    decision = store.begin();
     return decision;
   }
 
@@ -91,17 +105,10 @@ public final class BranchParts {
    */
   public boolean add(StoreTransaction part) {
     boolean prepared = store.dtx().prepare(id(count + 1), part) == Vote.PREPARED;
-    count += prepared ? 1 : 0;
-    return prepared;
-  }
-
-  /** The parts of an owner that is in doubt, in order. */
-  List<BranchId> ids() {
-    List<BranchId> ids = new ArrayList<>();
-    while (store.dtx().find(id(ids.size() + 1)).isPresent()) {
-      ids.add(id(ids.size() + 1));
+    if (prepared && ++count == 1) { // not earlier: an owner with a marker and no part has lost them
+      decision.put(COLLECTION, key, Bytes.EMPTY);
     }
-    return ids;
+    return prepared;
   }
 
   /**
@@ -119,45 +126,77 @@ public final class BranchParts {
         continue;
       }
       if (committed) {
-        int number = Integer.parseInt(part.qualifier().toUtf8());
+        int number = numberOf(part);
         store.dtx().commit(part, receipt -> announcement.accept(receipt, number));
       } else {
         store.dtx().rollback(part);
       }
     }
     if (committed) {
-      StoreTransaction removal = store.begin();
-      removal.delete(COLLECTION, key);
-      removal.commit(CommitDurability.BUFFERED);
+      removeMarker(store, key);
     }
+  }
+
+  private static void removeMarker(MessageStore store, Bytes key) {
+    StoreTransaction removal = store.begin();
+    removal.delete(COLLECTION, key);
+    removal.commit(CommitDurability.BUFFERED);
   }
 
   /** Finishes the parts whose owner has ended or was never prepared. No commit may be running. */
   public static void recover(MessageStore store) {
+    recover(store, Set.of(), (receipt, number) -> {});
+  }
+
+  /** The same, except for the parts of {@code owners}, which the caller will finish. */
+  static void recover(
+      MessageStore store, Set<BranchId> owners, ObjIntConsumer<Receipt> announcement) {
     List<BranchId> branches = inDoubt(store);
     Set<Bytes> seen = new HashSet<>();
+    owners.forEach(owner -> seen.add(keyOf(owner)));
     branches.stream().filter(id -> !isPart(id)).forEach(owner -> seen.add(keyOf(owner)));
     for (BranchId id : branches) {
       if (isPart(id) && seen.add(id.globalId())) {
-        new BranchParts(store, id.globalId()).finish((receipt, number) -> {});
+        new BranchParts(store, id.globalId()).finish(announcement);
       }
+    }
+    removeMarkersExcept(store, seen);
+  }
+
+  /** A crash after the last part leaves its marker. That must not keep a broker from starting. */
+  private static void removeMarkersExcept(MessageStore store, Set<Bytes> kept) {
+    if (store.collections().find(COLLECTION).isEmpty()) {
+      return;
+    }
+    try {
+      for (Item marker : store.collections().browse(COLLECTION, ItemRequest.first(PAGE)).items()) {
+        if (!kept.contains(marker.key())) {
+          removeMarker(store, marker.key());
+        }
+      }
+    } catch (StoreException e) {
+      if (e.category() == Category.FATAL) {
+        throw e;
+      }
+      LOG.warn("Cannot clean up {}; the next start retries: {}", COLLECTION, e.getMessage());
     }
   }
 
-  /** In the order of their prepares. */
   private static List<BranchId> inDoubt(MessageStore store) {
-    List<BranchId> ids = new ArrayList<>();
+    return branches(store).stream()
+        .filter(branch -> branch.state() == State.PREPARED)
+        .map(BranchInfo::id)
+        .toList();
+  }
+
+  /** All branches of the store, in the order of their prepares. */
+  static List<BranchInfo> branches(MessageStore store) {
+    List<BranchInfo> all = new ArrayList<>();
     Page<BranchInfo> page = new Page<>(List.of(), true);
-    long after = 0;
     while (page.more()) {
-      page = store.dtx().list(after, PAGE);
-      for (BranchInfo branch : page.items()) {
-        after = branch.number();
-        if (branch.state() == State.PREPARED) {
-          ids.add(branch.id());
-        }
-      }
+      page = store.dtx().list(all.isEmpty() ? 0 : all.get(all.size() - 1).number(), PAGE);
+      all.addAll(page.items());
     }
-    return ids;
+    return all;
   }
 }

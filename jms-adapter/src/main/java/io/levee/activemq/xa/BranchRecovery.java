@@ -10,8 +10,10 @@ import io.levee.store.BranchOperation;
 import io.levee.store.BranchOperation.Kind;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
+import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.Position;
+import io.levee.store.StoreException;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.time.Instant;
@@ -47,42 +49,44 @@ public final class BranchRecovery {
     this.prepared = prepared;
   }
 
-  public void run(InDoubt inDoubt, TransactionRecoveryListener listener) throws IOException {
+  /**
+   * Applies {@code inDoubt} and finishes the parts of ended transactions. Call it before the broker
+   * starts a destination: a queue counts its messages and sets its cursor only once.
+   */
+  public void resolve(InDoubt inDoubt) throws IOException {
     if (inDoubt != InDoubt.KEEP) {
       LOG.warn(
           "inDoubtAtStart forces the outcome of every prepared XA branch at each start, even if its transaction manager is about to complete it. Remove it from the configuration after this start.");
-    }
-    Page<BranchInfo> page = new Page<>(List.of(), true);
-    long after = 0;
-    while (page.more()) {
-      long from = after;
-      page = gate.ask(store -> store.dtx().list(from, PAGE));
-      for (BranchInfo branch : page.items()) {
-        after = branch.number();
-        if (branch.state() != State.PREPARED) {
-          LOG.info("{} has a heuristic outcome and waits to be forgotten", described(branch));
-        } else if (!BranchParts.isPart(branch.id())) {
-          settle(branch, inDoubt, listener);
-        }
-      }
+      gate.tell(store -> forceAll(store, inDoubt));
     }
     gate.tell(BranchParts::recover);
   }
 
-  private void settle(BranchInfo branch, InDoubt inDoubt, TransactionRecoveryListener listener)
-      throws IOException {
-    switch (inDoubt) {
-      case KEEP -> {
-        LOG.info("{} is in doubt and waits for its transaction manager", described(branch));
-        hand(branch.id(), listener);
+  private static void forceAll(MessageStore store, InDoubt outcome) {
+    PartIndex index = new PartIndex(store);
+    for (BranchInfo branch : BranchParts.branches(store)) {
+      if (branch.state() != State.PREPARED || BranchParts.isPart(branch.id())) {
+        continue;
       }
-      case COMMIT -> {
-        gate.ask(store -> store.dtx().forceCommit(branch.id(), receipt -> {}));
+      if (outcome == InDoubt.ROLLBACK) {
+        store.dtx().forceRollback(branch.id());
+        LOG.warn("{} was rolled back because inDoubtAtStart is rollback", described(branch));
+      } else if (index.commitRefusal(branch.id()).isEmpty()) { // else handOver logs it
+        store.dtx().forceCommit(branch.id(), receipt -> {});
         LOG.warn("{} was committed because inDoubtAtStart is commit", described(branch));
       }
-      case ROLLBACK -> {
-        gate.tell(store -> store.dtx().forceRollback(branch.id()));
-        LOG.warn("{} was rolled back because inDoubtAtStart is rollback", described(branch));
+    }
+  }
+
+  /** Tells the broker of the branches that are still in doubt. */
+  public void handOver(TransactionRecoveryListener listener) throws IOException {
+    PartIndex index = gate.ask(PartIndex::new);
+    for (BranchInfo branch : gate.ask(BranchParts::branches)) {
+      if (branch.state() != State.PREPARED) {
+        LOG.info("{} has a heuristic outcome and waits to be forgotten", described(branch));
+      } else if (!BranchParts.isPart(branch.id())) {
+        LOG.info("{} is in doubt and waits for its transaction manager", described(branch));
+        hand(branch.id(), index, listener);
       }
     }
   }
@@ -96,12 +100,14 @@ public final class BranchRecovery {
             branch.operations());
   }
 
-  private void hand(BranchId id, TransactionRecoveryListener listener) throws IOException {
+  private void hand(BranchId id, PartIndex index, TransactionRecoveryListener listener)
+      throws IOException {
     XATransactionId xid = BrokerXid.xid(id);
     List<Message> additions = new ArrayList<>();
     ArrayList<MessageAck> acks = new ArrayList<>();
     List<Position> heldInQueues = new ArrayList<>();
-    for (BranchOperation operation : operations(gate, id)) {
+    List<BranchInfo> parts = index.partsOf(id);
+    for (BranchOperation operation : operations(gate, id, parts)) {
       if (operation.destination().isEmpty()) {
         continue; // a program's own, in a store that it shares with a broker
       }
@@ -114,20 +120,19 @@ public final class BranchRecovery {
         operation.position().ifPresent(heldInQueues::add);
       }
     }
-    prepared.recovered(id, heldInQueues, !parts(gate, id).isEmpty());
+    Optional<StoreException> refusal = gate.ask(store -> index.commitRefusal(id));
+    refusal.ifPresent(incomplete -> LOG.error("{}", incomplete.getMessage()));
+    prepared.recovered(id, heldInQueues, !parts.isEmpty(), refusal);
     xid.setPreparedAcks(acks);
     listener.recover(xid, additions.toArray(Message[]::new), acks.toArray(MessageAck[]::new));
   }
 
-  private static List<BranchId> parts(StoreGate gate, BranchId id) throws IOException {
-    return gate.ask(store -> BranchParts.of(store, id).ids());
-  }
-
   /** All that a branch in doubt and its parts hold. */
-  static List<BranchOperation> operations(StoreGate gate, BranchId id) throws IOException {
+  static List<BranchOperation> operations(StoreGate gate, BranchId id, List<BranchInfo> parts)
+      throws IOException {
     List<BranchOperation> all = ownOperations(gate, id);
-    for (BranchId part : parts(gate, id)) {
-      all.addAll(ownOperations(gate, part));
+    for (BranchInfo part : parts) {
+      all.addAll(ownOperations(gate, part.id()));
     }
     return all;
   }

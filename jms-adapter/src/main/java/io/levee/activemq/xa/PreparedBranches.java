@@ -81,13 +81,35 @@ public final class PreparedBranches {
     }
   }
 
-  /** Takes up a branch of before the start. */
-  void recovered(BranchId id, List<Position> heldInQueues, boolean hasParts) {
+  /** Takes up a branch of before the start. {@code refusal} is thrown at every commit of it. */
+  void recovered(
+      BranchId id,
+      List<Position> heldInQueues,
+      boolean hasParts,
+      Optional<StoreException> refusal) {
     Set<Position> held = Set.copyOf(heldInQueues);
+    Runnable beforeCommit =
+        () -> {
+          if (refusal.isPresent()) {
+            throw refusal.get();
+          }
+        };
     known.put(
         id,
         new Branch(
-            () -> {}, (receipt, part) -> appear(receipt, held), heldInQueues, Set.of(), hasParts));
+            beforeCommit,
+            (receipt, part) -> appear(receipt, held),
+            heldInQueues,
+            Set.of(),
+            hasParts));
+  }
+
+  /**
+   * Finishes the parts that a failure interrupted, in a reopened store that is not in use yet.
+   * Those of a known branch wait for its transaction manager's retry.
+   */
+  public void recoverParts(MessageStore reopened) {
+    BranchParts.recover(reopened, ids(), (receipt, part) -> appear(receipt, Set.of()));
   }
 
   /** What a branch has stored is found by reading. */
@@ -136,7 +158,7 @@ public final class PreparedBranches {
       endUnanswered(id, dtx -> end.accept(dtx, receipt -> appear(receipt, Set.of())));
       return;
     }
-    List<Position> gone = dismissedBy(id);
+    List<Position> gone = dismissedBy(id, branch);
     gate.tell(store -> branch.beforeCommit().run());
     Consumer<Receipt> announcement = receipt -> branch.announcement().accept(receipt, 0);
     unlessEnded(() -> gate.tell(store -> end.accept(store.dtx(), announcement)));
@@ -163,7 +185,7 @@ public final class PreparedBranches {
       endUnanswered(id, end);
       return;
     }
-    List<Position> unwanted = dismissedBy(id);
+    List<Position> unwanted = dismissedBy(id, branch);
     branch.heldInQueues().forEach(cursors::expect);
     boolean back = false;
     try {
@@ -241,13 +263,15 @@ public final class PreparedBranches {
     dismissed.add(position);
   }
 
-  private List<Position> dismissedBy(BranchId id) throws IOException {
-    return dismissed.isEmpty()
-        ? List.of()
-        : BranchRecovery.operations(gate, id).stream()
-            .flatMap(operation -> operation.position().stream())
-            .filter(dismissed::contains)
-            .toList();
+  private List<Position> dismissedBy(BranchId id, Branch branch) throws IOException {
+    if (dismissed.isEmpty()) {
+      return List.of();
+    }
+    List<BranchInfo> parts = branch.hasParts() ? gate.ask(PartIndex::new).partsOf(id) : List.of();
+    return BranchRecovery.operations(gate, id, parts).stream()
+        .flatMap(operation -> operation.position().stream())
+        .filter(dismissed::contains)
+        .toList();
   }
 
   private void remove(List<Position> unwanted) throws IOException {

@@ -199,7 +199,9 @@ public final class XaOutcomes extends BrokerFilter {
       page = branches.gate().ask(store -> store.dtx().list(from, PAGE));
       for (BranchInfo branch : page.items()) {
         after = branch.number();
-        if (branch.state() != State.PREPARED && !branches.prepared().isUnlisted(branch.id())) {
+        if (branch.state() != State.PREPARED
+            && !BranchParts.isPart(branch.id())
+            && !branches.prepared().isUnlisted(branch.id())) {
           all.add(BrokerXid.xid(branch.id()));
         }
       }

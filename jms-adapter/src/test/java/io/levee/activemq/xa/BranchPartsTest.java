@@ -2,11 +2,13 @@ package io.levee.activemq.xa;
 
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.StartedAdapter;
 import io.levee.activemq.XaBrokerCase;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.jmx.BranchControl;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;
@@ -15,9 +17,11 @@ import io.levee.store.StoreTransaction;
 import jakarta.jms.XAConnection;
 import java.util.List;
 import java.util.function.Function;
+import javax.management.openmbean.CompositeData;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,16 +61,28 @@ final class BranchPartsTest extends FaultCase {
     }
   }
 
+  /** The broker starts a configured queue before it recovers transactions. */
+  private void stopAndConfigureQueue() throws Exception {
+    stop();
+    broker.setDestinations(new ActiveMQDestination[] {QUEUE});
+  }
+
+  private BranchId part(int number) {
+    return store.dtx().list(0, 10).items().get(number - 1).id();
+  }
+
   private void assertOutcome(boolean committed) throws Exception {
     assertThat(drainStored())
         .isEqualTo(committed ? List.of("text 2", "text 3") : List.of("text 1"));
     assertThat(handle(adapter).<List<BranchInfo>>ask(open -> open.dtx().list(0, 10).items()))
         .noneMatch(branch -> BranchParts.isPart(branch.id()));
+    MessageStore open = handle(adapter).ask(Function.identity());
+    assertThat(open.collections().find(BranchParts.COLLECTION).orElseThrow().count()).isZero();
   }
 
   @Test
   void withoutTheMarkerThePartsRollBack() throws Exception {
-    stop();
+    stopAndConfigureQueue();
     adapter.setInDoubtAtStart("commit"); // does not apply: no transaction manager knows them
     start();
     assertOutcome(false);
@@ -79,7 +95,7 @@ final class BranchPartsTest extends FaultCase {
     store.dtx().list(0, 10).items().stream()
         .limit(committedParts)
         .forEach(part -> store.dtx().commit(part.id()));
-    stop();
+    stopAndConfigureQueue();
     start();
     assertOutcome(true);
   }
@@ -88,7 +104,7 @@ final class BranchPartsTest extends FaultCase {
   @ValueSource(booleans = {false, true})
   void thePartsFollowTheTransactionManager(boolean commit) throws Exception {
     store.dtx().prepare(OWNER, decision);
-    stop();
+    stopAndConfigureQueue();
     start();
     try (XAConnection manager = new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
       XAResource resource = manager.createXASession().getXAResource();
@@ -107,9 +123,67 @@ final class BranchPartsTest extends FaultCase {
   @ValueSource(booleans = {false, true})
   void thePartsFollowAHeuristicOutcome(boolean commit) throws Exception {
     store.dtx().prepare(OWNER, decision);
-    stop();
+    stopAndConfigureQueue();
     adapter.setInDoubtAtStart(commit ? "commit" : "rollback");
     start();
     assertOutcome(commit);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void thePartsAreFinishedWhenAFailedStoreIsReopened(boolean committed) throws Exception {
+    broker.getDestination(QUEUE);
+    if (committed) {
+      decision.commit();
+    }
+    store.close();
+
+    adapter.allowIOResumption();
+    adapter.checkpoint(true);
+
+    assertThat(handle(adapter).<List<BranchInfo>>ask(open -> open.dtx().list(0, 10).items()))
+        .isEmpty();
+    assertThat(adapter.createQueueMessageStore(QUEUE).getMessageCount())
+        .isEqualTo(committed ? 2 : 1);
+  }
+
+  @Test
+  void anOwnerThatHasLostAPartCanOnlyRollBack() throws Exception {
+    store.dtx().prepare(OWNER, decision);
+    store.dtx().rollback(part(2));
+    stopAndConfigureQueue();
+    adapter.setInDoubtAtStart("commit");
+    start();
+    try (XAConnection manager = new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
+      XAResource resource = manager.createXASession().getXAResource();
+      assertThatThrownBy(() -> resource.commit(XID, false))
+          .hasMessageContaining("its part 2 is lost");
+      resource.rollback(XID);
+    }
+    assertOutcome(false);
+  }
+
+  @Test
+  void anOperatorSeesThePartsAndCannotResolveOne() throws Exception {
+    store.dtx().prepare(OWNER, decision);
+    BranchControl control = new BranchControl(broker, handle(adapter));
+
+    CompositeData second = control.list(0, 10).get(new Object[] {2L});
+    assertThat(second.getAll(new String[] {"part", "owner"})).containsExactly(2, OWNER.toString());
+    assertThat(control.show(OWNER.toString()))
+        .anyMatch(line -> line.endsWith("plus 3 parts"))
+        .filteredOn(line -> line.contains("ENQUEUE queue://orders"))
+        .hasSize(2);
+    assertThatThrownBy(() -> control.commit(part(2).toString()))
+        .hasMessageContaining("is part 2 of branch " + OWNER);
+  }
+
+  @Test
+  void aTransactionManagerIsNotToldOfAForcedPart() throws Exception {
+    store.dtx().forceRollback(part(3));
+    try (XAConnection manager = new ActiveMQXAConnectionFactory(address()).createXAConnection()) {
+      assertThat(manager.createXASession().getXAResource().recover(XAResource.TMSTARTRSCAN))
+          .isEmpty();
+    }
   }
 }
