@@ -1,5 +1,7 @@
 package io.levee.cli.xa;
 
+import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.xa.PartIndex;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
@@ -48,9 +50,31 @@ enum BranchAction {
     return done;
   }
 
-  /** Whether a branch is in the state that this is for. */
-  boolean isFor(BranchInfo branch) {
+  /** Whether {@code --all} selects a branch. Parts in doubt follow their owner instead. */
+  boolean isFor(BranchInfo branch, PartIndex index) {
+    return fitsState(branch)
+        && (this == FORGET
+            ? index.ownerOf(branch.id()).isEmpty()
+            : !BranchParts.isPart(branch.id()));
+  }
+
+  private boolean fitsState(BranchInfo branch) {
     return (branch.state() == State.PREPARED) == (this != FORGET);
+  }
+
+  /** Throws unless this can be done to {@code branch}. */
+  void requirePossible(BranchInfo branch, PartIndex index) {
+    if (this == FORGET && fitsState(branch)) {
+      index.requireForgettable(branch.id());
+    } else {
+      index.requireNotAPart(branch.id());
+    }
+    if (!fitsState(branch)) {
+      throw refusal(branch);
+    }
+    if (this == COMMIT) {
+      index.requireComplete(branch.id());
+    }
   }
 
   /** What the branches are that this is for. */
@@ -59,7 +83,7 @@ enum BranchAction {
   }
 
   /** Says why this is not for {@code branch}, and what is. */
-  StoreException refusal(BranchInfo branch) {
+  private StoreException refusal(BranchInfo branch) {
     return this == FORGET
         ? new StoreException(
             Code.BRANCH_IN_DOUBT,

@@ -1,5 +1,6 @@
 package io.levee.cli.xa;
 
+import io.levee.activemq.xa.PartIndex;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.DtxStore;
@@ -55,29 +56,30 @@ final class ChosenBranches {
     }
   }
 
-  /** Refuses names that {@code action} is not for, before anything is done to the others. */
-  long count(DtxStore branches, BranchAction action, Path path) {
-    if (all) {
-      return BranchPages.count(branches, action::isFor);
-    }
-    for (BranchId id : ids) {
-      BranchInfo branch = require(branches, id, path);
-      if (!action.isFor(branch)) {
-        throw action.refusal(branch);
-      }
-    }
-    return ids.size();
+  /** Refuses branches that {@code action} is not for, before anything is done to the others. */
+  long count(DtxStore branches, PartIndex index, BranchAction action, Path path) {
+    ids.forEach(id -> require(branches, id, path));
+    long[] count = {0};
+    forEach(
+        branches,
+        index,
+        action,
+        branch -> {
+          action.requirePossible(branch, index);
+          count[0]++;
+        });
+    return count[0];
   }
 
   /** Goes through those that {@code action} is for. */
-  void forEach(DtxStore branches, BranchAction action, Consumer<BranchInfo> each) {
+  void forEach(DtxStore branches, PartIndex index, BranchAction action, Consumer<BranchInfo> each) {
     if (!all) {
       ids.forEach(id -> branches.find(id).ifPresent(each));
       return;
     }
     for (Iterator<BranchInfo> pages = new BranchPages(branches); pages.hasNext(); ) {
       BranchInfo branch = pages.next();
-      if (action.isFor(branch)) {
+      if (action.isFor(branch, index)) {
         each.accept(branch);
       }
     }

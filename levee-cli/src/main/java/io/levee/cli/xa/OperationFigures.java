@@ -2,7 +2,9 @@ package io.levee.cli.xa;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.activemq.StoredHeader;
+import io.levee.activemq.xa.BranchParts;
 import io.levee.cli.admin.StoreFigures;
+import io.levee.store.BranchId;
 import io.levee.store.BranchOperation;
 
 /** An operation as {@code levee xa show --json} prints it. What does not apply is left out. */
@@ -15,9 +17,10 @@ record OperationFigures(
     String subscription,
     String target,
     String messageId,
-    long bytes) {
+    long bytes,
+    Integer part) {
 
-  static OperationFigures of(BranchOperation operation) {
+  static OperationFigures of(BranchOperation operation, BranchId branch) {
     return new OperationFigures(
         operation.ordinal(),
         operation.kind().name(),
@@ -26,6 +29,7 @@ record OperationFigures(
         operation.subscription().map(StoreFigures::readable).orElse(null),
         operation.target().map(Object::toString).orElse(null),
         operation.header().flatMap(StoredHeader::messageId).orElse(null),
-        operation.bytes());
+        operation.bytes(),
+        BranchParts.isPart(branch) ? BranchParts.numberOf(branch) : null);
   }
 }

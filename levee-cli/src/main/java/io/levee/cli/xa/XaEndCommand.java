@@ -1,10 +1,10 @@
 package io.levee.cli.xa;
 
+import io.levee.activemq.xa.PartIndex;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.store.DtxStore;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,13 +48,16 @@ abstract class XaEndCommand implements Callable<Integer> {
     requireWord(spec);
     StorePlace place = StorePlace.in(chosen.directory(), spec.commandLine().getErr()::println);
     try (MessageStore store = place.open()) {
-      return end(store.dtx(), place.path());
+      return end(store, place.path());
     }
   }
 
-  private int end(DtxStore branches, Path path) throws Exception {
-    long count = chosen.count(branches, action, path);
+  private int end(MessageStore store, Path path) throws Exception {
+    PartIndex index = new PartIndex(store);
+    long count = chosen.count(store.dtx(), index, action, path);
+    XaEnding ending = new XaEnding(action, store.dtx(), path, output);
     if (count == 0) {
+      ending.finishParts(store);
       output.print(
           new Report(path.toString(), action.done(), List.of()),
           out -> out.println("no " + action.subject() + " branches in " + path));
@@ -67,8 +70,8 @@ abstract class XaEndCommand implements Callable<Integer> {
       spec.commandLine().getErr().println("Cancelled. No branch was changed.");
       return Exit.FAILED;
     }
-    XaEnding ending = new XaEnding(action, branches, path, output);
-    ending.run(chosen, count);
+    ending.run(chosen, index, count);
+    ending.finishParts(store);
     output.print(
         new Report(path.toString(), action.done(), ending.ids()),
         out -> out.println(ending.done() + " in " + path));

@@ -1,11 +1,15 @@
 package io.levee.cli.xa;
 
+import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.xa.PartIndex;
 import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.store.BranchInfo;
+import io.levee.store.BranchInfo.State;
 import io.levee.store.DtxStore;
+import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,11 +37,12 @@ final class XaEnding {
   }
 
   /** Does it to all {@code chosen}, up to the first that is refused. */
-  void run(ChosenBranches chosen, long count) throws BrokenOff {
+  void run(ChosenBranches chosen, PartIndex index, long count) throws BrokenOff {
     // The text form shows its progress with a line for each branch.
     try (ProgressBar bar = output.isJson() ? output.progressBar() : null) {
       chosen.forEach(
           branches,
+          index,
           action,
           branch -> {
             run(branch);
@@ -51,6 +56,30 @@ final class XaEnding {
       }
       throw BrokenOff.of(e, done());
     }
+  }
+
+  /** Lets the parts of large transactions follow their outcomes, as a broker's start would. */
+  void finishParts(MessageStore store) throws BrokenOff {
+    if (action == BranchAction.FORGET) {
+      return;
+    }
+    long before = partsInDoubt();
+    try {
+      BranchParts.recover(store);
+    } catch (StoreException e) {
+      throw BrokenOff.of(e, done());
+    }
+    long finished = before - partsInDoubt();
+    if (finished > 0) {
+      output.warn(
+          "Completed %s of large transactions, each with the outcome of its transaction."
+              .formatted(Plural.of(finished, "part")));
+    }
+  }
+
+  private long partsInDoubt() {
+    return BranchPages.count(
+        branches, branch -> branch.state() == State.PREPARED && BranchParts.isPart(branch.id()));
   }
 
   private void run(BranchInfo branch) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SequenceWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.levee.activemq.xa.PartIndex;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Plural;
@@ -53,18 +54,20 @@ final class XaListCommand implements Callable<Integer> {
     StorePlace place = StorePlace.in(directory, spec.commandLine().getErr()::println);
     PrintWriter out = spec.commandLine().getOut();
     try (MessageStore store = place.openReadOnly()) {
+      PartIndex index = new PartIndex(store);
       if (json) {
-        printJson(store.dtx(), out);
+        printJson(store.dtx(), index, out);
       } else {
-        print(store.dtx(), place.path(), out);
+        print(store.dtx(), index, place.path(), out);
       }
     }
     return Exit.DONE;
   }
 
-  private static void print(DtxStore branches, Path path, PrintWriter out) {
+  private static void print(DtxStore branches, PartIndex index, Path path, PrintWriter out) {
     long now = System.currentTimeMillis();
-    BranchPages.forEach(branches, branch -> out.println(BranchLine.of(branch, now)));
+    BranchPages.forEach(
+        branches, branch -> out.println(BranchLine.of(branch, now) + index.label(branch.id())));
     long inDoubt = BranchPages.count(branches, branch -> branch.state() == State.PREPARED);
     long all = BranchPages.count(branches, branch -> true);
     out.println(
@@ -74,14 +77,15 @@ final class XaListCommand implements Callable<Integer> {
                 .formatted(Plural.ofBranches(all), path, inDoubt, all - inDoubt));
   }
 
-  private static void printJson(DtxStore branches, PrintWriter out) throws IOException {
+  private static void printJson(DtxStore branches, PartIndex index, PrintWriter out)
+      throws IOException {
     ObjectMapper mapper =
         new ObjectMapper()
             .enable(SerializationFeature.INDENT_OUTPUT)
             .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
     try (SequenceWriter array = mapper.writer().writeValuesAsArray(out)) {
       for (BranchPages pages = new BranchPages(branches); pages.hasNext(); ) {
-        array.write(BranchFigures.of(pages.next()));
+        array.write(BranchFigures.of(pages.next(), index));
       }
     }
     out.println();

@@ -1,6 +1,8 @@
 package io.levee.cli.xa;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.xa.PartIndex;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
@@ -15,6 +17,8 @@ import io.levee.store.Page;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -61,14 +65,24 @@ final class XaShowCommand implements Callable<Integer> {
     PrintWriter out = output.out();
     try (MessageStore store = place.openReadOnly()) {
       BranchInfo branch = ChosenBranches.require(store.dtx(), id, place.path());
+      PartIndex index = new PartIndex(store);
       if (output.isJson()) {
-        printJson(branch, store.dtx(), out);
+        printJson(branch, index, store.dtx(), out);
         return Exit.DONE;
       }
-      print(branch, out);
+      print(branch, index, out);
       if (branch.state() == State.PREPARED) {
-        forEachOperation(
-            store.dtx(), each -> out.println("  " + Printable.of(OperationLine.of(each))));
+        Consumer<BranchOperation> line =
+            each -> out.println("  " + Printable.of(OperationLine.of(each)));
+        forEachOperation(store.dtx(), id, line);
+        for (BranchInfo part : index.partsOf(id)) {
+          out.printf(
+              Locale.ROOT,
+              "part %-6d %s%n",
+              BranchParts.numberOf(part.id()),
+              BranchLine.of(part, System.currentTimeMillis()));
+          forEachOperation(store.dtx(), part.id(), line);
+        }
       } else {
         out.println("The branch is complete; its operations are no longer stored.");
       }
@@ -76,9 +90,9 @@ final class XaShowCommand implements Callable<Integer> {
     return Exit.DONE;
   }
 
-  private static void print(BranchInfo branch, PrintWriter out) {
+  private static void print(BranchInfo branch, PartIndex index, PrintWriter out) {
     long now = System.currentTimeMillis();
-    out.println("branch      " + branch.id());
+    out.println("branch      " + branch.id() + index.label(branch.id()));
     out.println("state       " + BranchLine.state(branch.state()));
     out.println("prepared    " + BranchLine.instant(branch.preparedAtMillis(), now));
     branch
@@ -89,26 +103,38 @@ final class XaShowCommand implements Callable<Integer> {
   }
 
   /** Streams the operations, because a branch may have millions. */
-  private void printJson(BranchInfo branch, DtxStore branches, PrintWriter out) {
+  private void printJson(BranchInfo branch, PartIndex index, DtxStore branches, PrintWriter out) {
     ObjectMapper json = new ObjectMapper();
-    out.print("{\"branch\": " + json.valueToTree(BranchFigures.of(branch)) + ", \"operations\": [");
+    out.print(
+        "{\"branch\": "
+            + json.valueToTree(BranchFigures.of(branch, index))
+            + ", \"operations\": [");
     String[] separator = {""};
-    forEachOperation(
-        branches,
-        each -> {
-          out.println(separator[0]);
-          out.print("  " + Printable.of(json.valueToTree(OperationFigures.of(each)).toString()));
-          separator[0] = ",";
-        });
+    List<BranchInfo> shown = new ArrayList<>(List.of(branch));
+    shown.addAll(index.partsOf(id));
+    for (BranchInfo holder : shown) {
+      forEachOperation(
+          branches,
+          holder.id(),
+          each -> {
+            out.println(separator[0]);
+            out.print(
+                "  "
+                    + Printable.of(
+                        json.valueToTree(OperationFigures.of(each, holder.id())).toString()));
+            separator[0] = ",";
+          });
+    }
     out.println();
     out.println("]}");
   }
 
-  private void forEachOperation(DtxStore branches, Consumer<BranchOperation> visitor) {
+  private static void forEachOperation(
+      DtxStore branches, BranchId branch, Consumer<BranchOperation> visitor) {
     int passed = -1;
     Page<BranchOperation> page;
     do {
-      page = branches.operations(id, passed, PAGE);
+      page = branches.operations(branch, passed, PAGE);
       for (BranchOperation operation : page.items()) {
         visitor.accept(operation);
         passed = operation.ordinal();

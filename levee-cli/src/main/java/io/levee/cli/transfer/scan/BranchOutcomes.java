@@ -1,6 +1,7 @@
 package io.levee.cli.transfer.scan;
 
 import io.levee.activemq.xa.BranchParts;
+import io.levee.activemq.xa.PartIndex;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -48,8 +49,10 @@ final class BranchOutcomes {
                 + " (see 'levee xa list'). Let the transaction manager complete them,"
                 + " or choose their outcome for this export with --in-doubt commit or --in-doubt rollback.");
       }
+      PartIndex index = new PartIndex(store);
       for (BranchId branch : prepared) {
         if (outcome == InDoubt.COMMIT) {
+          index.requireComplete(branch);
           store.dtx().commit(branch);
         } else {
           store.dtx().rollback(branch);
