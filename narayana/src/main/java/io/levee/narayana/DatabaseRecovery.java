@@ -2,6 +2,8 @@ package io.levee.narayana;
 
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import io.levee.dtx.narayana.NamedResource;
+import io.levee.narayana.jdbc.SecondPhase;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.XAConnection;
@@ -15,6 +17,8 @@ import javax.transaction.xa.Xid;
  * between scans and replaced if it breaks.
  */
 final class DatabaseRecovery implements XAResourceRecoveryHelper, AutoCloseable {
+
+  private static final System.Logger log = System.getLogger(DatabaseRecovery.class.getName());
 
   private final String name;
   private final XADataSource database;
@@ -34,27 +38,53 @@ final class DatabaseRecovery implements XAResourceRecoveryHelper, AutoCloseable 
   @Override
   public synchronized XAResource[] getXAResources() throws SQLException {
     if (connection == null || !works(connection)) {
-      close();
+      discardBrokenConnection();
       connection = database.getXAConnection();
     }
-    return new XAResource[] {new RescanningResource(name, connection.getXAResource())};
+    return new XAResource[] {
+      new RecoveryResource(name, connection.getXAResource(), new SecondPhase(database))
+    };
   }
 
-  /**
-   * Works around H2 2.4.240, which rolls back only the first branch after a recovery scan. For
-   * later ones it silently rolls back its own connection instead, so this class scans before every
-   * rollback. Other databases only answer one more query.
-   */
-  private static final class RescanningResource extends NamedResource {
+  private void discardBrokenConnection() {
+    try {
+      close();
+    } catch (SQLException e) {
+      log.log(Level.DEBUG, () -> "Cannot close the broken recovery connection to " + name, e);
+    }
+  }
 
-    RescanningResource(String name, XAResource resource) {
+  /** Its connection can break between the scan that finds a branch and the call that ends it. */
+  private static final class RecoveryResource extends NamedResource {
+
+    private final SecondPhase secondPhase;
+
+    RecoveryResource(String name, XAResource resource, SecondPhase secondPhase) {
       super(name, resource);
+      this.secondPhase = secondPhase;
     }
 
     @Override
+    public void commit(Xid xid, boolean onePhase) throws XAException {
+      try {
+        super.commit(xid, onePhase);
+      } catch (XAException e) {
+        throw secondPhase.classify(this, xid, e);
+      }
+    }
+
+    /**
+     * Scans first, because H2 2.4.240 rolls back only the first branch after a scan. For later ones
+     * it silently rolls back its own connection instead.
+     */
+    @Override
     public void rollback(Xid xid) throws XAException {
-      recover(TMSTARTRSCAN | TMENDRSCAN);
-      super.rollback(xid);
+      try {
+        recover(TMSTARTRSCAN | TMENDRSCAN);
+        super.rollback(xid);
+      } catch (XAException e) {
+        throw secondPhase.classify(this, xid, e);
+      }
     }
   }
 

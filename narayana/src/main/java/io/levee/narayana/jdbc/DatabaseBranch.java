@@ -21,6 +21,7 @@ public final class DatabaseBranch extends NamedResource {
   private static final String TRANSACTION_ROLLBACK_CLASS = "40"; // of SQL states
 
   private final ConnectionWrapper pooled;
+  private final SecondPhase secondPhase;
   private final CallGate gate = new CallGate();
   private final Connection connection;
   private final AtomicReference<SQLException> rollbackCause = new AtomicReference<>();
@@ -30,11 +31,13 @@ public final class DatabaseBranch extends NamedResource {
   private volatile boolean cancelled; // a late cancel could hit the next borrower's statement
   private volatile boolean exposed; // the application holds a driver object that bypasses the gate
   private volatile boolean disconnected;
+  private volatile boolean prepared;
   private volatile boolean completed;
 
-  DatabaseBranch(String name, ConnectionWrapper pooled) {
+  DatabaseBranch(String name, ConnectionWrapper pooled, SecondPhase secondPhase) {
     super(name, pooled.getHandler().getXaResource());
     this.pooled = pooled;
+    this.secondPhase = secondPhase;
     this.connection = JdbcGuard.connection(this, pooled);
   }
 
@@ -110,6 +113,7 @@ public final class DatabaseBranch extends NamedResource {
   public int prepare(Xid xid) throws XAException {
     try {
       int vote = super.prepare(xid);
+      prepared = vote == XA_OK;
       completed = vote == XA_RDONLY;
       return vote;
     } catch (XAException e) {
@@ -123,7 +127,7 @@ public final class DatabaseBranch extends NamedResource {
       super.commit(xid, onePhase);
       completed = true;
     } catch (XAException e) {
-      throw withErrorCode(e);
+      throw onePhase ? withErrorCode(e) : secondPhase.classify(this, xid, e);
     }
   }
 
@@ -138,9 +142,19 @@ public final class DatabaseBranch extends NamedResource {
   @Override
   public void rollback(Xid xid) throws XAException {
     closeGate();
-    if (!disconnected) {
+    if (disconnected) {
+      return;
+    }
+    try {
       super.rollback(xid);
       completed = true;
+    } catch (XAException e) {
+      if (prepared) {
+        throw secondPhase.classify(this, xid, e);
+      }
+      // After a failed prepare, Narayana would report a heuristic outcome. If the database has
+      // prepared the branch all the same, recovery rolls it back.
+      throw SecondPhase.isAmbiguous(e) ? SecondPhase.retry(e) : e;
     }
   }
 

@@ -21,10 +21,12 @@ public final class DatabasePool implements AutoCloseable {
 
   private final String name;
   private final AgroalDataSource pool;
+  private final SecondPhase secondPhase;
 
   /** Opens no connection yet. */
   public DatabasePool(String name, XADataSource database) {
     this.name = name;
+    this.secondPhase = new SecondPhase(database);
     var configuration = new AgroalDataSourceConfigurationSupplier();
     configuration
         .connectionPoolConfiguration()
@@ -47,7 +49,7 @@ public final class DatabasePool implements AutoCloseable {
 
   /** Borrows a connection for one branch. The caller enlists the branch and releases it. */
   public DatabaseBranch borrow() throws SQLException {
-    return new DatabaseBranch(name, (ConnectionWrapper) pool.getConnection());
+    return new DatabaseBranch(name, (ConnectionWrapper) pool.getConnection(), secondPhase);
   }
 
   /** Closes every connection, also the borrowed ones. */

@@ -1,0 +1,96 @@
+package io.levee.narayana.jdbc;
+
+import java.sql.SQLException;
+import java.util.Arrays;
+import javax.sql.XAConnection;
+import javax.sql.XADataSource;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+
+/**
+ * Classifies a failed commit or rollback of a prepared branch. Narayana retries only after {@code
+ * XAER_RMFAIL}, and takes other errors for a heuristic outcome. But PostgreSQL's driver reports
+ * {@code XAER_RMERR} both for a server shutdown and for a branch that an operator has resolved, and
+ * H2 sets no code at all. So this class asks the database whether the branch is still prepared.
+ */
+public final class SecondPhase {
+
+  private final XADataSource database;
+
+  public SecondPhase(XADataSource database) {
+    this.database = database;
+  }
+
+  /** Returns the exception to report after {@code resource} has thrown {@code failure}. */
+  public XAException classify(XAResource resource, Xid xid, XAException failure) {
+    if (!isAmbiguous(failure)) {
+      return failure;
+    }
+    try {
+      if (isPrepared(resource, xid)) {
+        return retry(failure);
+      }
+      return failure.errorCode == XAResource.XA_OK ? hazard(failure) : failure;
+    } catch (XAException connectionLost) {
+      failure.addSuppressed(connectionLost);
+    }
+    try {
+      return isPreparedOnNewConnection(xid) ? retry(failure) : hazard(failure);
+    } catch (SQLException | XAException unreachable) {
+      failure.addSuppressed(unreachable);
+      return retry(failure);
+    }
+  }
+
+  /** Returns whether the error code leaves open what became of the branch. */
+  static boolean isAmbiguous(XAException failure) {
+    return switch (failure.errorCode) {
+      case XAResource.XA_OK,
+          XAException.XAER_RMERR,
+          XAException.XAER_PROTO,
+          XAException.XAER_INVAL ->
+          true;
+      default -> false;
+    };
+  }
+
+  static XAException retry(XAException cause) {
+    return exception(
+        XAException.XAER_RMFAIL, "The branch may still be prepared; recovery retries", cause);
+  }
+
+  private static XAException hazard(XAException cause) {
+    return exception(
+        XAException.XA_HEURHAZ, "The branch is no longer prepared; its outcome is unknown", cause);
+  }
+
+  static XAException exception(int errorCode, String message, Exception cause) {
+    XAException exception = new XAException(message);
+    exception.errorCode = errorCode;
+    exception.initCause(cause);
+    return exception;
+  }
+
+  private boolean isPreparedOnNewConnection(Xid xid) throws SQLException, XAException {
+    XAConnection connection = database.getXAConnection();
+    try {
+      return isPrepared(connection.getXAResource(), xid);
+    } finally {
+      connection.close();
+    }
+  }
+
+  private static boolean isPrepared(XAResource resource, Xid xid) throws XAException {
+    Xid[] prepared = resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
+    return prepared != null && Arrays.stream(prepared).anyMatch(other -> same(xid, other));
+  }
+
+  /** Drivers return their own class of XID, so {@code equals} does not work. */
+  private static boolean same(Xid xid, Xid other) {
+    return other != null
+        && xid.getFormatId() == other.getFormatId()
+        && Arrays.equals(xid.getGlobalTransactionId(), other.getGlobalTransactionId())
+        && Arrays.equals(xid.getBranchQualifier(), other.getBranchQualifier());
+  }
+}
