@@ -265,7 +265,7 @@ public final class Narayana implements AutoCloseable {
 
   /**
    * Returns the connection to {@code database} of this thread's XA transaction. Closing it has no
-   * effect. When the transaction times out or ends, a running statement is cancelled, and the
+   * effect. When the transaction times out or ends, a running call is cancelled or aborted, and the
    * connection and its statements, result sets and large objects throw {@link SQLException}.
    *
    * <p>{@code commit}, {@code setAutoCommit(true)}, a change of isolation after the first statement

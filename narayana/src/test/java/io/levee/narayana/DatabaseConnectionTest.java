@@ -16,6 +16,7 @@ import jakarta.transaction.Transaction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Array;
+import java.sql.Blob;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
@@ -322,6 +323,54 @@ final class DatabaseConnectionTest {
         });
     assertThat(sessions.get(1)).isEqualTo(sessions.get(0));
     assertBothHold(2);
+  }
+
+  @Test
+  void schemaDoesNotReachTheNextBorrower() throws Exception {
+    List<String> schemas = new ArrayList<>();
+    narayana.transact(
+        () -> {
+          schemas.add(writeBoth().getSchema());
+          connection()
+              .setSchema(TestDatabase.POSTGRESQL == null ? "INFORMATION_SCHEMA" : "pg_catalog");
+          assertThat(connection().getSchema()).isNotEqualTo(schemas.get(0));
+        });
+    narayana.transact(() -> assertThat(writeBoth().getSchema()).isEqualTo(schemas.get(0)));
+    assertBothHold(2);
+  }
+
+  @Test
+  void connectionIsNotReusedAfterALargeObjectStream() throws Exception {
+    List<Long> sessions = new ArrayList<>();
+    narayana.transact(
+        () -> {
+          sessions.add(TestDatabase.sessionOf(writeBoth()));
+          assertThat(largeObject().getBinaryStream()).hasContent("abc");
+        });
+    narayana.transact(() -> sessions.add(TestDatabase.sessionOf(writeBoth())));
+    assertThat(sessions).doesNotHaveDuplicates();
+    assertBothHold(2);
+  }
+
+  @Test
+  void rollbackAfterALargeObjectStreamLeavesNoRow() throws Exception {
+    assertRolledBack(
+        () -> {
+          if (TestDatabase.POSTGRESQL == null) { // H2 commits when the pool resets the isolation
+            connection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+          }
+          writeBoth();
+          largeObject().getBinaryStream().close();
+          narayana.transactionManager().setRollbackOnly();
+        });
+  }
+
+  private static Blob largeObject() throws SQLException {
+    String value =
+        TestDatabase.POSTGRESQL == null ? "cast(X'616263' as blob)" : "lo_from_bytea(0, 'abc')";
+    ResultSet result = connection().createStatement().executeQuery("select " + value);
+    result.next();
+    return result.getBlob(1);
   }
 
   @Test

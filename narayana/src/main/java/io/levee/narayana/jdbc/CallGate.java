@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps JDBC calls and the end of their branch apart. A driver returns to auto-commit when the
@@ -14,6 +15,7 @@ final class CallGate {
 
   private static final System.Logger log = System.getLogger(CallGate.class.getName());
   private static final long CANCEL_INTERVAL_MILLIS = 50;
+  private static final long ABORT_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final List<Object> running = new ArrayList<>(); // the target of each call
   private boolean closed;
@@ -34,13 +36,21 @@ final class CallGate {
    * Admits no more calls, cancels the running statements, and waits until every call has returned.
    * It waits through interrupts, which Narayana sends to a rollback that takes long.
    *
+   * @param abort runs once if a call is still running after a second. A cancel does not reach every
+   *     call: PostgreSQL's driver ignores it while a result set fetches rows
    * @return whether a call was running
    */
-  boolean close() {
+  boolean close(Runnable abort) {
+    long start = System.nanoTime();
+    boolean aborted = false;
     List<Object> calls = closeAndList();
     boolean overlapped = !calls.isEmpty();
     boolean interrupted = false;
     while (!calls.isEmpty()) {
+      if (!aborted && System.nanoTime() - start >= ABORT_AFTER_NANOS) {
+        aborted = true;
+        abort.run();
+      }
       calls.forEach(CallGate::cancel); // repeated, because drivers ignore an early cancel
       try {
         awaitExit();

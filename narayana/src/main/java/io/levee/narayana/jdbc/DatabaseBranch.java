@@ -30,6 +30,7 @@ public final class DatabaseBranch extends NamedResource {
   private volatile boolean callFailed;
   private volatile boolean cancelled; // a late cancel could hit the next borrower's statement
   private volatile boolean exposed; // the application holds a driver object that bypasses the gate
+  private volatile boolean settingChanged;
   private volatile boolean disconnected;
   private volatile boolean prepared;
   private volatile boolean completed;
@@ -61,6 +62,11 @@ public final class DatabaseBranch extends NamedResource {
     exposed = true;
   }
 
+  /** The connection is not reused. Restoring a schema, for one, would cut short a search path. */
+  void settingChanged() {
+    settingChanged = true;
+  }
+
   /** After a deadlock, for example, the database has undone the earlier statements as well. */
   void callFailed(SQLException failure) {
     callFailed = true;
@@ -74,12 +80,33 @@ public final class DatabaseBranch extends NamedResource {
     rollbackCause.compareAndSet(null, cause);
   }
 
+  /**
+   * PostgreSQL's driver stays in auto-commit mode in a branch, and then refuses large objects and
+   * ignores the fetch size. This bypasses the pool, whose reset would commit an unfinished branch.
+   */
+  @Override
+  public void start(Xid xid, int flags) throws XAException {
+    try {
+      if (flags == TMNOFLAGS) {
+        driverConnection().setAutoCommit(false);
+      }
+    } catch (SQLException e) {
+      throw SecondPhase.exception(XAException.XAER_RMFAIL, "Cannot start a branch in " + this, e);
+    }
+    super.start(xid, flags);
+  }
+
   @Override
   public void end(Xid xid, int flags) throws XAException {
     closeGate();
-    if (flags == TMFAIL && exposed) {
+    if (flags == TMFAIL && exposed && !disconnected) {
       disconnect(); // the database rolls back, and the driver never returns to auto-commit
-      return;
+    }
+    if (disconnected) {
+      if (flags == TMFAIL) {
+        return;
+      }
+      throw cannotCommit(new SQLException("a call was still running, and had to be aborted"));
     }
     if (flags != TMFAIL && (callFailed || exposed)) {
       probeTransaction();
@@ -87,12 +114,13 @@ public final class DatabaseBranch extends NamedResource {
     super.end(xid, flags);
     SQLException cause = rollbackCause.get();
     if (flags != TMFAIL && cause != null) {
-      XAException refusal =
-          new XAException("The branch in %s cannot commit: %s".formatted(this, cause.getMessage()));
-      refusal.errorCode = XAException.XA_RBROLLBACK;
-      refusal.initCause(cause);
-      throw refusal;
+      throw cannotCommit(cause);
     }
+  }
+
+  private XAException cannotCommit(SQLException cause) {
+    String message = "The branch in %s cannot commit: %s".formatted(this, cause.getMessage());
+    return SecondPhase.exception(XAException.XA_RBROLLBACK, message, cause);
   }
 
   /**
@@ -127,8 +155,18 @@ public final class DatabaseBranch extends NamedResource {
       super.commit(xid, onePhase);
       completed = true;
     } catch (XAException e) {
-      throw onePhase ? withErrorCode(e) : secondPhase.classify(this, xid, e);
+      throw onePhase ? withErrorCode(e) : failedCommit(xid, e);
     }
+  }
+
+  /**
+   * H2, which sets no error code, rolls a prepared branch back when the pool closes its working
+   * connection. Recovery would take the missing branch for committed.
+   */
+  private XAException failedCommit(Xid xid, XAException failure) {
+    return failure.errorCode == XA_OK && pooled.getHandler().isValid()
+        ? SecondPhase.hazard(failure)
+        : secondPhase.classify(this, xid, failure);
   }
 
   /** H2 sets no error code, and Narayana would then report a failed one-phase commit as done. */
@@ -167,7 +205,7 @@ public final class DatabaseBranch extends NamedResource {
     if (exposed && !disconnected) {
       disconnect();
     }
-    if (!completed || cancelled || disconnected) {
+    if (!completed || cancelled || exposed || settingChanged || !restoreAutoCommit()) {
       pooled.getHandler().setFlushOnly();
     }
     try {
@@ -177,18 +215,33 @@ public final class DatabaseBranch extends NamedResource {
     }
   }
 
+  /** Otherwise the pool's validation could begin a local transaction. Returns false on failure. */
+  private boolean restoreAutoCommit() {
+    try {
+      driverConnection().setAutoCommit(true);
+      return true;
+    } catch (SQLException e) {
+      log.log(Level.DEBUG, () -> "Cannot reset a connection to " + this, e);
+      return false;
+    }
+  }
+
   private void closeGate() {
-    if (gate.close()) {
+    if (gate.close(this::disconnect)) {
       cancelled = true;
     }
   }
 
+  private Connection driverConnection() {
+    return pooled.getHandler().rawConnection();
+  }
+
   /** Immediate, whereas the pool closes a discarded connection in the background. */
   private void disconnect() {
-    disconnected = true;
     try {
-      pooled.getHandler().rawConnection().abort(Runnable::run);
-    } catch (SQLException e) {
+      driverConnection().abort(Runnable::run);
+      disconnected = driverConnection().isClosed(); // H2 ignores an abort, and needs the rollback
+    } catch (SQLException | RuntimeException e) {
       log.log(Level.WARNING, "Cannot abort a connection to " + this + "; the pool closes it", e);
     }
   }

@@ -1,5 +1,7 @@
 package io.levee.narayana.jdbc;
 
+import io.agroal.pool.wrapper.ConnectionWrapper;
+import java.io.Closeable;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -77,7 +79,8 @@ final class JdbcGuard implements InvocationHandler {
         default -> target.toString();
       };
     }
-    if (!branch.gate().enter(target)) {
+    Object cancellable = cancellable();
+    if (!branch.gate().enter(cancellable)) {
       return afterBranch(method);
     }
     try {
@@ -85,13 +88,25 @@ final class JdbcGuard implements InvocationHandler {
         Class<?> type = (Class<?>) arguments[0];
         return method.getName().equals("unwrap") ? unwrap(proxy, type) : wraps(proxy, type);
       }
-      if (target instanceof Connection connection && isIgnored(connection, method, arguments)) {
-        return null;
+      if (target instanceof Connection connection) {
+        if (isIgnored(connection, method, arguments)) {
+          return null;
+        }
+        if (method.getName().startsWith("set") && !isUndone(method.getName())) {
+          branch.settingChanged();
+        }
       }
       return guard(proxy, method, arguments, call(method, arguments));
     } finally {
-      branch.gate().exit(target);
+      branch.gate().exit(cancellable);
     }
+  }
+
+  /** A result set is cancelled through its statement. */
+  private Object cancellable() {
+    return target instanceof ResultSet && origin instanceof Statement
+        ? ((JdbcGuard) Proxy.getInvocationHandler(origin)).target
+        : target;
   }
 
   private Object afterBranch(Method method) throws SQLException {
@@ -146,6 +161,16 @@ final class JdbcGuard implements InvocationHandler {
     }
   }
 
+  /** Returns whether a setter of the connection leaves nothing behind for the next borrower. */
+  private boolean isUndone(String setter) {
+    return switch (setter) {
+      case "setSavepoint" -> true;
+      case "setTransactionIsolation", "setReadOnly", "setHoldability" ->
+          target instanceof ConnectionWrapper; // the pool resets them, unless unwrap bypassed it
+      default -> false;
+    };
+  }
+
   private Object call(Method method, Object[] arguments) throws Throwable {
     for (int i = 0; arguments != null && i < arguments.length; i++) {
       if (arguments[i] instanceof Proxy
@@ -174,7 +199,9 @@ final class JdbcGuard implements InvocationHandler {
     }
     boolean extension = method.getDeclaringClass().getModule() != Connection.class.getModule();
     boolean driverObject = result.getClass().getClassLoader() != null && !(result instanceof Enum);
-    if (guarded != null || (extension && driverObject)) {
+    boolean largeObjectStream =
+        (target instanceof Blob || target instanceof Clob) && result instanceof Closeable;
+    if (guarded != null || (extension && driverObject) || largeObjectStream) {
       branch.driverObjectExposed(); // such as PostgreSQL's CopyManager, which is a class
     }
     return result;

@@ -60,9 +60,11 @@ public final class SecondPhase {
         XAException.XAER_RMFAIL, "The branch may still be prepared; recovery retries", cause);
   }
 
-  private static XAException hazard(XAException cause) {
+  static XAException hazard(XAException cause) {
     return exception(
-        XAException.XA_HEURHAZ, "The branch is no longer prepared; its outcome is unknown", cause);
+        XAException.XA_HEURHAZ,
+        "The outcome of the branch is unknown, and recovery cannot decide it",
+        cause);
   }
 
   static XAException exception(int errorCode, String message, Exception cause) {

@@ -64,7 +64,7 @@ final class DriverExtensionTest {
     branch.end(null, TMFAIL);
     branch.rollback(null);
 
-    assertThat(calls).containsExactly("abort");
+    assertThat(calls).containsExactly("abort", "isClosed");
   }
 
   @Test
