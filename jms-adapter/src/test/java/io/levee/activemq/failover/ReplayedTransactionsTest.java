@@ -213,6 +213,20 @@ final class ReplayedTransactionsTest extends FailoverCase {
     assertThat(stored(B)).isZero();
   }
 
+  @ParameterizedTest
+  @EnumSource(Store.class)
+  void aLocalSendOfAClosedProducerCommitsAfterARestartBesideAnEmptyQueue(Store store)
+      throws Exception {
+    start(store);
+    client = connect();
+    Session local = client.createSession(Session.SESSION_TRANSACTED);
+    local.createConsumer(A);
+    send(local, A, "first");
+    start(store);
+    local.commit();
+    assertThat(stored(A)).isEqualTo(1);
+  }
+
   /** The client has then sent its acknowledgement, and has checked for a failover. */
   private ActiveMQConnectionFactory restartingBeforeCommit() {
     return new ActiveMQConnectionFactory(url()) {
