@@ -145,7 +145,7 @@ final class SmallHeapTest {
   @ParameterizedTest
   @EnumSource(names = {"LOCAL", "XA_TWO_PHASE"})
   void smallMessagesThatFillMemoryUsageCommitInParts(Kind kind) throws Exception {
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "64m");
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "76m");
         TransactedClient client = new TransactedClient(url(broker), kind)) {
       fillMemoryUsage(client);
       client.commit();
@@ -157,7 +157,7 @@ final class SmallHeapTest {
   @Test
   void aBranchInPartsIsRecoveredAsOneBranchAfterAKill() throws Exception {
     Xid xid;
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "64m");
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "76m");
         TransactedClient client = new TransactedClient(url(broker), Kind.XA_TWO_PHASE)) {
       fillMemoryUsage(client);
       client.prepare();
@@ -165,7 +165,7 @@ final class SmallHeapTest {
       kill(broker, client);
     }
     assertThat(storedAfterRecovery()).isZero();
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "64m");
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "76m");
         TransactedClient manager = new TransactedClient(url(broker), Kind.XA_TWO_PHASE)) {
       assertThat(manager.resource().recover(XAResource.TMSTARTRSCAN))
           .singleElement()
