@@ -16,11 +16,13 @@ import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -57,12 +59,8 @@ public final class RemoteSnapshot implements Snapshot {
     try (Closeable files = this::withdraw) {
       boolean ended = false;
       for (long number = 0; !ended; number++) {
-        Path part = await(number, known);
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(part, NOFOLLOW_LINKS)) {
-          bytes = in.readAllBytes();
-        }
-        Files.deleteIfExists(part);
+        byte[] bytes = await(number, known);
+        Files.deleteIfExists(spool.part(number));
         ended = receive(new DataInputStream(new ByteArrayInputStream(bytes)), receiver);
       }
     } catch (AccessDeniedException e) {
@@ -81,16 +79,17 @@ public final class RemoteSnapshot implements Snapshot {
     }
   }
 
-  private Path await(long number, Set<String> known) throws IOException {
-    Path part = spool.part(number);
+  private byte[] await(long number, Set<String> known) throws IOException {
     long since = System.nanoTime();
     for (long probed = since; ; spool.pause()) {
       boolean requested = Spool.exists(spool.request());
       long now = System.nanoTime();
       boolean probe = now - probed > PROBE_NANOS;
       boolean closed = probe && isClosed();
-      if (Spool.exists(part)) { // last, because a server that stops sends the reason first
-        return part;
+      // Last, because a server that stops sends the reason first.
+      Optional<byte[]> part = readPart(number);
+      if (part.isPresent()) {
+        return part.get();
       }
       probed = probe ? now : probed;
       if (closed || (!requested && number > 0)) {
@@ -112,6 +111,17 @@ public final class RemoteSnapshot implements Snapshot {
       } else if (probe && number == 0) {
         ring();
       }
+    }
+  }
+
+  /**
+   * Opens without checking first: a server that drops this client can delete a part at any time.
+   */
+  private Optional<byte[]> readPart(long number) throws IOException {
+    try (InputStream in = Files.newInputStream(spool.part(number), NOFOLLOW_LINKS)) {
+      return Optional.of(in.readAllBytes());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
     }
   }
 
