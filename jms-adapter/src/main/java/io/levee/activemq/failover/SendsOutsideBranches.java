@@ -125,7 +125,8 @@ public final class SendsOutsideBranches extends BrokerFilter {
       return justRolledBack || client.slowFrom.values().stream().anyMatch(from -> now - from >= 0);
     }
     // The session's XA work can predate a reconnect. A replayed branch then times out at once.
-    return context.isReconnect() && (justRolledBack || now - client.since < IN_TRANSIT_NANOS);
+    boolean mayBeTimingOut = !client.slowFrom.isEmpty() && now - client.since < IN_TRANSIT_NANOS;
+    return context.isReconnect() && (justRolledBack || mayBeTimingOut);
   }
 
   /** Another connection, or a filter above this one, may have completed the branch. */

@@ -182,6 +182,17 @@ final class ClientStateTest extends FailoverCase {
   }
 
   @Test
+  void aSessionThatAllowsItSendsOutsideBranchesRightAfterAReconnect() throws Exception {
+    client = new XaClient(this, url() + "&jms.xaAckMode=" + Session.AUTO_ACKNOWLEDGE);
+    Session plain = client.connection.createXASession();
+    reconnect(client.connection);
+    client.sendAndEnd(1, "in a branch");
+    client.prepareAndCommit(1);
+    send(plain, B, "outside");
+    assertThat(stored(B)).isEqualTo(2);
+  }
+
+  @Test
   void aSilentConsumersBranchIsRefusedAfterItsMessageWentToAnotherConsumer() throws Exception {
     client = new XaClient(this, url());
     MessageConsumer orders = client.session.createConsumer(A);
