@@ -33,6 +33,17 @@ final class CommandNumbers {
     return (int) (run == null ? start : Math.max(start, run.getValue() + 1));
   }
 
+  /** How many numbers from {@code from} up to {@code to}, inclusive, have not arrived. */
+  long countMissing(int from, int to) {
+    long first = unwrap(from, latest);
+    long last = unwrap(to, latest);
+    long missing = last - first + 1;
+    for (Map.Entry<Long, Long> run : runs.headMap(last, true).entrySet()) {
+      missing -= Math.max(0, Math.min(run.getValue(), last) - Math.max(run.getKey(), first) + 1);
+    }
+    return missing;
+  }
+
   /** The value closest to {@code near} whose low 32 bits are {@code number}. */
   static long unwrap(int number, long near) {
     int distance = number - (int) near;

@@ -5,9 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.activemq.command.Command;
+import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.RemoveInfo;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.command.TransactionInfo;
+import org.apache.activemq.state.ConnectionState;
+import org.apache.activemq.state.ConsumerState;
+import org.apache.activemq.state.SessionState;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportListener;
 
@@ -24,6 +30,7 @@ final class FailoverClient implements TransportListener {
 
   private final Transport transport;
   private final TransportListener broker;
+  private final ConnectionState state;
   private final CommandNumbers received = new CommandNumbers();
   private final Map<TransactionId, TransactionPart> open = new HashMap<>();
   private final Map<TransactionId, Integer> checkedBefore;
@@ -34,17 +41,20 @@ final class FailoverClient implements TransportListener {
   private boolean currentArrived;
   private boolean mayBeReplaying;
   private boolean hasBegun;
+  private TransactionId lastBegun;
   private volatile boolean disconnected;
   private TransactionId lastPrepared;
 
   /** {@code checkedBefore} is the {@link #checked} of the previous connection, or empty. */
   FailoverClient(
       Transport transport,
+      ConnectionState state,
       boolean reconnected,
       ReplayFence fence,
       Map<TransactionId, Integer> checkedBefore) {
     this.checkedBefore = checkedBefore;
     this.transport = transport;
+    this.state = state;
     this.fence = fence;
     broker = transport.getTransportListener();
     mayBeReplaying = reconnected;
@@ -82,12 +92,45 @@ final class FailoverClient implements TransportListener {
       received.add(currentNumber);
     }
     mayBeReplaying = mayBeReplaying && !isNeverReplayed(command);
-    if (command instanceof TransactionInfo info
-        && (info.getType() == TransactionInfo.BEGIN || info.getType() == TransactionInfo.END)) {
-      TransactionPart part = open.get(info.getTransactionId());
-      if (part != null) {
-        part.end = info.getType() == TransactionInfo.END ? Integer.valueOf(currentNumber) : null;
-      }
+    if (command instanceof TransactionInfo info) {
+      onTransactionCommand(info);
+    } else if (command instanceof MessageAck ack && ack.isInTransaction()) {
+      onAcknowledgement(ack);
+    } else if (command instanceof RemoveInfo remove && remove.getCommandId() == 0) {
+      onReplayedRemoval(remove);
+    }
+  }
+
+  private void onTransactionCommand(TransactionInfo info) {
+    boolean begins = info.getType() == TransactionInfo.BEGIN;
+    if (begins) {
+      lastBegun = info.getTransactionId();
+    }
+    TransactionPart part = open.get(info.getTransactionId());
+    if (part != null && (begins || info.getType() == TransactionInfo.END)) {
+      part.end = begins ? null : Integer.valueOf(currentNumber);
+    }
+  }
+
+  /** Not in a broker filter: a connection that is stopping reads commands without running them. */
+  private void onAcknowledgement(MessageAck ack) {
+    TransactionPart part = open.get(ack.getTransactionId());
+    if (part != null && !ack.isDeliveredAck() && mayGetRedeliveries(ack.getConsumerId())) {
+      part.acknowledged = true;
+    }
+  }
+
+  private boolean mayGetRedeliveries(ConsumerId id) {
+    SessionState session = id == null ? null : state.getSessionState(id.getParentId());
+    ConsumerState consumer = session == null ? null : session.getConsumerState(id);
+    return consumer == null || FailoverClients.getsRedeliveries(consumer.getInfo());
+  }
+
+  /** The client restores closed producers to replay a transaction, and then removes them again. */
+  private void onReplayedRemoval(RemoveInfo remove) {
+    TransactionPart part = open.get(lastBegun);
+    if (part != null && remove.isProducerRemove()) {
+      part.closedProducers++;
     }
   }
 
@@ -162,6 +205,20 @@ final class FailoverClient implements TransportListener {
   synchronized boolean hasAllCommands(TransactionPart part) {
     Integer end = part.end;
     return received.firstMissing(part.firstUnchecked) - (end == null ? currentNumber : end) > 0;
+  }
+
+  /**
+   * Whether the closing of producers explains every gap in a local transaction. Each took one
+   * number between the producer's last send and the commit. In an XA branch, that number could also
+   * be after the end.
+   */
+  synchronized boolean lacksOnlyProducerCloses(TransactionPart part) {
+    return received.countMissing(part.begin, currentNumber) == part.closedProducers;
+  }
+
+  /** Whether the client is closing its connection, after which it replays nothing. */
+  synchronized boolean isClosing() {
+    return current instanceof RemoveInfo remove && remove.isConnectionRemove();
   }
 
   /** For each open transaction that a replay can restore, the first command that did not arrive. */

@@ -23,10 +23,10 @@ public final class FailoverClients {
   private final Map<ConnectionId, FailoverClient> clients = new ConcurrentHashMap<>();
   private final Map<ConnectionId, Map<TransactionId, Integer>> lost =
       Collections.synchronizedMap(new LRUCache<>(REMEMBERED_CONNECTIONS));
-  private final StoreHandle handle;
+  private final FenceTable fences;
 
   public FailoverClients(StoreHandle handle) {
-    this.handle = handle;
+    fences = new FenceTable(handle, FenceTable.CAPACITY, clients::containsKey);
   }
 
   /** Whether messages that the consumer has not acknowledged outlive its connection. */
@@ -41,11 +41,12 @@ public final class FailoverClients {
     boolean reconnect = info.isFailoverReconnect();
     if ((info.isFaultTolerant() || reconnect)
         && context.getConnection() instanceof TransportConnection connection) {
-      ReplayFence fence = new ReplayFence(handle, info.getConnectionId(), reconnect);
+      ReplayFence fence = new ReplayFence(fences, info.getConnectionId(), reconnect);
       Map<TransactionId, Integer> checked =
           Objects.requireNonNullElse(lost.remove(info.getConnectionId()), Map.of());
       FailoverClient client =
-          new FailoverClient(connection.getTransport(), reconnect, fence, checked);
+          new FailoverClient(
+              connection.getTransport(), context.getConnectionState(), reconnect, fence, checked);
       client.attach();
       clients.put(info.getConnectionId(), client);
     }
@@ -57,6 +58,9 @@ public final class FailoverClients {
     FailoverClient client = id == null ? null : clients.remove(id);
     if (client != null) {
       client.detach();
+      if (client.isClosing()) {
+        client.fence.delete();
+      }
       Map<TransactionId, Integer> checked = client.checked();
       if (!checked.isEmpty()) {
         lost.put(id, checked);

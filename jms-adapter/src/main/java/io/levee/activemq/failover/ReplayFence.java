@@ -1,16 +1,11 @@
 package io.levee.activemq.failover;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.registry.StoreHandle;
-import io.levee.store.Bytes;
-import io.levee.store.CommitDurability;
-import io.levee.store.MessageIdentity;
-import io.levee.store.MessageStore;
 import io.levee.store.Receipt;
-import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.command.ConnectionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,25 +14,26 @@ import org.slf4j.LoggerFactory;
  * The command number up to which a client's XA branches must not be rebuilt from a replay. A replay
  * can be complete although its branch has committed, or has a part on another connection.
  *
- * <p>The number is stored as a producer's last sequence, so it survives a restart and fails over,
- * and the store evicts it like any other producer. Thread-safe.
+ * <p>Thread-safe. Writes are submitted under the lock, so the stored number never falls.
  */
 final class ReplayFence {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
-  private final StoreHandle handle;
+  private interface AsyncWrite {
+    CompletableFuture<Receipt> submit() throws IOException;
+  }
+
+  private final FenceTable table;
   private final ConnectionId connection;
-  private final Bytes name;
   private final OptionalLong inherited;
+  private final AtomicBoolean warned = new AtomicBoolean();
   private OptionalLong current;
 
-  ReplayFence(StoreHandle handle, ConnectionId connection, boolean reconnect) throws IOException {
-    this.handle = handle;
+  ReplayFence(FenceTable table, ConnectionId connection, boolean reconnect) throws IOException {
+    this.table = table;
     this.connection = connection;
-    name = Bytes.utf8("xa-fence:" + connection);
-    inherited =
-        reconnect ? handle.ask(store -> store.lastProducerSequence(name)) : OptionalLong.empty();
+    inherited = reconnect ? table.read(connection) : OptionalLong.empty();
     current = inherited;
   }
 
@@ -52,43 +48,51 @@ final class ReplayFence {
   }
 
   /** Makes the fence exist for the next connection, just before the client's first branch. */
-  void create(int begin) {
-    if (isUnset()) {
-      raiseAsync(begin - 1);
+  synchronized void create(int begin) {
+    if (current.isEmpty()) {
+      long number = advance(begin - 1);
+      submit(
+          () -> {
+            table.makeRoom();
+            return table.writeAsync(connection, number);
+          });
     }
   }
 
-  private synchronized boolean isUnset() {
-    return current.isEmpty();
+  /** Does not wait: the branch's outcome is written later, and syncs the fence with it. */
+  synchronized void raiseAsync(int begin) {
+    submit(() -> table.writeAsync(connection, advance(begin)));
   }
 
-  /** Does not wait: the branch's outcome is written later, and syncs the fence with it. */
-  void raiseAsync(int begin) {
+  synchronized void raise(int begin) throws IOException {
+    table.write(connection, advance(begin));
+  }
+
+  /** Called when the client closes its connection. */
+  synchronized void delete() {
+    if (current.isPresent()) {
+      submit(() -> table.deleteAsync(connection));
+    }
+  }
+
+  private long advance(int begin) {
+    long fence = current.orElse(Integer.toUnsignedLong(begin));
+    current = OptionalLong.of(Math.max(fence, CommandNumbers.unwrap(begin, fence)));
+    return current.getAsLong();
+  }
+
+  private void submit(AsyncWrite write) {
     try {
       CompletableFuture<Receipt> unused =
-          handle
-              .ask(store -> raising(store, begin).commitAsync(CommitDurability.BUFFERED))
-              .whenComplete((receipt, failure) -> warnOf(failure));
+          write.submit().whenComplete((receipt, failure) -> warnOf(failure));
     } catch (IOException e) {
       warnOf(e); // must not replace the result of a prepare
     }
   }
 
   private void warnOf(Throwable failure) {
-    if (failure != null) {
-      LOG.warn("Cannot record an XA branch of connection {}", connection, failure);
+    if (failure != null && !warned.getAndSet(true)) {
+      LOG.warn("Cannot update the XA replay fence of connection {}", connection, failure);
     }
-  }
-
-  void raise(int begin) throws IOException {
-    handle.gate().tell(store -> raising(store, begin).commit(CommitDurability.SYNC));
-  }
-
-  private synchronized StoreTransaction raising(MessageStore store, int begin) {
-    long fence = current.orElse(Integer.toUnsignedLong(begin));
-    current = OptionalLong.of(Math.max(fence, CommandNumbers.unwrap(begin, fence)));
-    StoreTransaction transaction = store.begin();
-    transaction.remember(new MessageIdentity(name, current.getAsLong()));
-    return transaction;
   }
 }

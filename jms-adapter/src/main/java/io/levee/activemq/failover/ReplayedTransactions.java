@@ -13,19 +13,13 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransactionBroker;
-import org.apache.activemq.broker.region.Destination;
-import org.apache.activemq.broker.region.Subscription;
-import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.TransactionId;
-import org.apache.activemq.state.ConsumerState;
 import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.transaction.XATransaction;
 
@@ -151,25 +145,6 @@ public final class ReplayedTransactions extends BrokerFilter {
   }
 
   @Override
-  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
-    try {
-      super.acknowledge(consumer, ack);
-    } finally {
-      FailoverClient client =
-          ack.isInTransaction() && !ack.isDeliveredAck()
-              ? clients.of(consumer.getConnectionContext())
-              : null;
-      TransactionPart part = client == null ? null : client.part(ack.getTransactionId());
-      Subscription subscription = consumer.getSubscription(); // set by the call
-      if (part != null
-          && (subscription == null
-              || FailoverClients.getsRedeliveries(subscription.getConsumerInfo()))) {
-        part.acknowledged = true;
-      }
-    }
-  }
-
-  @Override
   public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
     if (isReplayOfPrepared(context, id)) {
       return XAResource.XA_OK;
@@ -225,18 +200,18 @@ public final class ReplayedTransactions extends BrokerFilter {
     }
   }
 
-  private boolean isWhole(ConnectionContext context, TransactionPart part) {
+  private static boolean isWhole(ConnectionContext context, TransactionPart part) {
     if (part.refusal != null || !part.mayBeReplay) {
       return part.refusal == null;
     }
     boolean complete = part.client.hasAllCommands(part);
     return part.id.isXATransaction()
         ? complete && !part.client.fence.covers(part.begin)
-        : complete || !mayHaveAcknowledged(context, part);
+        : complete || part.client.lacksOnlyProducerCloses(part) || !hasConsumer(context, part);
   }
 
   /** The client keeps the consumers of a local transaction open until it ends. */
-  private boolean mayHaveAcknowledged(ConnectionContext context, TransactionPart part) {
+  private static boolean hasConsumer(ConnectionContext context, TransactionPart part) {
     return context.getConnectionState().getSessionStates().stream()
         .filter(
             state -> {
@@ -245,24 +220,7 @@ public final class ReplayedTransactions extends BrokerFilter {
               return id.getValue() < 0 || part.mayBelongTo(id);
             })
         .flatMap(state -> state.getConsumerStates().stream())
-        .map(ConsumerState::getInfo)
-        .filter(FailoverClients::getsRedeliveries)
-        // A client begins a local transaction only to use it, so one without sends has received.
-        .anyMatch(
-            consumer -> part.sender == null || !hasAlwaysBeenEmpty(consumer.getDestination()));
-  }
-
-  /** A message whose acknowledgement was lost is still stored, or has left since the start. */
-  private boolean hasAlwaysBeenEmpty(ActiveMQDestination source) {
-    return source.isQueue()
-        && getBrokerService().getNetworkConnectors().isEmpty()
-        && getDestinations(source).stream()
-            .map(Destination::getDestinationStatistics)
-            .allMatch(
-                queue ->
-                    queue.isEnabled()
-                        && queue.getMessages().getCount() == 0
-                        && queue.getDequeues().getCount() == 0);
+        .anyMatch(consumer -> FailoverClients.getsRedeliveries(consumer.getInfo()));
   }
 
   private List<TransactionPart> close(TransactionId id) {

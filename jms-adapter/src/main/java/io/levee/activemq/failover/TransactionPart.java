@@ -31,8 +31,11 @@ final class TransactionPart {
   /** The session of its latest send; null if it has none. */
   volatile SessionId sender;
 
-  /** Whether it has acknowledged a message that would be redelivered without it. */
+  /** Whether an acknowledgement has arrived whose message would be redelivered without it. */
   volatile boolean acknowledged;
+
+  /** How many of the producers that sent in it were closed before the client replayed it. */
+  int closedProducers; // guarded by the client
 
   /** Why it must roll back, with advice; null if no reason is known. */
   volatile String refusal;

@@ -36,6 +36,11 @@ final class CommandNumbersTest {
         assertThat(numbers.firstMissing(base + first))
             .as("from %d with seed %d", first, seed)
             .isEqualTo(base + missing);
+        int last = first + random.nextInt(COUNT);
+        assertThat(numbers.countMissing(base + first, base + last))
+            .as("from %d to %d with seed %d", first, last, seed)
+            .isEqualTo(
+                IntStream.rangeClosed(first, last).filter(n -> !arrived.contains(n)).count());
       }
     }
   }

@@ -3,11 +3,16 @@ package io.levee.activemq.failover;
 import static javax.transaction.xa.XAException.XA_RBCOMMFAIL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.FailoverCase;
+import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.XaBrokerCase;
+import io.levee.leveldb.StoreOptions;
+import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.io.IOException;
 import java.util.List;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -132,6 +137,42 @@ final class ReplayedBranchesTest extends FailoverCase {
     client.prepareAndCommit(2);
     MessageConsumer consumer = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(B);
     assertThat(receive(consumer, 2)).containsExactly("once", "next");
+  }
+
+  /** Spring's JmsTemplate, without a cache, creates a producer for each send. */
+  @Test
+  void otherClientsProducersDoNotEvictTheFence() throws Exception {
+    XaClient client = startWithClient(Failover.RESTART);
+    client.sendAndEnd(1, "once");
+    client.prepare(1);
+    new XaClient(this, url()).commit(1); // for the client, as if the reply had been lost
+    try (Connection other = connect()) {
+      Session busy = other.createSession(Session.SESSION_TRANSACTED);
+      assertThat(receive(busy.createConsumer(B), 1)).containsExactly("once");
+      for (int sent = 0; sent <= StoreOptions.DEFAULT.maxProducers(); sent++) {
+        send(busy, A, "noise");
+      }
+      busy.commit();
+    }
+    fail(Failover.RESTART, client);
+    client.commit(1);
+    assertThat(stored(B)).isZero();
+  }
+
+  @Test
+  void onlyAnOrderlyCloseDeletesTheFence() throws Exception {
+    XaClient client = startWithClient(Failover.RESTART);
+    client.sendAndEnd(1, "once");
+    client.prepareAndCommit(1);
+    fail(Failover.RESTART, client);
+    assertThat(storedFences()).isEqualTo(1);
+    client.connection.close();
+    eventually(() -> storedFences() == 0);
+  }
+
+  private long storedFences() throws IOException {
+    return AdapterInternals.handle((LeveePersistenceAdapter) broker.getPersistenceAdapter())
+        .ask(store -> store.collections().find(FenceTable.COLLECTION).orElseThrow().count());
   }
 
   @Test

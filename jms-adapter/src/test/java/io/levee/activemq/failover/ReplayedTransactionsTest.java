@@ -2,6 +2,7 @@ package io.levee.activemq.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.XaBrokerCase;
@@ -26,11 +27,17 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.MutableBrokerFilter;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQMessage;
+import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionInfo;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportFilter;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -204,7 +211,7 @@ final class ReplayedTransactionsTest extends FailoverCase {
       throws Exception {
     start(Store.LEVEE);
     put(A, "first");
-    client = connect(restartingBeforeCommit());
+    client = connect(beforeCommit(this::restart));
     Session local = client.createSession(Session.SESSION_TRANSACTED);
     receive(local.createConsumer(A), 1);
     local.createProducer(B).send(local.createTextMessage("reply"));
@@ -215,20 +222,44 @@ final class ReplayedTransactionsTest extends FailoverCase {
 
   @ParameterizedTest
   @EnumSource(Store.class)
-  void aLocalSendOfAClosedProducerCommitsAfterARestartBesideAnEmptyQueue(Store store)
-      throws Exception {
+  void localSendsOfClosedProducersCommitAfterARestartBesideAConsumer(Store store) throws Exception {
     start(store);
+    put(A, "never received");
     client = connect();
     Session local = client.createSession(Session.SESSION_TRANSACTED);
     local.createConsumer(A);
-    send(local, A, "first");
+    send(local, B, "first");
+    send(local, B, "second");
     start(store);
+    roundTrip(client);
     local.commit();
-    assertThat(stored(A)).isEqualTo(1);
+    assertThat(stored(B)).isEqualTo(2);
+  }
+
+  @Test
+  void aClosedProducerAndAnEmptyQueueDoNotHideALostAcknowledgement() throws Exception {
+    start(Store.LEVEE);
+    put(A, "order");
+    // The purge stands for another consumer, which takes the order between the two restarts.
+    client =
+        connect(
+            beforeCommit(
+                () -> {
+                  restart();
+                  ((Queue) broker.getDestination(A)).purge();
+                  restart();
+                }));
+    Session local = client.createSession(Session.SESSION_TRANSACTED);
+    receive(local.createConsumer(A), 1);
+    send(local, B, "reply");
+    assertThatThrownBy(local::commit)
+        .isInstanceOf(TransactionRolledBackException.class)
+        .hasMessageContaining(TransactionPart.LOST);
+    assertThat(stored(B)).isZero();
   }
 
   /** The client has then sent its acknowledgement, and has checked for a failover. */
-  private ActiveMQConnectionFactory restartingBeforeCommit() {
+  private ActiveMQConnectionFactory beforeCommit(Executable outage) {
     return new ActiveMQConnectionFactory(url()) {
       @Override
       protected Transport createTransport() throws JMSException {
@@ -236,7 +267,7 @@ final class ReplayedTransactionsTest extends FailoverCase {
           @Override
           public Object request(Object command) throws IOException {
             if (command instanceof TransactionInfo) {
-              restart();
+              assertDoesNotThrow(outage);
             }
             return super.request(command);
           }
@@ -245,13 +276,9 @@ final class ReplayedTransactionsTest extends FailoverCase {
     };
   }
 
-  private void restart() throws IOException {
-    try {
-      start(Store.LEVEE);
-      roundTrip(client);
-    } catch (Exception e) {
-      throw new IOException(e);
-    }
+  private void restart() throws Exception {
+    start(Store.LEVEE);
+    roundTrip(client);
   }
 
   @ParameterizedTest
@@ -457,12 +484,45 @@ final class ReplayedTransactionsTest extends FailoverCase {
   void aConnectionConsumersLostAcknowledgementRollsBack() throws Exception {
     startWithXaClient(Store.LEVEE);
     put(A, "first");
+    awaitWork(session);
+    begin();
+    session.run();
+    end();
+    reconnect(client);
+    assertRolledBack();
+    assertThat(stored(A)).isEqualTo(1);
+  }
+
+  /** A connection that is stopping still reads commands, but does not run them. */
+  @Test
+  void anAcknowledgementThatArrivedButWasNotRunCountsAsLost() throws Exception {
+    startWithXaClient(Store.LEVEE);
+    put(A, "order");
+    awaitWork(session);
+    MutableBrokerFilter top = (MutableBrokerFilter) broker.getBroker();
+    top.setNext(
+        new BrokerFilter(top.getNext()) {
+          @Override
+          public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) {}
+        });
+    begin();
+    session.run();
+    send(session, B, "reply");
+    end();
+    reconnect(client);
+    assertRolledBack();
+    assertThat(stored(A)).isEqualTo(1);
+    assertThat(stored(B)).isZero();
+  }
+
+  /** Waits until a connection consumer has given {@code target} a message of queue A to run. */
+  private void awaitWork(Session target) throws JMSException {
     CountDownLatch dispatched = new CountDownLatch(1);
     ServerSession worker =
         new ServerSession() {
           @Override
           public Session getSession() {
-            return session;
+            return target;
           }
 
           @Override
@@ -470,15 +530,9 @@ final class ReplayedTransactionsTest extends FailoverCase {
             dispatched.countDown();
           }
         };
-    session.setMessageListener(message -> {});
+    target.setMessageListener(message -> {});
     client.createConnectionConsumer(A, null, () -> worker, 1);
     eventually(() -> dispatched.getCount() == 0);
-    begin();
-    session.run();
-    end();
-    reconnect(client);
-    assertRolledBack();
-    assertThat(stored(A)).isEqualTo(1);
   }
 
   @ParameterizedTest

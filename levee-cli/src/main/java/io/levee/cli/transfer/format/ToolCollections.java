@@ -1,6 +1,7 @@
 package io.levee.cli.transfer.format;
 
 import io.levee.activemq.destination.BrokerSequence;
+import io.levee.activemq.failover.FenceTable;
 import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.scheduler.OfflineJobs;
 import io.levee.activemq.xa.BranchParts;
@@ -23,6 +24,7 @@ public final class ToolCollections {
         || name.equals(StoreCopy.NOTES)
         || name.equals(BrokerSequence.COLLECTION)
         || name.equals(BranchParts.COLLECTION)
+        || name.equals(FenceTable.COLLECTION)
         || OfflineJobs.schedulerOf(name).isPresent();
   }
 }
