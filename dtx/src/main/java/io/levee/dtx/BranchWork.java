@@ -153,6 +153,11 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
   }
 
   @Override
+  public synchronized void useWholeReserve() {
+    work.useWholeReserve();
+  }
+
+  @Override
   public synchronized int size() {
     return work.size();
   }

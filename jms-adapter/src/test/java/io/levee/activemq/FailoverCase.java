@@ -73,6 +73,13 @@ public abstract class FailoverCase {
     start(adapter(store));
   }
 
+  /** As {@link #start(Store)}, with so little free space that only consuming works. */
+  public final void startDeepInTheDiskReserve() throws Exception {
+    LeveePersistenceAdapter levee = (LeveePersistenceAdapter) adapter(Store.LEVEE);
+    levee.setDiskReserve(String.valueOf(directory.toFile().getUsableSpace() / 3 * 5));
+    start(levee);
+  }
+
   /** As {@link #start(Store)}, on a replicated store of one node. */
   public final void startReplicated() throws Exception {
     LeveePersistenceAdapter node = levee();

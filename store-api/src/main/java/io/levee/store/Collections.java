@@ -11,9 +11,11 @@ import java.util.Optional;
 public interface Collections {
 
   /**
-   * Declares a collection, durably. Declaring it again does nothing.
+   * Declares a collection, durably. Declaring it again does nothing. The disk reserve does not
+   * refuse it, so that a transaction that {@linkplain StoreTransaction#useWholeReserve may use the
+   * reserve} can put the first item.
    *
-   * @throws StoreException {@code NAME_TOO_LONG}, {@code DISK_RESERVE}
+   * @throws StoreException {@code NAME_TOO_LONG}
    */
   CollectionInfo declare(String name);
 

@@ -300,6 +300,15 @@ public interface StoreTransaction {
    */
   void useReserve();
 
+  /**
+   * Lets this transaction use as much of the disk reserve as an acknowledgement may. Meant for
+   * small records of bounded total size, without which the caller cannot consume safely. A prepared
+   * XA branch cannot use the reserve.
+   */
+  default void useWholeReserve() {
+    useReserve();
+  }
+
   /** Returns the number of operations added so far. */
   int size();
 

@@ -28,6 +28,7 @@ import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -242,6 +243,29 @@ class BadStoreTest {
       enqueue(store);
       assertThat(store.find(QUEUE).orElseThrow().messageCount()).isEqualTo(1);
     }
+  }
+
+  @Test
+  void aTransactionCanUseTheWholeReserveButNotTheFloor() {
+    StoreOptions options = OPTIONS.withDiskReserveBytes(1 << 20);
+    try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), options)) {
+      disk.setCapacityBytes(store.status().diskBytes() + (640 << 10));
+      store.collections().declare("state");
+      assertThat(refusalOfPut(store, StoreTransaction::useReserve).code())
+          .isEqualTo(Code.DISK_RESERVE);
+      assertThat(refusalOfPut(store, StoreTransaction::useWholeReserve)).isNull();
+
+      disk.setCapacityBytes(store.status().diskBytes() + (400 << 10));
+      assertThat(refusalOfPut(store, StoreTransaction::useWholeReserve).code())
+          .isEqualTo(Code.DISK_FULL);
+    }
+  }
+
+  private static StoreException refusalOfPut(MessageStore store, Consumer<StoreTransaction> setUp) {
+    StoreTransaction transaction = store.begin();
+    setUp.accept(transaction);
+    transaction.put("state", Bytes.utf8("key"), Bytes.utf8("value"));
+    return catchThrowableOfType(StoreException.class, transaction::commit);
   }
 
   @Test

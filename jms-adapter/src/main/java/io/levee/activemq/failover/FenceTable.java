@@ -72,7 +72,7 @@ public final class FenceTable {
       store.collections().declare(COLLECTION);
     }
     StoreTransaction transaction = store.begin();
-    transaction.useReserve(); // consumers must be able to drain a full disk
+    transaction.useWholeReserve(); // consumers must be able to drain a full disk
     transaction.put(
         COLLECTION, key(connection), Bytes.utf8(number + " " + System.currentTimeMillis()));
     return transaction;
@@ -82,7 +82,9 @@ public final class FenceTable {
     return handle.ask(
         store -> {
           StoreTransaction transaction = store.begin();
-          transaction.delete(COLLECTION, key(connection));
+          if (store.collections().find(COLLECTION).isPresent()) { // not with only the older form
+            transaction.delete(COLLECTION, key(connection));
+          }
           return transaction.commitAsync(CommitDurability.BUFFERED);
         });
   }

@@ -160,6 +160,23 @@ final class ReplayedBranchesTest extends FailoverCase {
   }
 
   @Test
+  void theFirstFenceIsStoredOnANearlyFullDisk() throws Exception {
+    start(Store.LEVEE);
+    put(A, "order");
+    put(B, "creates the queue");
+    startDeepInTheDiskReserve();
+    XaClient client = new XaClient(this, url());
+    client.begin(1);
+    receive(client.session.createConsumer(A), 1);
+    client.end(1);
+    client.prepare(1);
+    new XaClient(this, url()).commit(1); // for the client, as if the reply had been lost
+    fail(Failover.RECONNECT, client);
+    client.commit(1); // XAER_NOTA without a fence
+    assertThat(stored(A)).isZero();
+  }
+
+  @Test
   void onlyAnOrderlyCloseDeletesTheFence() throws Exception {
     XaClient client = startWithClient(Failover.RESTART);
     client.sendAndEnd(1, "once");

@@ -188,12 +188,7 @@ public sealed interface Intent {
   record ClearRetained(Destination destination) implements Intent {}
 
   /** Declare a collection. */
-  record DeclareCollection(String name) implements Intent {
-    @Override
-    public boolean grows() {
-      return true;
-    }
-  }
+  record DeclareCollection(String name) implements Intent {}
 
   /** Remove a collection. */
   record RemoveCollection(String name) implements Intent {}

@@ -54,6 +54,12 @@ public record Commit(
     this(intents, durability, receipt -> {});
   }
 
+  /** The same commit, which the disk reserve admits like an acknowledgement. */
+  public Commit withoutGrowth() {
+    return new Commit(
+        intents, durability, beforeVisible, answer, false, usesReserve, weightBytes, begunNanos);
+  }
+
   boolean isSync() {
     return durability == CommitDurability.SYNC;
   }

@@ -60,6 +60,7 @@ public final class BufferedTransaction implements StoreTransaction {
   private Map<Lease, Integer> leases = Map.of(); // with the index of each acknowledgement
   private long bytes;
   private boolean usesReserve;
+  private boolean usesWholeReserve;
   private boolean ended;
 
   public BufferedTransaction(
@@ -266,6 +267,12 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   @Override
+  public void useWholeReserve() {
+    requireOpen();
+    usesWholeReserve = true;
+  }
+
+  @Override
   public int size() {
     return intents.size();
   }
@@ -291,7 +298,8 @@ public final class BufferedTransaction implements StoreTransaction {
     requireOpen();
     nonNull(durability);
     ended = true;
-    return new Commit(everything(), durability, this::announce, usesReserve);
+    Commit commit = new Commit(everything(), durability, this::announce, usesReserve);
+    return usesWholeReserve ? commit.withoutGrowth() : commit;
   }
 
   private void announce(Receipt receipt) {
