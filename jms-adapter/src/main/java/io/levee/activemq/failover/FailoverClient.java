@@ -208,9 +208,7 @@ final class FailoverClient implements TransportListener {
   }
 
   /**
-   * Whether the closing of producers explains every gap in a local transaction. Each took one
-   * number between the producer's last send and the commit. In an XA branch, that number could also
-   * be after the end.
+   * Whether a local transaction has exactly one missing number for each producer that it closed.
    */
   synchronized boolean lacksOnlyProducerCloses(TransactionPart part) {
     return received.countMissing(part.begin, currentNumber) == part.closedProducers;

@@ -15,11 +15,14 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.TransactionBroker;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.TransactionId;
+import org.apache.activemq.state.ConsumerState;
 import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.transaction.XATransaction;
 
@@ -200,18 +203,20 @@ public final class ReplayedTransactions extends BrokerFilter {
     }
   }
 
-  private static boolean isWhole(ConnectionContext context, TransactionPart part) {
+  private boolean isWhole(ConnectionContext context, TransactionPart part) {
     if (part.refusal != null || !part.mayBeReplay) {
       return part.refusal == null;
     }
     boolean complete = part.client.hasAllCommands(part);
     return part.id.isXATransaction()
         ? complete && !part.client.fence.covers(part.begin)
-        : complete || part.client.lacksOnlyProducerCloses(part) || !hasConsumer(context, part);
+        : complete || !mayHaveAcknowledged(context, part);
   }
 
   /** The client keeps the consumers of a local transaction open until it ends. */
-  private static boolean hasConsumer(ConnectionContext context, TransactionPart part) {
+  private boolean mayHaveAcknowledged(ConnectionContext context, TransactionPart part) {
+    // Not proof by itself: another thread's close can overtake the commit.
+    boolean explained = part.client.lacksOnlyProducerCloses(part);
     return context.getConnectionState().getSessionStates().stream()
         .filter(
             state -> {
@@ -220,7 +225,24 @@ public final class ReplayedTransactions extends BrokerFilter {
               return id.getValue() < 0 || part.mayBelongTo(id);
             })
         .flatMap(state -> state.getConsumerStates().stream())
-        .anyMatch(consumer -> FailoverClients.getsRedeliveries(consumer.getInfo()));
+        .map(ConsumerState::getInfo)
+        .filter(FailoverClients::getsRedeliveries)
+        .anyMatch(consumer -> !explained || !hasAlwaysBeenEmpty(consumer.getDestination()));
+  }
+
+  /**
+   * A message whose acknowledgement was lost shows in these counters, until a restart or a reset.
+   */
+  private boolean hasAlwaysBeenEmpty(ActiveMQDestination source) {
+    return source.isQueue()
+        && getBrokerService().getNetworkConnectors().isEmpty()
+        && getDestinations(source).stream()
+            .map(Destination::getDestinationStatistics)
+            .allMatch(
+                queue ->
+                    queue.isEnabled()
+                        && queue.getMessages().getCount() == 0
+                        && queue.getDequeues().getCount() == 0);
   }
 
   private List<TransactionPart> close(TransactionId id) {

@@ -21,6 +21,7 @@ import jakarta.jms.XASession;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -34,6 +35,7 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionInfo;
+import org.apache.activemq.transport.ResponseCorrelator;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportFilter;
 import org.junit.jupiter.api.Test;
@@ -222,9 +224,9 @@ final class ReplayedTransactionsTest extends FailoverCase {
 
   @ParameterizedTest
   @EnumSource(Store.class)
-  void localSendsOfClosedProducersCommitAfterARestartBesideAConsumer(Store store) throws Exception {
+  void localSendsOfClosedProducersCommitAfterARestartBesideAnEmptyQueue(Store store)
+      throws Exception {
     start(store);
-    put(A, "never received");
     client = connect();
     Session local = client.createSession(Session.SESSION_TRANSACTED);
     local.createConsumer(A);
@@ -258,20 +260,48 @@ final class ReplayedTransactionsTest extends FailoverCase {
     assertThat(stored(B)).isZero();
   }
 
-  /** The client has then sent its acknowledgement, and has checked for a failover. */
+  /** The close then has a higher number than the commit, and does not explain the gap. */
+  @Test
+  void aProducerCloseThatOvertakesTheCommitDoesNotHideALostAcknowledgement() throws Exception {
+    start(Store.LEVEE);
+    put(A, "order");
+    AtomicReference<MessageProducer> producer = new AtomicReference<>();
+    client =
+        connect(
+            beforeCommit(
+                () -> {
+                  producer.get().close();
+                  restart();
+                }));
+    Session local = client.createSession(Session.SESSION_TRANSACTED);
+    producer.set(local.createProducer(B));
+    receive(local.createConsumer(A), 1);
+    producer.get().send(local.createTextMessage("reply"));
+    assertThatThrownBy(local::commit)
+        .isInstanceOf(TransactionRolledBackException.class)
+        .hasMessageContaining(TransactionPart.LOST);
+    assertThat(stored(B)).isZero();
+  }
+
+  /**
+   * The client has then sent its acknowledgement, checked for a failover and numbered the commit.
+   */
   private ActiveMQConnectionFactory beforeCommit(Executable outage) {
     return new ActiveMQConnectionFactory(url()) {
       @Override
       protected Transport createTransport() throws JMSException {
-        return new TransportFilter(super.createTransport()) {
-          @Override
-          public Object request(Object command) throws IOException {
-            if (command instanceof TransactionInfo) {
-              assertDoesNotThrow(outage);
-            }
-            return super.request(command);
-          }
-        };
+        Transport numbered = ((ResponseCorrelator) super.createTransport()).getNext();
+        return new ResponseCorrelator(
+            new TransportFilter(numbered) {
+              @Override
+              public void oneway(Object command) throws IOException {
+                if (command instanceof TransactionInfo info
+                    && info.getType() == TransactionInfo.COMMIT_ONE_PHASE) {
+                  assertDoesNotThrow(outage);
+                }
+                super.oneway(command);
+              }
+            });
       }
     };
   }
