@@ -228,7 +228,7 @@ public final class QueueStoreAdapter extends DestinationStore {
       boolean cached = listener instanceof AbstractStoreCursor queue && queue.isCacheEnabled();
       int wanted = handOutReturned(maxReturned, cached, listener);
       if (cached) {
-        handOutAppeared(wanted, listener);
+        handOutAppeared(listener);
         return;
       }
       for (PriorityBand band : PriorityBand.SERVED) {
@@ -260,12 +260,12 @@ public final class QueueStoreAdapter extends DestinationStore {
 
   /**
    * While the queue keeps all that it is sent in memory, it lacks only what it was not told of. The
-   * others would come twice, and it does not recognize them for ever.
+   * others would come twice, and it does not recognize them for ever. Only memory limits this page,
+   * because the next send is cached right after it and would overtake the rest.
    */
-  private void handOutAppeared(int wanted, MessageRecoveryListener listener) throws Exception {
-    int left = wanted;
+  private void handOutAppeared(MessageRecoveryListener listener) throws Exception {
     for (Position position : cursor.appeared()) {
-      if (left == 0) {
+      if (!listener.hasSpace()) {
         return;
       }
       Optional<StoredMessage> stored = read(position); // or it is just being committed
@@ -273,7 +273,6 @@ public final class QueueStoreAdapter extends DestinationStore {
         delivered.raise(position);
         handOut(stored.get(), listener);
         cursor.found(position);
-        left = listener.canRecoveryNextMessage() ? left - 1 : 0;
       }
     }
   }

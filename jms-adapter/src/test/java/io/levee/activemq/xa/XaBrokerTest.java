@@ -70,6 +70,25 @@ final class XaBrokerTest extends XaBrokerCase {
   }
 
   @Test
+  void aSendAfterTheCommitOfARecoveredBranchDoesNotOvertakeIt() throws Exception {
+    List<String> texts = new ArrayList<>();
+    resource.start(xid(1), XAResource.TMNOFLAGS);
+    while (texts.size() < 250) { // more than the queue's page
+      texts.add("m" + texts.size());
+      send(session, texts.get(texts.size() - 1));
+    }
+    resource.end(xid(1), XAResource.TMSUCCESS);
+    resource.prepare(xid(1));
+    restart("0");
+
+    resource.commit(xid(1), false);
+    put("later");
+
+    texts.add("later");
+    assertThat(drain()).isEqualTo(texts);
+  }
+
+  @Test
   void anOperatorCommitsABranchAndItsManagerIsToldUntilItForgets() throws Exception {
     prepareSend(1, "first");
     assertThat(listed()).containsExactly(branch(1) + " PREPARED");
