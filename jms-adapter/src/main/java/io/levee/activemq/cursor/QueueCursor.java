@@ -2,11 +2,12 @@ package io.levee.activemq.cursor;
 
 import io.levee.store.Position;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Iterator;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -24,6 +25,7 @@ public final class QueueCursor {
   private final Set<Position> expected = new HashSet<>();
   private final NavigableSet<Position> returned = new TreeSet<>();
   private final NavigableMap<Long, Position> unannounced = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Long, Position> foundAhead = new TreeMap<>();
 
   public long after(int lane) {
     return passed.after(lane);
@@ -32,22 +34,24 @@ public final class QueueCursor {
   /** The message at {@code position} was handed out by a page. */
   public void advance(Position position) {
     expected.remove(position);
-    if (!unannounced.isEmpty()) { // those that are gone meanwhile go, too
-      unannounced
-          .headMap(position.sequence(), true)
-          .values()
-          .removeIf(each -> each.lane() == position.lane());
-    }
+    dropUpTo(position, unannounced);
+    dropUpTo(position, foundAhead);
     passed.advance(position.lane(), position.sequence());
   }
 
-  /**
-   * Everything up to {@code sequence} counts as handed out, in every lane, and nothing else; but
-   * nothing from the first message on that only reading finds.
-   */
+  /** Drops the entries that the cursor passes on its way, including those of deleted messages. */
+  private void dropUpTo(Position position, NavigableMap<Long, Position> entries) {
+    if (!entries.isEmpty()) {
+      entries
+          .subMap(after(position.lane()), false, position.sequence(), true)
+          .values()
+          .removeIf(each -> each.lane() == position.lane());
+    }
+  }
+
+  /** Pages continue after {@code sequence} in every lane. {@link #missed} has what that skips. */
   public synchronized void set(long sequence) {
-    Long first = unannounced.ceilingKey(Long.MIN_VALUE);
-    passed.set(first == null ? sequence : Math.min(sequence, first - 1));
+    passed.set(sequence);
   }
 
   /** The queue finds a message by reading alone. Called on the committing thread; takes no lock. */
@@ -56,16 +60,31 @@ public final class QueueCursor {
   }
 
   /** The messages that the queue finds by reading alone, and that no page has had. */
-  public List<Position> appeared() {
-    return List.copyOf(unannounced.values());
+  public Iterator<Position> appeared() {
+    return unannounced.values().iterator();
   }
 
-  /** The queue has one of them. */
+  /** Those of {@link #appeared()} that no page of {@code lane} will have, oldest first. */
+  public Iterator<Position> missed(int lane) {
+    return unannounced.headMap(after(lane), true).values().stream()
+        .filter(each -> each.lane() == lane)
+        .iterator();
+  }
+
+  /** The queue got a message outside a page, so a page that reaches it must skip it. */
   public void found(Position position) {
     unannounced.remove(position.sequence());
+    if (position.sequence() > after(position.lane())) {
+      foundAhead.put(position.sequence(), position);
+    }
+  }
+
+  public boolean wasFound(Position position) {
+    return foundAhead.containsKey(position.sequence());
   }
 
   public synchronized void reset() {
+    foundAhead.clear();
     passed.reset();
   }
 

@@ -14,6 +14,7 @@ import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -226,13 +227,15 @@ public final class QueueStoreAdapter extends DestinationStore {
       throws Exception {
     synchronized (cursor) {
       boolean cached = listener instanceof AbstractStoreCursor queue && queue.isCacheEnabled();
-      int wanted = handOutReturned(maxReturned, cached, listener);
-      if (cached) {
-        handOutAppeared(listener);
+      // Only memory limits the page of a caching queue: the next send would overtake the rest.
+      int wanted = handOutReturned(cached ? Integer.MAX_VALUE : maxReturned, cached, listener);
+      if (cached) { // it lacks only what it was not told of
+        handOutEach(cursor.appeared(), wanted, listener);
         return;
       }
       for (PriorityBand band : PriorityBand.SERVED) {
         if (wanted > 0 && (otherBandsUsed || band == PriorityBand.DEFAULT)) {
+          wanted = handOutEach(cursor.missed(band.lane()), wanted, listener);
           wanted = pageIn(band.lane(), wanted, listener);
         }
       }
@@ -248,33 +251,31 @@ public final class QueueStoreAdapter extends DestinationStore {
       if (next.isEmpty()) {
         return left;
       }
-      Optional<StoredMessage> stored = read(next.get());
-      if (stored.isPresent()) {
-        delivered.raise(next.get());
-        handOut(stored.get(), listener);
-        left = listener.canRecoveryNextMessage() ? left - 1 : 0;
-      }
+      left = handOutOne(next.get(), left, listener);
     }
     return left;
   }
 
-  /**
-   * While the queue keeps all that it is sent in memory, it lacks only what it was not told of. The
-   * others would come twice, and it does not recognize them for ever. Only memory limits this page,
-   * because the next send is cached right after it and would overtake the rest.
-   */
-  private void handOutAppeared(MessageRecoveryListener listener) throws Exception {
-    for (Position position : cursor.appeared()) {
-      if (!listener.hasSpace()) {
-        return;
-      }
-      Optional<StoredMessage> stored = read(position); // or it is just being committed
-      if (stored.isPresent()) {
-        delivered.raise(position);
-        handOut(stored.get(), listener);
-        cursor.found(position);
-      }
+  private int handOutEach(
+      Iterator<Position> positions, int wanted, MessageRecoveryListener listener) throws Exception {
+    int left = wanted;
+    while (left > 0 && positions.hasNext()) {
+      left = handOutOne(positions.next(), left, listener);
     }
+    return left;
+  }
+
+  /** Dispatches a message outside a page, and returns how many more the queue wants. */
+  private int handOutOne(Position position, int wanted, MessageRecoveryListener listener)
+      throws Exception {
+    Optional<StoredMessage> stored = read(position);
+    if (stored.isEmpty()) { // deleted, or its commit is still running
+      return wanted;
+    }
+    delivered.raise(position);
+    handOut(stored.get(), listener);
+    cursor.found(position);
+    return listener.hasSpace() && listener.canRecoveryNextMessage() ? wanted - 1 : 0;
   }
 
   private Optional<StoredMessage> read(Position position) throws IOException {
@@ -292,7 +293,8 @@ public final class QueueStoreAdapter extends DestinationStore {
       if (!pending.allow(sequence)) {
         return left;
       }
-      boolean taken = handOut(stored, listener); // not when the queue has it already
+      // The queue's own audit forgets old ids, and would dead-letter a second copy.
+      boolean taken = !cursor.wasFound(stored.position()) && handOut(stored, listener);
       delivered.raise(stored.position());
       cursor.advance(stored.position());
       if (!listener.canRecoveryNextMessage()) {
