@@ -62,10 +62,14 @@ public abstract class XaBrokerCase {
     broker.setPersistenceAdapter(adapter);
     broker.getSystemUsage().getStoreUsage().setLimit(0); // on a full disk no sender is to wait
     broker.addConnector(address);
+    configure(broker);
     broker.start();
     broker.waitUntilStarted();
     connect();
   }
+
+  /** Called before each start of the broker. */
+  protected void configure(BrokerService starting) {}
 
   public void connect() throws Exception {
     connection = new ActiveMQXAConnectionFactory(uri()).createXAConnection();

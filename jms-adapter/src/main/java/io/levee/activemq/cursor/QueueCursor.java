@@ -26,6 +26,8 @@ public final class QueueCursor {
   private final NavigableSet<Position> returned = new TreeSet<>();
   private final NavigableMap<Long, Position> unannounced = new ConcurrentSkipListMap<>();
   private final NavigableMap<Long, Position> foundAhead = new TreeMap<>();
+  private int pauses;
+  private Runnable deferredPage;
 
   public long after(int lane) {
     return passed.after(lane);
@@ -86,6 +88,29 @@ public final class QueueCursor {
   public synchronized void reset() {
     foundAhead.clear();
     passed.reset();
+  }
+
+  /** Waits for a running page, and defers further ones until {@link #resume}. */
+  synchronized void pause() {
+    pauses++;
+  }
+
+  /** Returns the deferred page, if any. Run it without this monitor: it takes the queue's lock. */
+  synchronized Optional<Runnable> resume() {
+    if (--pauses > 0) {
+      return Optional.empty();
+    }
+    Optional<Runnable> page = Optional.ofNullable(deferredPage);
+    deferredPage = null;
+    return page;
+  }
+
+  /** Returns whether paging is paused. If so, {@code retry} runs when it resumes. */
+  public boolean deferPage(Runnable retry) {
+    if (pauses > 0) {
+      deferredPage = retry;
+    }
+    return pauses > 0;
   }
 
   /** A branch is about to give back the message at {@code position}. */

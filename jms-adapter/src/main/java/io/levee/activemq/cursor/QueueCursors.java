@@ -1,7 +1,10 @@
 package io.levee.activemq.cursor;
 
+import io.levee.dtx.BranchTurns.Step;
 import io.levee.store.Position;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The cursors of all queues; there is one of a queue before the broker asks for its store. */
@@ -22,6 +25,18 @@ public final class QueueCursors {
     QueueCursor cursor = byDestination.get(position.destinationId());
     if (cursor != null) {
       cursor.appeared(position);
+    }
+  }
+
+  /** Runs {@code step} while these queues page in nothing, and then lets them catch up. */
+  public <T, E extends Exception> T whilePaused(Set<Integer> destinationIds, Step<T, E> step)
+      throws E {
+    List<QueueCursor> paused = destinationIds.stream().map(this::of).toList();
+    paused.forEach(QueueCursor::pause);
+    try {
+      return step.run();
+    } finally {
+      paused.stream().flatMap(cursor -> cursor.resume().stream()).toList().forEach(Runnable::run);
     }
   }
 

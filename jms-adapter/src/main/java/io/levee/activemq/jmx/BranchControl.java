@@ -109,17 +109,15 @@ public final class BranchControl {
       handle.gate().tell(store -> new PartIndex(store).requireNotAPart(id));
     }
     PreparedBranches prepared = handle.prepared();
-    prepared
-        .turns()
-        .take(
-            id,
-            () -> {
-              requireInDoubt(text);
-              Transaction transaction = transaction(BrokerXid.xid(id));
-              inStore.end(prepared, id);
-              inBroker.end(transaction);
-              return null;
-            });
+    prepared.inTurn(
+        id,
+        () -> {
+          requireInDoubt(text);
+          Transaction transaction = transaction(BrokerXid.xid(id));
+          inStore.end(prepared, id);
+          inBroker.end(transaction);
+          return null;
+        });
   }
 
   private Transaction transaction(XATransactionId xid) throws Exception {

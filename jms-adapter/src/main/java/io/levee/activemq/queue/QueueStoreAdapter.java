@@ -29,6 +29,8 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.IndexListener.MessageContext;
 import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The messages of one of the broker's queues, and how far the queue has read them.
@@ -42,6 +44,8 @@ public final class QueueStoreAdapter extends DestinationStore {
   /** The broker looks after expiry itself. */
   public static final DestinationOptions OPTIONS =
       DestinationOptions.DEFAULT.withLanes(PriorityBand.SERVED.length).keepingExpired();
+
+  private static final Logger LOG = LoggerFactory.getLogger(QueueStoreAdapter.class);
 
   private final QueueCursor cursor;
   private final PendingAdditions pending = new PendingAdditions();
@@ -226,6 +230,9 @@ public final class QueueStoreAdapter extends DestinationStore {
   public void recoverNextMessages(int maxReturned, MessageRecoveryListener listener)
       throws Exception {
     synchronized (cursor) {
+      if (cursor.deferPage(this::retryPage)) {
+        return;
+      }
       boolean cached = listener instanceof AbstractStoreCursor queue && queue.isCacheEnabled();
       // Only memory limits the page of a caching queue: the next send would overtake the rest.
       int wanted = handOutReturned(cached ? Integer.MAX_VALUE : maxReturned, cached, listener);
@@ -238,6 +245,18 @@ public final class QueueStoreAdapter extends DestinationStore {
           wanted = handOutEach(cursor.missed(band.lane()), wanted, listener);
           wanted = pageIn(band.lane(), wanted, listener);
         }
+      }
+    }
+  }
+
+  /** A failure here must not become the result of the branch that paused the queue. */
+  private void retryPage() {
+    if (indexListener instanceof Queue queue) {
+      try {
+        queue.clearPendingMessages(0);
+      } catch (RuntimeException e) {
+        LOG.warn(
+            "Cannot page in {} now. The queue retries at its next dispatch.", getDestination(), e);
       }
     }
   }

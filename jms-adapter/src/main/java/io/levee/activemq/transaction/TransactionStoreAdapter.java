@@ -112,11 +112,15 @@ public final class TransactionStoreAdapter implements TransactionStore {
       preCommit.run();
     }
     if (wasPrepared) {
-      endForOperator(id, PreparedBranches::forceCommit);
+      prepared.withoutPaging(
+          BrokerXid.branch(id),
+          () -> {
+            endForOperator(id, PreparedBranches::forceCommit);
+            runUninterrupted(postCommit);
+            return null;
+          });
     } else {
       commitCollected(id, CommitDurability.SYNC);
-    }
-    if (postCommit != null) {
       runUninterrupted(postCommit);
     }
   }
@@ -125,6 +129,9 @@ public final class TransactionStoreAdapter implements TransactionStore {
    * An interrupted thread would not get the queue's lock, and the queue would miss the messages.
    */
   private static void runUninterrupted(Runnable postCommit) {
+    if (postCommit == null) {
+      return;
+    }
     boolean interrupted = Thread.interrupted();
     try {
       postCommit.run();

@@ -18,8 +18,10 @@ import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -106,6 +108,7 @@ public final class BranchRecovery {
     List<Message> additions = new ArrayList<>();
     ArrayList<MessageAck> acks = new ArrayList<>();
     List<Position> heldInQueues = new ArrayList<>();
+    Set<Destination> queues = new HashSet<>();
     List<BranchInfo> parts = index.partsOf(id);
     for (BranchOperation operation : operations(gate, id, parts)) {
       if (operation.destination().isEmpty()) {
@@ -118,13 +121,22 @@ public final class BranchRecovery {
       }
       if (operation.destination().orElseThrow().kind() == Destination.Kind.QUEUE) {
         operation.position().ifPresent(heldInQueues::add);
+        queues.add(operation.destination().orElseThrow());
       }
     }
     Optional<StoreException> refusal = gate.ask(store -> index.commitRefusal(id));
     refusal.ifPresent(incomplete -> LOG.error("{}", incomplete.getMessage()));
-    prepared.recovered(id, heldInQueues, !parts.isEmpty(), refusal);
+    prepared.recovered(id, heldInQueues, ids(queues), !parts.isEmpty(), refusal);
     xid.setPreparedAcks(acks);
     listener.recover(xid, additions.toArray(Message[]::new), acks.toArray(MessageAck[]::new));
+  }
+
+  private Set<Integer> ids(Set<Destination> queues) throws IOException {
+    Set<Integer> ids = new HashSet<>();
+    for (Destination queue : queues) {
+      gate.ask(store -> store.find(queue)).ifPresent(found -> ids.add(found.id()));
+    }
+    return ids;
   }
 
   /** All that a branch in doubt and its parts hold. */

@@ -41,6 +41,7 @@ public final class PreparedBranches {
    *     the broker, which lets them read anew
    * @param heldInQueues the messages that a rollback gives back and no consumer has; empty unless
    *     the branch is of before the start
+   * @param queues the ids of the queues that it changes; empty unless it was recovered at the start
    * @param durableAcks what was acknowledged for durable subscriptions since the start
    * @param hasParts whether {@link BranchParts} have to follow its outcome
    */
@@ -48,6 +49,7 @@ public final class PreparedBranches {
       Runnable beforeCommit,
       ObjIntConsumer<Receipt> announcement,
       List<Position> heldInQueues,
+      Set<Integer> queues,
       Set<DurableAck> durableAcks,
       boolean hasParts) {}
 
@@ -76,6 +78,7 @@ public final class PreparedBranches {
               work::beforeBranchCommit,
               work::announce,
               List.of(),
+              Set.of(),
               work.durableAcks(),
               work.hasParts()));
     }
@@ -85,6 +88,7 @@ public final class PreparedBranches {
   void recovered(
       BranchId id,
       List<Position> heldInQueues,
+      Set<Integer> queues,
       boolean hasParts,
       Optional<StoreException> refusal) {
     Set<Position> held = Set.copyOf(heldInQueues);
@@ -100,6 +104,7 @@ public final class PreparedBranches {
             beforeCommit,
             (receipt, part) -> appear(receipt, held),
             heldInQueues,
+            queues,
             Set.of(),
             hasParts));
   }
@@ -135,9 +140,22 @@ public final class PreparedBranches {
     return known.containsKey(id);
   }
 
-  /** Lets those who end a branch do it one after the other. */
-  public BranchTurns turns() {
-    return turns;
+  /** Runs one step at a time for each branch, {@link #withoutPaging}. */
+  public <T, E extends Exception> T inTurn(BranchId id, BranchTurns.Step<T, E> step) throws E {
+    return turns.take(id, () -> withoutPaging(id, step));
+  }
+
+  /**
+   * Runs {@code step}, which ends a branch in the store and in the broker. A queue counts the
+   * messages of a recovered branch only after the store shows them. If it paged them in before, it
+   * could count down to zero, turn its cache on, and never read its other messages.
+   */
+  public <T, E extends Exception> T withoutPaging(BranchId id, BranchTurns.Step<T, E> step)
+      throws E {
+    Branch branch = known.get(id);
+    return branch == null || branch.queues().isEmpty()
+        ? step.run()
+        : cursors.whilePaused(branch.queues(), step);
   }
 
   /** Commits a branch; does nothing for one that had nothing to store. */

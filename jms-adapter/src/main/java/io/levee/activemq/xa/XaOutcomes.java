@@ -90,7 +90,7 @@ public final class XaOutcomes extends BrokerFilter {
   }
 
   private <T> T inTurn(TransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
-    return id.isXATransaction() ? branches.prepared().turns().take(named(id), step) : step.run();
+    return id.isXATransaction() ? branches.prepared().inTurn(named(id), step) : step.run();
   }
 
   private void redeliverAfterRollback(ConnectionContext context, TransactionId id)

@@ -1,6 +1,7 @@
 package io.levee.activemq.xa;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.XaBrokerCase;
@@ -12,13 +13,22 @@ import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.usage.MemoryUsage;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A queue pages in each message of a recovered branch once, also when its cache turns off. */
 final class RecoveredBranchPagingTest extends XaBrokerCase {
@@ -26,6 +36,8 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
   /** Each has its own producer, so the queue's duplicate audit forgets the first ones. */
   private static final List<String> MANY =
       IntStream.range(0, 1_100).mapToObj(number -> "m" + number).toList();
+
+  private final AtomicReference<ThrowingCallable> traffic = new AtomicReference<>(() -> {});
 
   @Test
   void committedSendsAreNotReadAgain() throws Exception {
@@ -91,6 +103,72 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
     resource.commit(xid(1), false);
 
     assertThat(memory.getPercentUsage()).isLessThan(100);
+  }
+
+  @Test
+  void trafficDuringACommitStrandsNothing() throws Exception {
+    prepareSend(1, "branch");
+    put("old");
+    restart("0");
+    List<String> received = new CopyOnWriteArrayList<>();
+    beforeTheQueueCounts(
+        () -> {
+          put("first");
+          received.addAll(drain());
+          put("second");
+        });
+
+    resource.commit(xid(1), false);
+
+    received.addAll(drain());
+    assertThat(received).containsExactlyInAnyOrder("old", "branch", "first", "second");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void trafficDuringARollbackStrandsNothing(boolean byOperator) throws Exception {
+    put("returned");
+    prepareTake(1, "returned");
+    put("old");
+    restart("0");
+    List<String> received = new CopyOnWriteArrayList<>();
+    beforeTheQueueCounts(
+        () -> {
+          received.addAll(drain());
+          put("new");
+        });
+
+    if (byOperator) {
+      manage("rollbackBranch", 1);
+    } else {
+      resource.rollback(xid(1));
+    }
+
+    received.addAll(drain());
+    assertThat(received).containsExactly("returned", "old", "new");
+  }
+
+  private void beforeTheQueueCounts(ThrowingCallable step) {
+    traffic.set(step);
+  }
+
+  /** Runs the traffic after the store has ended a branch and before the queue is told. */
+  @Override
+  protected void configure(BrokerService starting) {
+    DestinationInterceptor timing =
+        new CompositeDestinationInterceptor(new DestinationInterceptor[0]) {
+          @Override
+          public Destination intercept(Destination queue) {
+            return new DestinationFilter(queue) {
+              @Override
+              public void clearPendingMessages(int count) {
+                assertThatCode(traffic.getAndSet(() -> {})).doesNotThrowAnyException();
+                super.clearPendingMessages(count);
+              }
+            };
+          }
+        };
+    starting.setDestinationInterceptors(new DestinationInterceptor[] {timing});
   }
 
   private void assertHeldMessageIsNotReadAgain() throws Exception {
