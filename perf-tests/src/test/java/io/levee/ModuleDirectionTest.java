@@ -158,6 +158,7 @@ class ModuleDirectionTest {
             "io.levee.cli..",
             "io.levee.perf..",
             "io.levee.faults.cluster..",
+            "io.levee.faults.swarm..",
             "io.levee.faults.xa..",
             "io.levee.faults.restart..")
         .should()
@@ -201,10 +202,25 @@ class ModuleDirectionTest {
         .resideInAnyPackage(
             "java..",
             "io.levee.faults",
+            "io.levee.testkit.process",
             "io.levee.store..",
             "io.levee.engine..",
             "io.levee.leveldb..")
         .because("scripts/fault-campaign runs them with the store's jars alone")
+        .check(LEVEE);
+  }
+
+  @Test
+  void theLauncherNeedsTheJdkOnly() {
+    classes()
+        .that()
+        .resideInAPackage("io.levee.testkit.process")
+        .and()
+        .doNotHaveSimpleName("package-info")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage("java..", "io.levee.testkit.process")
+        .because("scripts/fault-campaign compiles it against any build of the store")
         .check(LEVEE);
   }
 

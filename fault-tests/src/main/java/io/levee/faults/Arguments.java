@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The command line. The header of {@code scripts/fault-campaign} explains it. */
-record Arguments(
+public record Arguments(
     long seed,
     int jobs,
     Optional<IndexType> index,
@@ -19,14 +19,32 @@ record Arguments(
     Optional<Path> baseline,
     Optional<Path> fixtures,
     Path keep,
-    List<Selection> selections) {
+    List<Selection> selections,
+    int from,
+    Optional<Path> checkout) {
 
-  record Selection(Campaign campaign, int rounds) {}
+  /** Runs all rounds on this build. */
+  public Arguments(
+      long seed,
+      int jobs,
+      Optional<IndexType> index,
+      OptionalInt round,
+      Optional<Path> baseline,
+      Optional<Path> fixtures,
+      Path keep,
+      List<Selection> selections) {
+    this(seed, jobs, index, round, baseline, fixtures, keep, selections, 0, Optional.empty());
+  }
+
+  /** A campaign and its number of rounds. */
+  public record Selection(Campaign campaign, int rounds) {}
 
   /** Throws {@link IllegalArgumentException} with a message for the user. */
-  static Arguments parse(List<String> words) {
+  public static Arguments parse(List<String> words) {
     long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
     int jobs = 2;
+    int from = 0;
+    Optional<Path> checkout = Optional.empty();
     Optional<IndexType> index = defaultIndex();
     OptionalInt round = OptionalInt.empty();
     Optional<Path> baseline = Optional.empty();
@@ -46,6 +64,8 @@ record Arguments(
         case "--round" -> round = OptionalInt.of(atLeast(0, word, rest.pop()));
         case "--baseline" -> baseline = Optional.of(Path.of(rest.pop()).toAbsolutePath());
         case "--fixtures" -> fixtures = Optional.of(Path.of(rest.pop()));
+        case "--from" -> from = atLeast(0, word, rest.pop());
+        case "--checkout" -> checkout = Optional.of(Path.of(rest.pop()).toAbsolutePath());
         case "--keep" -> keep = Path.of(rest.pop());
         default -> selections.addAll(select(word));
       }
@@ -54,11 +74,20 @@ record Arguments(
       throw new IllegalArgumentException("Name at least one campaign");
     }
     return new Arguments(
-        seed, jobs, index, round, baseline, fixtures, keep, List.copyOf(selections));
+        seed,
+        jobs,
+        index,
+        round,
+        baseline,
+        fixtures,
+        keep,
+        List.copyOf(selections),
+        from,
+        checkout);
   }
 
   /** Child JVMs do not inherit the system property. */
-  static Optional<IndexType> defaultIndex() {
+  public static Optional<IndexType> defaultIndex() {
     return Optional.ofNullable(System.getProperty("levee.index")).map(IndexType::parse);
   }
 
@@ -77,13 +106,25 @@ record Arguments(
       return all.stream().map(campaign -> new Selection(campaign, campaign.fullRounds())).toList();
     }
     String[] parts = word.split("=", 2);
-    for (Campaign campaign : all) {
+    for (Campaign campaign : parts[0].equals("swarm") ? List.of(swarm()) : all) {
       if (campaign.name().equals(parts[0])) {
         int rounds = parts.length == 1 ? campaign.fullRounds() : atLeast(1, parts[0], parts[1]);
         return List.of(new Selection(campaign, rounds));
       }
     }
     throw new IllegalArgumentException("Unknown campaign or option: " + word);
+  }
+
+  /** Loads it by name, because it needs the broker's jars and the other campaigns do not. */
+  private static Campaign swarm() {
+    try {
+      return Class.forName("io.levee.faults.swarm.SwarmCampaign")
+          .asSubclass(Campaign.class)
+          .getConstructor()
+          .newInstance();
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalArgumentException("Cannot load the swarm campaign: " + e, e);
+    }
   }
 
   private static int atLeast(int minimum, String name, String text) {
@@ -95,11 +136,12 @@ record Arguments(
   }
 
   String rerunCommand(Campaign campaign, int rounds, int badRound) {
-    return "scripts/fault-campaign --seed %d%s%s --round %d %s=%d"
+    return "scripts/fault-campaign --seed %d%s%s%s --round %d %s=%d"
         .formatted(
             seed,
             index.map(type -> " --index " + type.id()).orElse(""),
             baseline.map(directory -> " --baseline " + directory).orElse(""),
+            checkout.map(directory -> " --checkout " + directory).orElse(""),
             badRound,
             campaign.name(),
             rounds);

@@ -47,7 +47,7 @@ final class BackupCampaign implements Campaign {
     private final Path store;
     private final Path backup;
     private final Path restored;
-    private final ChildProcess child;
+    private final StoreProcess child;
     private int rounds;
 
     Backups(Testbed testbed, StoreSettings settings) throws IOException {
@@ -57,10 +57,10 @@ final class BackupCampaign implements Campaign {
       backup = root.resolve("backup");
       restored = root.resolve("restored");
       child =
-          ChildProcess.start(
+          StoreProcess.start(
               testbed
                   .product()
-                  .command(List.of(), BackupWorkload.class, store.toString(), settings.format()));
+                  .launcher(List.of(), BackupWorkload.class, store.toString(), settings.format()));
     }
 
     @Override

@@ -2,10 +2,11 @@ package io.levee.faults;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** One kind of fault. Its rounds run in series, and the rounds of a series share a store. */
-interface Campaign {
+public interface Campaign {
 
   /** Consecutive rounds on one thread. */
   interface Series extends AutoCloseable {
@@ -43,6 +44,11 @@ interface Campaign {
 
   /** Throws if this machine cannot run the campaign. */
   default void checkPrerequisites() throws IOException {}
+
+  /** Releases what the series share, after the last round. Returns more lines for the summary. */
+  default List<String> finish() {
+    return List.of();
+  }
 
   /** Starts a series. Its {@code number} selects among the campaign's variants. */
   Series start(Testbed testbed, int number, SplittableRandom random) throws IOException;

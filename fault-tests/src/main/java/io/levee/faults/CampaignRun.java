@@ -54,6 +54,7 @@ final class CampaignRun {
       pool.shutdownNow();
       pool.awaitTermination(1, TimeUnit.MINUTES);
       out.println(summary(Duration.ofNanos(System.nanoTime() - start)));
+      campaign.finish().forEach(out::println);
     }
   }
 
@@ -69,8 +70,8 @@ final class CampaignRun {
       return List.of(series(round / length, first, round + 1));
     }
     List<Callable<Void>> plan = new ArrayList<>();
-    for (int first = 0; first < rounds; first += length) {
-      plan.add(series(first / length, first, Math.min(rounds, first + length)));
+    for (int first = arguments.from(); first < rounds; first += length - first % length) {
+      plan.add(series(first / length, first, Math.min(rounds, first + length - first % length)));
     }
     return plan;
   }

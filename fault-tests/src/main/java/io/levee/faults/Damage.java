@@ -15,9 +15,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /** One change to one file of a store. */
-record Damage(Operation operation, Path file, int offset, int length, int bit) {
+public record Damage(Operation operation, Path file, int offset, int length, int bit) {
 
-  enum Operation {
+  /** What is done to the file. */
+  public enum Operation {
     FLIP,
     ZERO,
     TRUNCATE,
@@ -28,7 +29,7 @@ record Damage(Operation operation, Path file, int offset, int length, int bit) {
   private static final List<Integer> BLOCK_SIZES = List.of(16, 512, 4096);
 
   /** Chooses among file kinds, not files, so that many segments do not crowd out one marker. */
-  static Damage choose(Path store, SplittableRandom random) throws IOException {
+  public static Damage choose(Path store, SplittableRandom random) throws IOException {
     Map<String, List<Path>> byKind = new TreeMap<>();
     for (Path file : Directories.list(store)) {
       byKind.computeIfAbsent(kind(file), kind -> new ArrayList<>()).add(file);
@@ -93,11 +94,13 @@ record Damage(Operation operation, Path file, int offset, int length, int bit) {
     };
   }
 
-  boolean hitsNativeLibrary() {
+  /** Returns whether the file is the copy of the native library. */
+  public boolean hitsNativeLibrary() {
     return file.startsWith(NATIVE_DIRECTORY);
   }
 
-  void applyTo(Path store) throws IOException {
+  /** Changes the file in {@code store}. */
+  public void applyTo(Path store) throws IOException {
     Path path = store.resolve(file);
     if (operation == Operation.DELETE) {
       Directories.delete(path);

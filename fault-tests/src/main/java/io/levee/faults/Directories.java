@@ -19,14 +19,14 @@ public final class Directories {
   private Directories() {}
 
   /** Everything below {@code root} as relative paths, parents first. */
-  static List<Path> list(Path root) throws IOException {
+  public static List<Path> list(Path root) throws IOException {
     try (Stream<Path> paths = Files.walk(root)) {
       return paths.skip(1).map(root::relativize).sorted().toList();
     }
   }
 
   /** Replaces {@code target} with a copy of {@code source}, or deletes it if there is none. */
-  static void copy(Path source, Path target) throws IOException {
+  public static void copy(Path source, Path target) throws IOException {
     delete(target);
     if (Files.exists(source)) {
       Files.createDirectories(target);
@@ -58,7 +58,7 @@ public final class Directories {
   }
 
   /** The fingerprint of each file by relative path. Directories and links have an empty one. */
-  static Map<String, String> fingerprints(Path root) throws IOException {
+  public static Map<String, String> fingerprints(Path root) throws IOException {
     Map<String, String> fingerprints = new TreeMap<>();
     for (Path path : list(root)) {
       Path file = root.resolve(path);

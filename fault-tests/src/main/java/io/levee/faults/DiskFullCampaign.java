@@ -32,7 +32,7 @@ final class DiskFullCampaign implements Campaign {
 
   @Override
   public void checkPrerequisites() throws IOException {
-    Commands.requireRoot("mkfs.ext4");
+    Prerequisites.requireRoot("mkfs.ext4");
   }
 
   @Override
@@ -71,7 +71,7 @@ final class DiskFullCampaign implements Campaign {
     @Override
     public String run(SplittableRandom random)
         throws IOException, InterruptedException, BadRoundException {
-      ChildProcess child = store().start(Workload.endless(random.nextLong()));
+      StoreProcess child = store().start(Workload.endless(random.nextLong()));
       if (!child.await(Event.Type.CONFIRMED, random.nextInt(20, 400))) {
         store().finishHealthy(); // throws with the reason why the process ended
       }

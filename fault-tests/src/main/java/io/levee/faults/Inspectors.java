@@ -9,20 +9,20 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 /** A pool of {@link InspectorMain} processes. */
 final class Inspectors implements AutoCloseable {
 
-  private final JvmLauncher launcher;
-  private final Deque<ChildProcess> idle = new ConcurrentLinkedDeque<>();
+  private final ProductBuild build;
+  private final Deque<StoreProcess> idle = new ConcurrentLinkedDeque<>();
 
   record Request(InspectorMain.Mode mode, Path directory, StoreSettings settings, long seed) {}
 
-  Inspectors(JvmLauncher launcher) {
-    this.launcher = launcher;
+  Inspectors(ProductBuild build) {
+    this.build = build;
   }
 
   /** Returns the events of one request. They go to {@code transcript} even if it throws. */
   List<Event> inspect(Request request, List<Event> transcript)
       throws IOException, InterruptedException, BadRoundException {
-    ChildProcess pooled = idle.poll();
-    ChildProcess child = pooled == null ? start() : pooled;
+    StoreProcess pooled = idle.poll();
+    StoreProcess child = pooled == null ? start() : pooled;
     boolean reusable = false;
     try {
       List<Event> events = run(child, request, transcript);
@@ -40,16 +40,16 @@ final class Inspectors implements AutoCloseable {
   /** As {@link #inspect}, in a JVM that has not loaded the native library yet. */
   List<Event> inspectInNewJvm(Request request, List<Event> transcript)
       throws IOException, InterruptedException, BadRoundException {
-    try (ChildProcess child = start()) {
+    try (StoreProcess child = start()) {
       return run(child, request, transcript);
     }
   }
 
-  private ChildProcess start() throws IOException {
-    return ChildProcess.start(launcher.command(List.of(), InspectorMain.class));
+  private StoreProcess start() throws IOException {
+    return StoreProcess.start(build.launcher(List.of(), InspectorMain.class));
   }
 
-  private static List<Event> run(ChildProcess child, Request request, List<Event> transcript)
+  private static List<Event> run(StoreProcess child, Request request, List<Event> transcript)
       throws IOException, InterruptedException, BadRoundException {
     child.send(
         String.join(
@@ -75,6 +75,6 @@ final class Inspectors implements AutoCloseable {
 
   @Override
   public void close() {
-    idle.forEach(ChildProcess::close);
+    idle.forEach(StoreProcess::close);
   }
 }

@@ -9,27 +9,6 @@ import java.util.SplittableRandom;
 /** Makes system calls of the workload fail, once or from then on, by strace injection. */
 final class IoErrorCampaign implements Campaign {
 
-  /**
-   * System calls that fail together.
-   *
-   * @param names in strace's syntax, where "?" marks a call that some platforms lack
-   * @param maxCount the latest call that fails first; strace counts per thread and system call
-   */
-  private record Target(String names, int maxCount) {}
-
-  private static final List<Target> TARGETS =
-      List.of(
-          new Target("write", 60),
-          new Target("pwrite64,pwritev,writev", 150),
-          new Target("pwrite64,pwritev,writev", 40),
-          new Target("fsync", 30),
-          new Target("fdatasync", 60),
-          new Target("msync", 20),
-          new Target("fsync,fdatasync,msync", 40),
-          new Target("ftruncate,fallocate", 12),
-          new Target("?rename,?renameat,renameat2", 12),
-          new Target("?unlink,unlinkat,?link,linkat", 12));
-
   private static final int TRANSACTIONS = 80;
   private static final int MAX_ATTEMPTS = 5;
 
@@ -56,8 +35,7 @@ final class IoErrorCampaign implements Campaign {
 
   @Override
   public void checkPrerequisites() throws IOException {
-    Commands.run(
-        "strace", "-f", "--seccomp-bpf", "-e", "trace=fsync", "-e", "status=failed", "true");
+    IoFault.checkPrerequisites();
   }
 
   /** Series do not differ, but a short run should still use all its threads. */
@@ -94,12 +72,9 @@ final class IoErrorCampaign implements Campaign {
       boolean lasting = random.nextBoolean();
       // A run that never reaches the chosen call tests nothing, so try an earlier one.
       for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-        Target target = TARGETS.get(random.nextInt(TARGETS.size()));
-        int count = 1 + random.nextInt(target.maxCount()) / attempt;
-        String error = random.nextInt(4) == 0 ? "ENOSPC" : "EIO";
-        String fault = "error=" + error + ":when=" + count + (lasting ? "+" : "");
-        List<Event> events = runWith(target, fault, random.nextLong());
-        if (Files.readString(trace).contains("(INJECTED)")) {
+        IoFault fault = IoFault.choose(random, lasting, attempt);
+        List<Event> events = runWith(fault, random.nextLong());
+        if (IoFault.wasInjected(trace)) {
           return (lasting ? "lasting-" : "one-off-") + reaction(events);
         }
         Verdicts.requireHealthy(events);
@@ -107,19 +82,10 @@ final class IoErrorCampaign implements Campaign {
       return "not-injected";
     }
 
-    private List<Event> runWith(Target target, String fault, long seed)
+    private List<Event> runWith(IoFault fault, long seed)
         throws IOException, InterruptedException, BadRoundException {
-      List<String> strace =
-          List.of(
-              "strace",
-              "-fqqy",
-              "--seccomp-bpf",
-              "--output=" + trace,
-              "--signal=none",
-              "--status=failed",
-              "--trace=" + target.names(),
-              "--inject=" + target.names() + ":" + fault);
-      String output = "-D" + ChildOutput.WRITEV_PROPERTY + "=" + target.names().equals("write");
+      List<String> strace = fault.wrapper(trace);
+      String output = "-D" + ChildOutput.WRITEV_PROPERTY + "=" + fault.calls().equals("write");
       Workload workload = new Workload(seed, TRANSACTIONS, Workload.FEW_STRAGGLERS, true);
       int status = store().start(testbed.product(), strace, List.of(output), workload).awaitExit();
 

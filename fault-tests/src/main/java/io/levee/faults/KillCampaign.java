@@ -50,7 +50,7 @@ final class KillCampaign implements Campaign {
 
   private static String killWhileCommitting(StoreUnderTest store, SplittableRandom random)
       throws IOException, InterruptedException, BadRoundException {
-    ChildProcess child = store.start(Workload.endless(random.nextLong()));
+    StoreProcess child = store.start(Workload.endless(random.nextLong()));
     child.await(Event.Type.CONFIRMED, Workload.commitsBeforeFault(random));
     LockSupport.parkNanos(random.nextInt(2_000_000));
     store.finishHealthy();
@@ -72,7 +72,7 @@ final class KillCampaign implements Campaign {
         written = true;
         return killWhileCommitting(store(), random);
       }
-      boolean inside = recoveries.interruptOpen(store(), random, ChildProcess::kill);
+      boolean inside = recoveries.interruptOpen(store(), random, StoreProcess::kill);
       store().verify();
       if (!inside) {
         return "after-open";
@@ -109,7 +109,7 @@ final class KillCampaign implements Campaign {
       if (!resumed) {
         store().restore(original, originalLedger.orElseThrow());
       }
-      interrupted = migrations.interruptOpen(store(), random, ChildProcess::kill);
+      interrupted = migrations.interruptOpen(store(), random, StoreProcess::kill);
       store().verify();
       if (!interrupted) {
         return "after-open";

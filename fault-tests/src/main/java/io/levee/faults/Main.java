@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The entry point of {@code scripts/fault-campaign}. */
-final class Main {
+public final class Main {
 
-  static final int GOOD = 0;
+  /** The exit status if all rounds were good. */
+  public static final int GOOD = 0;
+
   static final int BAD = 1;
   static final int CANNOT_BE_TRIED = 3;
 
@@ -59,7 +61,10 @@ final class Main {
     Path work = Files.createTempDirectory("levee-faults-");
     try (Testbed testbed =
         new Testbed(
-            Testbed.ownClassPath(),
+            arguments.checkout().isEmpty()
+                ? Testbed.ownClassPath()
+                : Testbed.classPath(
+                    arguments.checkout().get().resolve("fault-tests/target/lib"), ".*"),
             work,
             arguments.baseline(),
             arguments.fixtures(),
@@ -71,7 +76,7 @@ final class Main {
   }
 
   /** Returns the exit status. A bad round outweighs a campaign that could not be tried. */
-  static int runCampaigns(Testbed testbed, Arguments arguments, PrintStream out)
+  public static int runCampaigns(Testbed testbed, Arguments arguments, PrintStream out)
       throws InterruptedException {
     boolean bad = false;
     boolean incomplete = false;

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class OpenWatcher {
 
   interface Fault {
-    void inject(ChildProcess child) throws IOException, InterruptedException;
+    void inject(StoreProcess child) throws IOException, InterruptedException;
   }
 
   private static final int MAX_JITTER_NANOS = 300_000;
@@ -50,7 +50,7 @@ final class OpenWatcher {
           StandardWatchEventKinds.ENTRY_CREATE,
           StandardWatchEventKinds.ENTRY_DELETE,
           StandardWatchEventKinds.ENTRY_MODIFY);
-      ChildProcess child = store.start(Workload.openOnly());
+      StoreProcess child = store.start(Workload.openOnly());
       changes = awaitChanges(watcher, child, target);
       if (changes < target && !child.await(Event.Type.OPENED, 1)) {
         store.finishHealthy(); // throws with the reason why the process ended
@@ -69,7 +69,7 @@ final class OpenWatcher {
     return inside;
   }
 
-  private static int awaitChanges(WatchService watcher, ChildProcess child, int target)
+  private static int awaitChanges(WatchService watcher, StoreProcess child, int target)
       throws InterruptedException {
     long start = System.nanoTime();
     int changes = 0;

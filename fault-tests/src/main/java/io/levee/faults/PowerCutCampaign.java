@@ -31,7 +31,7 @@ final class PowerCutCampaign implements Campaign {
 
   @Override
   public void checkPrerequisites() throws IOException {
-    Commands.requireRoot("mkfs.ext4", "mkfs.xfs", "xfs_io");
+    Prerequisites.requireRoot("mkfs.ext4", "mkfs.xfs", "xfs_io");
   }
 
   @Override
@@ -62,7 +62,7 @@ final class PowerCutCampaign implements Campaign {
       if (random.nextInt(6) == 0) {
         moment = recoveries.interruptOpen(store(), random, this::cut) ? "in-open" : "after-open";
       } else {
-        ChildProcess child = store().start(Workload.endless(random.nextLong()));
+        StoreProcess child = store().start(Workload.endless(random.nextLong()));
         if (child.await(Event.Type.CONFIRMED, Workload.commitsBeforeFault(random))) {
           cut(child);
         }
@@ -73,7 +73,7 @@ final class PowerCutCampaign implements Campaign {
       return type + "-" + moment;
     }
 
-    private void cut(ChildProcess child) throws IOException, InterruptedException {
+    private void cut(StoreProcess child) throws IOException, InterruptedException {
       child.suspend();
       disk.cutPower();
     }

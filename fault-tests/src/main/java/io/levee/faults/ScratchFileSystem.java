@@ -2,12 +2,12 @@ package io.levee.faults;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -38,7 +38,7 @@ public final class ScratchFileSystem {
       try (RandomAccessFile file = new RandomAccessFile(image, "rw")) {
         file.setLength(bytes);
       }
-      Commands.run("mkfs." + type, "-q", image);
+      Launcher.of("mkfs." + type, "-q", image).run();
       fileSystem = new ScratchFileSystem(directory, "-o", "loop", image);
     }
     fileSystem.mount();
@@ -50,11 +50,9 @@ public final class ScratchFileSystem {
     return mountPoint.resolve(name);
   }
 
-  void mount() throws IOException {
-    List<String> command = new ArrayList<>(List.of("mount"));
-    command.addAll(mountArguments);
-    command.add(mountPoint.toString());
-    Commands.run(command.toArray(String[]::new));
+  /** Mounts the file system again after {@link #unmount}. */
+  public void mount() throws IOException {
+    Launcher.of("mount").arguments(mountArguments).arguments(mountPoint.toString()).run();
     mounted = true;
   }
 
@@ -69,7 +67,7 @@ public final class ScratchFileSystem {
     }
     Files.write(resolve("canary"), CANARY, StandardOpenOption.CREATE_NEW);
     // This works for ext4 too.
-    Commands.run("xfs_io", "-F", "-x", "-c", "shutdown", mountPoint.toString());
+    Launcher.of("xfs_io", "-F", "-x", "-c", "shutdown", mountPoint.toString()).run();
   }
 
   /** Mounts the file system again, and checks that {@link #cutPower} has lost unsynced data. */
@@ -87,7 +85,7 @@ public final class ScratchFileSystem {
   public void unmount() throws IOException {
     for (int attempt = 1; mounted; attempt++) {
       try {
-        Commands.run("umount", mountPoint.toString());
+        Launcher.of("umount", mountPoint.toString()).run();
         mounted = false;
       } catch (IOException e) {
         // A process that another thread is starting briefly inherits our open files.

@@ -1,5 +1,6 @@
 package io.levee.faults;
 
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ public final class Signals {
   public static void suspend(List<ProcessHandle> processes)
       throws IOException, InterruptedException {
     String pids = processes.stream().map(each -> " " + each.pid()).collect(Collectors.joining());
-    Commands.run("sh", "-c", "kill -STOP" + pids);
+    Launcher.of("sh", "-c", "kill -STOP" + pids).run();
     for (ProcessHandle process : processes) {
       while (process.isAlive() && !isSuspended(process)) {
         Thread.sleep(1);
@@ -26,7 +27,7 @@ public final class Signals {
 
   /** Sends SIGCONT. */
   public static void resume(ProcessHandle process) throws IOException {
-    Commands.run("sh", "-c", "kill -CONT " + process.pid());
+    Launcher.of("sh", "-c", "kill -CONT " + process.pid()).run();
   }
 
   private static boolean isSuspended(ProcessHandle process) throws IOException {

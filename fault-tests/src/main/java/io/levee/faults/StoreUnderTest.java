@@ -1,5 +1,6 @@
 package io.levee.faults;
 
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ final class StoreUnderTest implements AutoCloseable {
   private final Ledger.Guarantee guarantee;
   private final List<Event> transcript = new ArrayList<>();
   private Ledger ledger = new Ledger();
-  private Optional<ChildProcess> running = Optional.empty();
+  private Optional<StoreProcess> running = Optional.empty();
 
   StoreUnderTest(
       Testbed testbed, Path directory, StoreSettings settings, Ledger.Guarantee guarantee)
@@ -47,33 +48,32 @@ final class StoreUnderTest implements AutoCloseable {
     ledger = expected.copy();
   }
 
-  ChildProcess start(Workload workload) throws IOException {
+  StoreProcess start(Workload workload) throws IOException {
     return start(testbed.product(), List.of(), List.of(), workload);
   }
 
   /** Starts the workload. {@link #finish} or {@link #close} ends the process. */
-  ChildProcess start(
-      JvmLauncher launcher, List<String> wrapper, List<String> jvmOptions, Workload workload)
+  StoreProcess start(
+      ProductBuild build, List<String> wrapper, List<String> jvmOptions, Workload workload)
       throws IOException {
-    List<String> command = new ArrayList<>(wrapper);
-    command.addAll(
-        launcher.command(
+    Launcher launcher =
+        build.launcher(
             jvmOptions,
             WorkloadMain.class,
             directory.toString(),
             settings.format(),
-            workload.format()));
+            workload.format());
     transcript.add(
         new Event(Event.Type.OTHER, String.join(" ", wrapper) + " " + settings + " " + workload));
-    ChildProcess child = ChildProcess.start(command);
+    StoreProcess child = StoreProcess.start(launcher.wrapper(wrapper));
     running = Optional.of(child);
     return child;
   }
 
   /** Kills the workload if it still runs, and returns its events. */
   List<Event> finish() {
-    running.ifPresent(ChildProcess::close);
-    List<Event> events = running.map(ChildProcess::takeEvents).orElse(List.of());
+    running.ifPresent(StoreProcess::close);
+    List<Event> events = running.map(StoreProcess::takeEvents).orElse(List.of());
     running = Optional.empty();
     transcript.addAll(events);
     return events;
@@ -97,9 +97,9 @@ final class StoreUnderTest implements AutoCloseable {
   }
 
   /** Runs a finite workload without faults, then closes or kills the store as it asks. */
-  void populate(JvmLauncher launcher, Workload workload)
+  void populate(ProductBuild build, Workload workload)
       throws IOException, InterruptedException, BadRoundException {
-    ChildProcess child = start(launcher, List.of(), List.of(), workload);
+    StoreProcess child = start(build, List.of(), List.of(), workload);
     child.await(workload.close() ? Event.Type.CLOSED : Event.Type.IDLE, 1);
     finishHealthy();
   }

@@ -13,15 +13,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** What all campaigns of a run share: builds of the product, inspectors and scratch space. */
-final class Testbed implements AutoCloseable {
+public final class Testbed implements AutoCloseable {
 
   private static final Path SHARED_MEMORY = Path.of("/dev/shm");
   private static final long MIN_SHARED_MEMORY_BYTES = 1L << 30;
 
   private final Path work;
   private final Path memory;
-  private final JvmLauncher product;
-  private final Optional<JvmLauncher> baseline;
+  private final ProductBuild product;
+  private final Optional<ProductBuild> baseline;
   private final Optional<Path> fixtures;
   private final Inspectors inspectors;
 
@@ -34,7 +34,7 @@ final class Testbed implements AutoCloseable {
    * @param fixtures a directory of zipped format 1 stores, used without a baseline
    * @param index of the stores that the product creates; empty for the default
    */
-  Testbed(
+  public Testbed(
       List<Path> classPath,
       Path work,
       Optional<Path> baseline,
@@ -43,30 +43,36 @@ final class Testbed implements AutoCloseable {
       throws IOException, InterruptedException {
     this.work = work;
     this.fixtures = fixtures;
-    this.product = JvmLauncher.prepare(classPath, work.resolve("product"), index);
+    this.product = ProductBuild.prepare(classPath, work.resolve("product"), index);
     this.baseline =
         baseline.isEmpty()
             ? Optional.empty()
             : Optional.of(
-                JvmLauncher.prepare(
-                    classPath(baseline.get()), work.resolve("baseline"), Optional.empty()));
+                ProductBuild.prepare(
+                    classPath(
+                        baseline.get().resolve("levee-cli/target/lib"),
+                        "(levee-store|leveldbjni|slf4j).*"),
+                    work.resolve("baseline"),
+                    Optional.empty()));
     this.inspectors = new Inspectors(product);
     this.memory = createMemoryDirectory(work);
   }
 
-  static List<Path> ownClassPath() {
+  /** Returns the class path of this JVM. */
+  public static List<Path> ownClassPath() {
     return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(entry -> !entry.isEmpty())
         .map(Path::of)
         .toList();
   }
 
-  private static List<Path> classPath(Path checkout) throws IOException {
+  /** Returns the classes of this module, and the jars of another build that match {@code names}. */
+  static List<Path> classPath(Path libraries, String names) throws IOException {
     List<Path> classPath = new ArrayList<>();
-    try (Stream<Path> jars = Files.list(checkout.resolve("levee-cli/target/lib"))) {
+    try (Stream<Path> jars = Files.list(libraries)) {
       classPath.add(
           Path.of(Testbed.class.getProtectionDomain().getCodeSource().getLocation().toURI()));
-      jars.filter(jar -> jar.getFileName().toString().matches("(levee-store|leveldbjni|slf4j).*"))
+      jars.filter(jar -> jar.getFileName().toString().matches(names))
           .sorted()
           .forEach(classPath::add);
     } catch (URISyntaxException e) {
@@ -90,19 +96,22 @@ final class Testbed implements AutoCloseable {
     return Files.createDirectory(work.resolve("copies"));
   }
 
-  Path newDirectory() throws IOException {
+  /** Creates a directory on disk, which is deleted after the run. */
+  public Path newDirectory() throws IOException {
     return Files.createTempDirectory(work, "series-");
   }
 
-  Path newMemoryDirectory() throws IOException {
+  /** As {@link #newDirectory}, on a tmpfs if there is one. */
+  public Path newMemoryDirectory() throws IOException {
     return Files.createTempDirectory(memory, "series-");
   }
 
-  JvmLauncher product() {
+  /** Returns the build under test. */
+  public ProductBuild product() {
     return product;
   }
 
-  Optional<JvmLauncher> baseline() {
+  Optional<ProductBuild> baseline() {
     return baseline;
   }
 

@@ -19,6 +19,7 @@ import io.levee.store.PageRequest;
 import io.levee.store.QueueConsumer;
 import io.levee.store.StoreException;
 import io.levee.store.StoredMessage;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -97,11 +98,11 @@ final class WorkerKillCampaign implements Campaign {
 
     private List<Event> runUntilKilled(Path store, SplittableRandom random)
         throws IOException, InterruptedException, BadRoundException {
-      List<String> command =
+      Launcher workers =
           testbed
               .product()
-              .command(List.of(), QueueWorkersMain.class, store.toString(), settings.format());
-      try (ChildProcess child = ChildProcess.start(command)) {
+              .launcher(List.of(), QueueWorkersMain.class, store.toString(), settings.format());
+      try (StoreProcess child = StoreProcess.start(workers)) {
         boolean alive = child.await(Event.Type.CONFIRMED, 1 + random.nextInt(600));
         LockSupport.parkNanos(random.nextInt(2_000_000));
         child.kill();

@@ -1,15 +1,12 @@
 package io.levee.testkit;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
-import java.io.Writer;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,18 +20,14 @@ import java.util.stream.Stream;
  */
 public final class ForkedJvm implements AutoCloseable {
 
-  private static final long EXIT_SECONDS = 60;
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
   private static final Pattern MEMORY_OPTION = Pattern.compile("-XX:[+-]Use\\w+GC\\b|-Xmx");
 
-  private final Process process;
-  private final BufferedReader output;
-  private final Writer input;
+  private final ChildProcess process;
   private final List<String> seen = new ArrayList<>();
 
-  private ForkedJvm(Process process) {
+  private ForkedJvm(ChildProcess process) {
     this.process = process;
-    this.output = process.inputReader(UTF_8);
-    this.input = process.outputWriter(UTF_8);
   }
 
   /** Starts {@code main} with {@code args}. */
@@ -49,20 +42,16 @@ public final class ForkedJvm implements AutoCloseable {
    */
   public static ForkedJvm start(List<String> jvmArgs, Class<?> main, String... args)
       throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-ea", "-XX:TieredStopAtLevel=1", "-XX:+ErrorFileToStdout"));
+    List<String> options =
+        new ArrayList<>(List.of("-ea", "-XX:TieredStopAtLevel=1", "-XX:+ErrorFileToStdout"));
     if (!configuresMemory(jvmArgs)) {
-      command.add("-XX:+UseSerialGC");
+      options.add("-XX:+UseSerialGC");
     }
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     if (System.getProperty("levee.index") != null) { // a test run that chose an index keeps to it
-      command.add("-Dlevee.index=" + System.getProperty("levee.index"));
+      options.add("-Dlevee.index=" + System.getProperty("levee.index"));
     }
-    command.addAll(jvmArgs);
-    command.add(main.getName());
-    command.addAll(List.of(args));
-    return new ForkedJvm(new ProcessBuilder(command).redirectErrorStream(true).start());
+    options.addAll(jvmArgs);
+    return new ForkedJvm(Launcher.java(options, main).arguments(args).start());
   }
 
   /** A JVM refuses to start with two collectors, and it also takes options from the environment. */
@@ -76,7 +65,7 @@ public final class ForkedJvm implements AutoCloseable {
 
   /** The process id. */
   public long pid() {
-    return process.pid();
+    return process.handle().pid();
   }
 
   /** The next line that begins with {@code prefix}, without it; other lines are passed over. */
@@ -91,7 +80,7 @@ public final class ForkedJvm implements AutoCloseable {
   }
 
   private String awaitLine(Predicate<String> wanted, String description) throws IOException {
-    for (String line = output.readLine(); line != null; line = output.readLine()) {
+    for (String line = process.readLine(); line != null; line = process.readLine()) {
       seen.add(line);
       if (wanted.test(line)) {
         return line;
@@ -102,8 +91,7 @@ public final class ForkedJvm implements AutoCloseable {
 
   /** Sends one line to the standard input of the process. */
   public void sendLine(String line) throws IOException {
-    input.write(line + "\n");
-    input.flush();
+    process.sendLine(line);
   }
 
   /**
@@ -111,23 +99,22 @@ public final class ForkedJvm implements AutoCloseable {
    * still be read.
    */
   public void kill() {
-    process.toHandle().destroyForcibly(); // the process's own method throws its output away
-    exitCode();
+    process.kill();
   }
 
   /** Reads on to the end of the output; all lines, the earlier ones included. */
   public List<String> readAll() throws IOException {
-    output.lines().forEach(seen::add);
+    seen.addAll(process.readLines());
     return List.copyOf(seen);
   }
 
   /** Waits for the process to end; what it ended with. */
   public int exitCode() {
     try {
-      if (!process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.endsWithin(EXIT_TIMEOUT)) {
         throw new AssertionError("the process does not end: " + all());
       }
-      return process.exitValue();
+      return process.waitFor();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError("interrupted while waiting for a process", e);

@@ -1,9 +1,8 @@
 package io.levee.faults.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.levee.faults.Signals;
-import java.io.BufferedReader;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One node of a {@link BrokerCluster}. It can be killed and started again. Thread-safe. */
@@ -27,19 +25,19 @@ public final class BrokerProcess {
   private final String url;
   private final Path directory;
   private final Path log;
-  private final List<String> command;
+  private final Launcher launcher;
 
-  private Process process;
+  private ChildProcess process;
   private CompletableFuture<Void> output;
   private boolean paused;
   private volatile long activation;
 
-  BrokerProcess(String id, String url, Path directory, Path log, List<String> command) {
+  BrokerProcess(String id, String url, Path directory, Path log, Launcher launcher) {
     this.id = id;
     this.url = url;
     this.directory = directory;
     this.log = log;
-    this.command = List.copyOf(command);
+    this.launcher = launcher.errorsTo(log);
   }
 
   /** Returns the node id. */
@@ -68,35 +66,18 @@ public final class BrokerProcess {
       throw new IllegalStateException("Node " + id + " is started already. Kill or stop it first.");
     }
     note("start");
-    Process started =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    process = started;
-    output = CompletableFuture.runAsync(() -> readStates(started), this::startReader);
+    process = launcher.start();
+    output =
+        process.readInBackground(this::read).whenComplete((nothing, failure) -> activation = 0);
   }
 
-  private void startReader(Runnable task) {
-    Thread reader = new Thread(task, "broker-output-" + id);
-    reader.setDaemon(true);
-    reader.start();
-  }
-
-  private void readStates(Process started) {
-    try (BufferedReader lines = started.inputReader(UTF_8)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.equals(BrokerMain.ACTIVE)) {
-          activation = ACTIVATIONS.incrementAndGet();
-        } else if (line.equals(BrokerMain.INACTIVE)) {
-          activation = 0;
-        }
-        note(line);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("Cannot read the output of node " + id, e);
-    } finally {
+  private void read(String line) {
+    if (line.equals(BrokerMain.ACTIVE)) {
+      activation = ACTIVATIONS.incrementAndGet();
+    } else if (line.equals(BrokerMain.INACTIVE)) {
       activation = 0;
     }
+    note(line);
   }
 
   /** Returns the running process. */
@@ -104,7 +85,7 @@ public final class BrokerProcess {
     if (process == null) {
       throw new IllegalStateException("Node " + id + " is not started");
     }
-    return process.toHandle();
+    return process.handle();
   }
 
   /** Returns whether the broker serves clients, as far as it knows, and is not paused. */
@@ -139,7 +120,7 @@ public final class BrokerProcess {
   /** Sends SIGKILL and waits for the end. Does nothing if the node is not started. */
   public synchronized void kill() {
     if (process != null) {
-      handle().destroyForcibly();
+      process.kill();
       awaitEnd();
       note("SIGKILL");
     }
@@ -149,14 +130,13 @@ public final class BrokerProcess {
   public synchronized void stop() throws InterruptedException {
     note("SIGTERM");
     handle().destroy();
-    if (!process.waitFor(BrokerCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+    if (!process.endsWithin(BrokerCluster.TIMEOUT)) {
       throw new CampaignFailure("Node " + id + " did not stop after SIGTERM. See " + log);
     }
     awaitEnd();
   }
 
   private void awaitEnd() {
-    process.onExit().join();
     output.join();
     process = null;
     paused = false;

@@ -1,6 +1,7 @@
 package io.levee.faults.cluster;
 
 import io.levee.store.cluster.Peer;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,30 +130,27 @@ public final class ClusterBuilder {
       String id = peer.id();
       String url = "tcp://" + peer.host() + ":" + Ports.free();
       Path data = directories.apply(id);
-      List<String> command = java(id);
-      command.addAll(List.of(brokerName, data.toString(), url));
+      Launcher launcher = java(id).arguments(brokerName, data.toString(), url);
       if (replicated) {
-        command.add("nodeId=" + id);
-        command.add("peers=" + peers.stream().map(Peer::toString).collect(Collectors.joining(",")));
+        launcher.arguments("nodeId=" + id);
+        launcher.arguments(
+            "peers=" + peers.stream().map(Peer::toString).collect(Collectors.joining(",")));
       }
-      adapter.forEach((property, value) -> command.add(property + "=" + value));
-      nodes.add(new BrokerProcess(id, url, data, directory.resolve(id + ".log"), command));
+      adapter.forEach((property, value) -> launcher.arguments(property + "=" + value));
+      nodes.add(new BrokerProcess(id, url, data, directory.resolve(id + ".log"), launcher));
     }
     return new BrokerCluster(nodes, peers);
   }
 
-  private List<String> java(String id) {
-    List<String> command = new ArrayList<>(wrappers.apply(id));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(JVM_OPTIONS);
+  private Launcher java(String id) {
+    List<String> options = new ArrayList<>(JVM_OPTIONS);
     if (quickStart) {
-      command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+      options.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     }
-    command.add("-XX:ErrorFile=" + directory.resolve("hs_err_%p.log"));
+    options.add("-XX:ErrorFile=" + directory.resolve("hs_err_%p.log"));
     // A killed JVM leaves its temporary files behind.
-    command.add("-Djava.io.tmpdir=" + directory);
-    command.addAll(jvmOptions);
-    command.addAll(List.of("-cp", classPath, BrokerMain.class.getName()));
-    return command;
+    options.add("-Djava.io.tmpdir=" + directory);
+    options.addAll(jvmOptions);
+    return Launcher.java(classPath, options, BrokerMain.class).wrapper(wrappers.apply(id));
   }
 }

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.Commands;
+import io.levee.faults.Prerequisites;
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.CampaignFailure;
@@ -47,7 +47,7 @@ public final class FsyncCount implements ClusterCampaign {
 
   @Override
   public void checkPrerequisites() throws IOException {
-    if (!Commands.exists("strace")) {
+    if (!Prerequisites.exists("strace")) {
       throw new IOException("strace is not installed");
     }
   }

@@ -1,10 +1,10 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.Commands;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class Network implements AutoCloseable {
   private static final String BRIDGE = "levee";
   private static final String CHAIN = "inet levee input";
 
-  private final Map<String, Process> holders = new HashMap<>();
+  private final Map<String, ChildProcess> holders = new HashMap<>();
   private final Map<String, String> hosts = new HashMap<>();
 
   /** Throws unless this process has a network namespace of its own, with nothing configured. */
@@ -46,17 +46,18 @@ final class Network implements AutoCloseable {
   }
 
   private void add(String id) throws IOException {
-    Process holder =
-        new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat")
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    if (holder.getInputStream().read() < 0) {
-      throw new IOException("Cannot create a network namespace for node " + id);
+    ChildProcess holder = Launcher.of("unshare", "--net", "sh", "-c", "echo; exec cat").start();
+    String line = holder.readLine();
+    if (!"".equals(line)) {
+      holder.close();
+      throw new IOException("Cannot create a network namespace for node " + id + ": " + line);
     }
     holders.put(id, holder);
     hosts.put(id, SUBNET + holders.size());
     String link = "node-" + id;
-    run(List.of(), "ip link add name " + link + " type veth peer name eth0 netns " + holder.pid());
+    run(
+        List.of(),
+        "ip link add name " + link + " type veth peer name eth0 netns " + holder.handle().pid());
     run(List.of(), "ip link set dev " + link + " master " + BRIDGE + " up");
     run(enter(id), "ip link set lo up");
     run(enter(id), "ip address add " + host(id) + "/24 dev eth0");
@@ -71,7 +72,7 @@ final class Network implements AutoCloseable {
 
   /** The words that run a command in the namespace of node {@code id}. */
   List<String> enter(String id) {
-    return List.of("nsenter", "--net", "--target", Long.toString(holders.get(id).pid()));
+    return List.of("nsenter", "--net", "--target", Long.toString(holders.get(id).handle().pid()));
   }
 
   /** Drops the packets from one node to another, on arrival, so the sender sees no error. */
@@ -93,13 +94,11 @@ final class Network implements AutoCloseable {
   }
 
   private static void run(List<String> wrapper, String command) throws IOException {
-    List<String> words = new ArrayList<>(wrapper);
-    words.addAll(List.of(command.split(" ", -1)));
-    Commands.run(words.toArray(String[]::new));
+    Launcher.of(command.split(" ", -1)).wrapper(wrapper).run();
   }
 
   @Override
   public void close() {
-    holders.values().forEach(Process::destroyForcibly);
+    holders.values().forEach(ChildProcess::close);
   }
 }

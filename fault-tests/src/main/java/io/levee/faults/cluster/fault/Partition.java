@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.Commands;
+import io.levee.faults.Prerequisites;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.load.Probe;
@@ -42,7 +42,7 @@ final class Partition implements Fault {
 
   @Override
   public void checkPrerequisites() throws IOException {
-    Commands.requireRoot("ip", "nft", "unshare", "nsenter");
+    Prerequisites.requireRoot("ip", "nft", "unshare", "nsenter");
     Network.requireEmptyNamespace();
   }
 

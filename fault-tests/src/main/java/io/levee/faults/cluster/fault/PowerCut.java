@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.fault;
 
-import io.levee.faults.Commands;
+import io.levee.faults.Prerequisites;
 import io.levee.faults.ScratchFileSystem;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.ClusterBuilder;
@@ -20,7 +20,7 @@ final class PowerCut implements Fault {
 
   @Override
   public void checkPrerequisites() throws IOException {
-    Commands.requireRoot("mkfs.ext4", "mkfs.xfs", "xfs_io");
+    Prerequisites.requireRoot("mkfs.ext4", "mkfs.xfs", "xfs_io");
   }
 
   @Override

@@ -1,14 +1,13 @@
 package io.levee.faults.cluster.exactlyonce.database;
 
-import io.levee.faults.Commands;
 import io.levee.faults.cluster.Ports;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -35,7 +34,7 @@ final class PostgresServer implements DatabaseServer {
     if (ROOT) {
       Files.setPosixFilePermissions(
           directory.getParent(), PosixFilePermissions.fromString("rwx--x--x"));
-      Commands.run("chown", ACCOUNT, directory.toString());
+      Launcher.of("chown", ACCOUNT, directory.toString()).run();
     }
     data = directory.resolve("data");
     run("initdb", "--username=levee", "--auth=trust", "--no-locale", "--no-sync");
@@ -67,13 +66,10 @@ final class PostgresServer implements DatabaseServer {
   }
 
   private void run(String program, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    if (ROOT) {
-      command.addAll(List.of("runuser", "-u", ACCOUNT, "--"));
-    }
-    command.addAll(List.of(programs.resolve(program).toString(), "--pgdata=" + data));
-    command.addAll(List.of(arguments));
-    Commands.run(command.toArray(String[]::new));
+    Launcher.of(programs.resolve(program).toString(), "--pgdata=" + data)
+        .arguments(arguments)
+        .wrapper(ROOT ? List.of("runuser", "-u", ACCOUNT, "--") : List.of())
+        .run();
   }
 
   @Override

@@ -1,27 +1,15 @@
 package io.levee.faults;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Runs system commands. */
-public final class Commands {
+/** Checks what a campaign needs from the machine. */
+public final class Prerequisites {
 
-  private Commands() {}
-
-  /** Runs a command to its end, and throws with its output if it fails. */
-  public static void run(String... command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(String.join(" ", command) + " failed: " + output.strip());
-    }
-  }
+  private Prerequisites() {}
 
   /** Throws unless the user is root and all {@code programs} are installed. */
   public static void requireRoot(String... programs) throws IOException {

@@ -1,8 +1,7 @@
 package io.levee.faults;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A running child process and the events it has printed. */
-final class ChildProcess implements AutoCloseable {
+/** A child process that uses a store, and the events it has printed. */
+final class StoreProcess implements AutoCloseable {
 
   /** A commit must be answered within 30 s. The margin lets a late answer show its latency. */
   private static final Duration SILENCE_LIMIT = Duration.ofSeconds(35);
@@ -23,7 +22,7 @@ final class ChildProcess implements AutoCloseable {
   private static final Set<Event.Type> NO_PROGRESS =
       Set.of(Event.Type.LOG, Event.Type.BEGIN, Event.Type.REJECTED);
 
-  private final Process process;
+  private final ChildProcess process;
   private final List<Event> events = new ArrayList<>();
   private final Map<Event.Type, Integer> counts = new EnumMap<>(Event.Type.class);
   private final CompletableFuture<Void> outputRead = new CompletableFuture<>();
@@ -31,29 +30,18 @@ final class ChildProcess implements AutoCloseable {
   private Event.Type awaitedType = Event.Type.DONE;
   private int awaitedCount;
 
-  private ChildProcess(Process process) {
+  private StoreProcess(ChildProcess process) {
     this.process = process;
   }
 
-  static ChildProcess start(List<String> command) throws IOException {
-    ChildProcess child =
-        new ChildProcess(new ProcessBuilder(command).redirectErrorStream(true).start());
-    Thread reader = new Thread(child::readEvents, "child-output");
-    reader.setDaemon(true);
-    reader.start();
+  static StoreProcess start(Launcher launcher) throws IOException {
+    StoreProcess child = new StoreProcess(launcher.start());
+    var unused =
+        child
+            .process
+            .readInBackground(line -> child.add(Event.parse(line)))
+            .whenComplete((nothing, failure) -> child.markEnded(failure));
     return child;
-  }
-
-  private void readEvents() {
-    try (BufferedReader lines = process.inputReader(UTF_8)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        add(Event.parse(line));
-      }
-    } catch (IOException e) {
-      add(new Event(Event.Type.ERROR, "cannot read the output of the child process: " + e));
-    } finally {
-      markEnded();
-    }
   }
 
   private synchronized void add(Event event) {
@@ -67,7 +55,10 @@ final class ChildProcess implements AutoCloseable {
     }
   }
 
-  private synchronized void markEnded() {
+  private synchronized void markEnded(Throwable failure) {
+    if (failure != null) {
+      add(new Event(Event.Type.ERROR, "cannot read the output of the child process: " + failure));
+    }
     outputRead.complete(null);
     notifyAll();
   }
@@ -113,32 +104,27 @@ final class ChildProcess implements AutoCloseable {
   }
 
   void send(String line) throws IOException {
-    process.getOutputStream().write((line + "\n").getBytes(UTF_8));
-    process.getOutputStream().flush();
+    process.sendLine(line);
   }
 
   void closeInput() throws IOException {
-    process.getOutputStream().close();
+    process.closeInput();
   }
 
   void suspend() throws IOException, InterruptedException {
-    Signals.suspend(List.of(process.toHandle()));
+    Signals.suspend(List.of(process.handle()));
   }
 
   /** Sends SIGKILL and reads the remaining output. */
   void kill() {
-    // Process.destroyForcibly would close the pipe and drop confirmations that are still in it.
-    process.toHandle().destroyForcibly();
-    process.onExit().join();
+    process.kill();
     outputRead.join();
   }
 
   /** Also kills the JVM below a wrapper such as strace. */
   @Override
   public void close() {
-    if (process.isAlive()) {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-    }
-    kill();
+    process.close();
+    outputRead.join();
   }
 }

@@ -1,6 +1,7 @@
 package io.levee.faults;
 
 import io.levee.engine.IndexType;
+import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,8 +13,8 @@ import java.util.SplittableRandom;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/** Starts child JVMs on one build of the product, tuned for a short life. */
-final class JvmLauncher {
+/** A private copy of one build of the product, and the options of short-lived JVMs on it. */
+public final class ProductBuild {
 
   private static final List<String> OPTIONS =
       List.of(
@@ -30,12 +31,14 @@ final class JvmLauncher {
 
   private final Path directory;
   private final String classPath;
-  private final List<String> indexOptions;
+  private final Optional<IndexType> index;
+  private final Path archive;
 
-  private JvmLauncher(Path directory, String classPath, Optional<IndexType> index) {
+  private ProductBuild(Path directory, String classPath, Optional<IndexType> index, Class<?> main) {
     this.directory = directory;
     this.classPath = classPath;
-    this.indexOptions = index.map(this::indexOptions).orElse(List.of());
+    this.index = index;
+    this.archive = directory.resolve(main.getSimpleName() + ".jsa");
   }
 
   /**
@@ -49,7 +52,7 @@ final class JvmLauncher {
   }
 
   /** Copies the class path to {@code directory}, so a build during a campaign does no harm. */
-  static JvmLauncher prepare(List<Path> classPath, Path directory, Optional<IndexType> index)
+  static ProductBuild prepare(List<Path> classPath, Path directory, Optional<IndexType> index)
       throws IOException, InterruptedException {
     Files.createDirectories(directory);
     List<String> jars = new ArrayList<>();
@@ -62,9 +65,11 @@ final class JvmLauncher {
         jars.add(Files.copy(entry, jar).toString());
       }
     }
-    JvmLauncher launcher = new JvmLauncher(directory, String.join(File.pathSeparator, jars), index);
-    launcher.archiveClasses();
-    return launcher;
+    ProductBuild build =
+        new ProductBuild(
+            directory, String.join(File.pathSeparator, jars), index, WorkloadMain.class);
+    build.archiveClasses();
+    return build;
   }
 
   private static void pack(Path classes, Path jar) throws IOException {
@@ -81,14 +86,14 @@ final class JvmLauncher {
 
   /** Runs a short workload and saves its classes for class-data sharing. */
   private void archiveClasses() throws IOException, InterruptedException {
-    List<String> command =
-        command(
-            List.of("-XX:ArchiveClassesAtExit=" + archive()),
+    Launcher workload =
+        launcher(
+            List.of("-XX:ArchiveClassesAtExit=" + archive),
             WorkloadMain.class,
             directory.resolve("store").toString(),
             StoreSettings.random(new SplittableRandom(0)).format(),
             new Workload(0, 30, Workload.FEW_STRAGGLERS, true).format());
-    try (ChildProcess child = ChildProcess.start(command)) {
+    try (StoreProcess child = StoreProcess.start(workload)) {
       child.awaitExit();
       if (child.count(Event.Type.CONFIRMED) == 0) {
         List<Event> output = child.takeEvents().stream().limit(10).toList();
@@ -99,22 +104,25 @@ final class JvmLauncher {
     }
   }
 
-  List<String> command(List<String> jvmOptions, Class<?> main, String... arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(OPTIONS);
-    command.addAll(indexOptions);
-    command.add("-XX:ErrorFile=" + directory.resolve("hs_err_%p.log"));
-    if (Files.exists(archive())) {
-      command.add("-XX:SharedArchiveFile=" + archive());
+  /** Returns a launcher of {@code main} on this build. {@code jvmOptions} override the defaults. */
+  public Launcher launcher(List<String> jvmOptions, Class<?> main, String... arguments) {
+    List<String> options = new ArrayList<>(OPTIONS);
+    index.map(this::indexOptions).ifPresent(options::addAll);
+    options.add("-XX:ErrorFile=" + directory.resolve("hs_err_%p.log"));
+    if (Files.exists(archive)) {
+      options.add("-XX:SharedArchiveFile=" + archive);
     }
-    command.addAll(jvmOptions);
-    command.addAll(List.of("-cp", classPath, main.getName()));
-    command.addAll(List.of(arguments));
-    return command;
+    options.addAll(jvmOptions);
+    return Launcher.java(classPath, options, main).arguments(arguments);
   }
 
-  private Path archive() {
-    return directory.resolve("classes.jsa");
+  /**
+   * Runs {@code main} to its end, and returns this build with an archive of the classes it used.
+   */
+  public ProductBuild trainedOn(Class<?> main, String... arguments) throws IOException {
+    ProductBuild build = new ProductBuild(directory, classPath, index, main);
+    Files.deleteIfExists(build.archive);
+    build.launcher(List.of("-XX:ArchiveClassesAtExit=" + build.archive), main, arguments).run();
+    return build;
   }
 }
