@@ -31,6 +31,10 @@
       <groupId>io.levee</groupId>
       <artifactId>levee-store-leveldb</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-testkit</artifactId>
+    </dependency>
     <!-- For the subpackages only. scripts/fault-campaign runs without these. -->
     <dependency>
       <groupId>io.levee</groupId>
@@ -39,10 +43,6 @@
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-jms-adapter</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.levee</groupId>
-      <artifactId>levee-store-testkit</artifactId>
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
@@ -97,11 +97,6 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>

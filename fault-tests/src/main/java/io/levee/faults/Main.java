@@ -2,40 +2,45 @@ package io.levee.faults;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
-/** The entry point of {@code scripts/fault-campaign}. */
+/**
+ * The entry point of the campaign scripts. The first word names the script, except for {@code
+ * scripts/fault-campaign}.
+ */
 public final class Main {
 
   /** The exit status if all rounds were good. */
   public static final int GOOD = 0;
 
-  static final int BAD = 1;
+  /** The exit status if a campaign found a fault. */
+  public static final int BAD = 1;
+
   static final int CANNOT_BE_TRIED = 3;
 
-  private static final String USAGE =
-      "Usage: fault-campaign [--seed N] [--jobs N] [--index NAME] [--baseline DIR] [--keep DIR]"
-          + " [--round N] (all | kill | worker-kill | power-cut | io-error | damage | repair"
-          + " | disk-full | backup)[=ROUNDS]...";
+  /** By class name, because they need the broker's jars and the store campaigns do not. */
+  private static final Map<String, String> BROKER_COMMANDS =
+      Map.of(
+          "cluster-campaign", "cluster.cli.ClusterCommand",
+          "exactly-once", "cluster.exactlyonce.ExactlyOnceCommand");
 
   private Main() {}
 
   public static void main(String[] args) {
+    List<String> words = List.of(args);
+    if (isBrokerCommand(words)) {
+      System.exit(run(words, System.out, System.err));
+    }
     // On SIGINT or SIGTERM, let the campaigns end their processes and unmount.
     Thread main = Thread.currentThread();
-    Thread hook = new Thread(() -> interruptAndJoin(main));
-    Runtime.getRuntime().addShutdownHook(hook);
-    int status;
-    try {
-      status = run(List.of(args), System.out);
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      System.err.println("fault-campaign: cannot run: " + e);
-      status = CANNOT_BE_TRIED;
-    }
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> interruptAndJoin(main)));
     // System.exit would wait for the hook, which waits for this thread.
-    Runtime.getRuntime().halt(status);
+    Runtime.getRuntime().halt(run(words, System.out, System.err));
+  }
+
+  private static boolean isBrokerCommand(List<String> words) {
+    return !words.isEmpty() && BROKER_COMMANDS.containsKey(words.get(0));
   }
 
   private static void interruptAndJoin(Thread thread) {
@@ -47,31 +52,35 @@ public final class Main {
     }
   }
 
-  static int run(List<String> words, PrintStream out) throws IOException, InterruptedException {
-    Arguments arguments;
+  /** Runs a command line and returns the exit status. */
+  public static int run(List<String> words, PrintStream out, PrintStream err) {
+    boolean named = isBrokerCommand(words);
+    String script = named ? words.get(0) : "fault-campaign";
     try {
-      arguments = Arguments.parse(words);
-    } catch (IllegalArgumentException e) {
-      out.println(e.getMessage() + "\n" + USAGE);
+      CampaignCommand command =
+          named ? load(BROKER_COMMANDS.get(script), CampaignCommand.class) : new StoreCommand();
+      try {
+        command.parse(words.subList(named ? 1 : 0, words.size()));
+      } catch (IllegalArgumentException | IOException e) {
+        command.printUsage(e.getMessage(), out, err);
+        return CANNOT_BE_TRIED;
+      }
+      return command.run(out, err);
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      err.println(script + ": cannot run: " + e);
       return CANNOT_BE_TRIED;
     }
-    // The repair campaign creates its stores in this process.
-    arguments.index().ifPresent(index -> System.setProperty("levee.index", index.id()));
-    out.println("seed " + arguments.seed());
-    Path work = Files.createTempDirectory("levee-faults-");
-    try (Testbed testbed =
-        new Testbed(
-            arguments.checkout().isEmpty()
-                ? Testbed.ownClassPath()
-                : Testbed.classPath(
-                    arguments.checkout().get().resolve("fault-tests/target/lib"), ".*"),
-            work,
-            arguments.baseline(),
-            arguments.fixtures(),
-            arguments.index())) {
-      return runCampaigns(testbed, arguments, out);
-    } finally {
-      Directories.delete(work);
+  }
+
+  /** Creates an instance of a class in a subpackage, which this package must not depend on. */
+  static <T> T load(String name, Class<T> type) {
+    try {
+      return Class.forName("io.levee.faults." + name)
+          .asSubclass(type)
+          .getConstructor()
+          .newInstance();
+    } catch (ReflectiveOperationException | LinkageError e) {
+      throw new IllegalStateException(name + " needs all dependencies of fault-tests: " + e, e);
     }
   }
 

@@ -3,27 +3,27 @@ package io.levee.faults.cluster.exactlyonce;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.faults.Main;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class MainTest {
+class ExactlyOnceCommandTest {
 
   @ParameterizedTest
   @CsvSource({
     "--topology=ring, --topology",
-    "--kills=-1, cannot be negative",
+    "--kills=-1, --kills needs a number from 0",
     "--checkout=missing, Build it",
     "--rounds=1, Unknown option"
   })
-  void rejectsABadOption(String option, String message) throws IOException {
+  void rejectsABadOption(String option, String message) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(output, true, UTF_8);
 
-    assertThat(Main.run(List.of(option), out, out)).isEqualTo(3);
+    assertThat(Main.run(List.of("exactly-once", option), out, out)).isEqualTo(3);
     assertThat(output.toString(UTF_8)).contains(message);
   }
 }

@@ -3,6 +3,7 @@ package io.levee.faults.cluster.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.faults.Main;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class MainTest {
+class ClusterCommandTest {
 
   @ParameterizedTest
   @CsvSource({
@@ -22,11 +23,14 @@ class MainTest {
     "leader-kill --seed, --seed needs a number from 0",
     "leader-kill --jobs 2, Unknown option --jobs"
   })
-  void refusesABadCommandLine(String line, String message) throws IOException {
+  void refusesABadCommandLine(String line, String message) {
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     int status =
-        Main.run(List.of(line.split(" ", -1)), System.out, new PrintStream(errors, true, UTF_8));
+        Main.run(
+            List.of(("cluster-campaign " + line).split(" ", -1)),
+            System.out,
+            new PrintStream(errors, true, UTF_8));
 
     assertThat(status).isEqualTo(3);
     assertThat(errors.toString(UTF_8)).contains(message, "Usage:");
@@ -36,7 +40,7 @@ class MainTest {
   void theScriptDescribesEveryCampaign() throws IOException {
     String script = Files.readString(Path.of("../scripts/cluster-campaign"));
 
-    assertThat(Campaigns.names())
+    assertThat(ClusterCommand.names())
         .allSatisfy(name -> assertThat(script).contains("\n#   " + name + " "));
   }
 }

@@ -1,0 +1,122 @@
+package io.levee.faults.cluster.exactlyonce;
+
+import io.levee.faults.CampaignCommand;
+import io.levee.faults.CommandLine;
+import io.levee.faults.Main;
+import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** {@code scripts/exactly-once}, whose header explains the options. */
+public final class ExactlyOnceCommand implements CampaignCommand {
+
+  private static final int PRINTED_VIOLATIONS = 20;
+  private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+
+  private final List<Settings> runs = new ArrayList<>();
+  private boolean keep;
+
+  @Override
+  public void parse(List<String> words) throws IOException {
+    CommandLine line = new CommandLine(words, Set.of("--keep"));
+    String topologies = String.join(",", line.values("--topology"));
+    DatabaseType database =
+        constant(
+            "--database", DatabaseType.values(), line.value("--database").orElse("postgresql"));
+    int kills = line.number("--kills", 0).orElse(100);
+    int managerKills = line.number("--manager-kills", 0).orElse(30);
+    int timeouts = line.number("--timeouts", 0).orElse(200);
+    long seed = line.seed();
+    Path checkout = line.value("--checkout").map(Path::of).orElse(null);
+    String brokers =
+        line.value("--broker-classpath")
+            .orElse(
+                checkout == null
+                    ? OWN_CLASS_PATH
+                    : entries(checkout, "fault-tests/target/classes", "fault-tests/target/lib/*"));
+    List<String> workers = new ArrayList<>(line.values("--worker-jvm-option"));
+    keep = line.flag("--keep");
+    line.requireNoMore(0);
+    if (checkout != null) {
+      for (String built : List.of("fault-tests/target/lib", "narayana/target/classes")) {
+        if (!Files.isDirectory(checkout.resolve(built))) {
+          throw new IOException(checkout + " has no " + built + ". Build it with mvn package.");
+        }
+      }
+      // The workers' own classes and libraries follow, because an older checkout lacks them.
+      String product = entries(checkout, "narayana/target/classes", "dtx/target/classes");
+      workers.addAll(List.of("-cp", product + OWN_CLASS_PATH));
+    }
+    for (String name :
+        (topologies.isEmpty() ? "single,standby,cluster" : topologies).split(",", -1)) {
+      Topology topology = constant("--topology", Topology.values(), name);
+      runs.add(
+          new Settings(topology, database, kills, managerKills, timeouts, seed, brokers, workers));
+    }
+    database.checkInstalled();
+  }
+
+  private static <E extends Enum<E>> E constant(String option, E[] constants, String name) {
+    for (E constant : constants) {
+      if (constant.name().equalsIgnoreCase(name)) {
+        return constant;
+      }
+    }
+    String names = List.of(constants).toString().toLowerCase(Locale.ROOT);
+    throw new IllegalArgumentException(
+        "%s needs one of %s, not '%s'".formatted(option, names, name));
+  }
+
+  private static String entries(Path checkout, String first, String second) {
+    String root = checkout.toAbsolutePath() + File.separator;
+    return root + first + File.pathSeparator + root + second + File.pathSeparator;
+  }
+
+  @Override
+  public void printUsage(String problem, PrintStream out, PrintStream err) {
+    err.println("exactly-once: " + problem);
+    err.println("See scripts/exactly-once --help.");
+  }
+
+  @Override
+  public int run(PrintStream out, PrintStream err) throws IOException {
+    boolean good = true;
+    for (Settings settings : runs) {
+      String name = settings.topology().name().toLowerCase(Locale.ROOT);
+      good &=
+          CampaignCommand.runInDirectory(
+              "levee-exactly-once-",
+              name,
+              keep,
+              out,
+              err,
+              directory -> runIn(directory, name, settings, out));
+    }
+    return good ? Main.GOOD : Main.BAD;
+  }
+
+  private static boolean runIn(Path directory, String name, Settings settings, PrintStream out)
+      throws Exception {
+    out.printf(
+        "%s: on %s with --seed %d in %s%n", name, settings.database(), settings.seed(), directory);
+    long start = System.nanoTime();
+    Result result = new ExactlyOnceCampaign(settings, directory).run(out);
+    result.violations().stream().limit(PRINTED_VIOLATIONS).forEach(out::println);
+    long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+    out.println(name + ": " + result.counts() + " seconds=" + seconds);
+    out.println(name + ": " + result.counts().perKill());
+    out.println(name + ": " + result.verdict());
+    if (!result.violations().isEmpty()) {
+      out.println(name + ": FAILED. See " + directory.resolve(ExactlyOnceCampaign.FINDINGS));
+    }
+    return result.violations().isEmpty();
+  }
+}
