@@ -11,7 +11,6 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.StoreCopier;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.BackupReader;
-import io.levee.leveldb.engine.backup.CopyTarget;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Writes a backup's entries as a new store, in the layout of the directory that was backed up. */
 final class RestoreRun {
@@ -31,7 +29,7 @@ final class RestoreRun {
       throws IOException {
     try (BackupReader reader = BackupReader.open(backup)) {
       BackupManifest manifest = reader.manifest();
-      CopyTarget.requireEmpty(directory, Set.of());
+      Path real = StoreCopier.requireEmpty(directory);
       EngineOptions given = options.engineOptions();
       // Any other index is the default wherever it runs.
       boolean keepRocksDb =
@@ -49,7 +47,7 @@ final class RestoreRun {
       }
       brokerIn(directory, manifest)
           .filter(name -> !name.isEmpty())
-          .ifPresent(name -> note(name, directory, warnings));
+          .ifPresent(name -> note(name, real, warnings));
       return BackupRun.info(manifest, manifest.bytes(), warnings);
     }
   }

@@ -2,6 +2,7 @@ package io.levee.cli.admin;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A file or directory tree in which root's files change owner. Symbolic links in it are neither
@@ -35,12 +35,7 @@ record OwnedTree(Path top, List<Path> newParents, boolean vacant, boolean whole,
   private static final long CLOCK_MARGIN_SECONDS = 2;
 
   static OwnedTree at(Path path, Instant began) throws IOException {
-    Path absolute = path.toAbsolutePath();
-    Path existing = absolute;
-    while (!Files.exists(existing)) {
-      existing = existing.getParent();
-    }
-    Path top = existing.toRealPath().resolve(existing.relativize(absolute)).normalize();
+    Path top = TargetChecks.resolve(path);
     List<Path> newParents = new ArrayList<>();
     for (Path up = top.getParent(); up != null && !Files.exists(up); up = up.getParent()) {
       newParents.add(up);
@@ -52,12 +47,7 @@ record OwnedTree(Path top, List<Path> newParents, boolean vacant, boolean whole,
 
   /** Whether {@code path} is missing or an empty directory. */
   static boolean isVacant(Path path) throws IOException {
-    if (!Files.isDirectory(path)) {
-      return !Files.exists(path);
-    }
-    try (Stream<Path> entries = Files.list(path)) {
-      return entries.allMatch(entry -> entry.endsWith(LOST_AND_FOUND));
-    }
+    return Files.isDirectory(path) ? TargetChecks.entries(path).isEmpty() : !Files.exists(path);
   }
 
   void giveTo(FileOwner owner) throws IOException {

@@ -7,6 +7,7 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
+import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -91,6 +92,9 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   public MessageStore openOrMake() throws IOException {
     requireSingleStore();
     boolean toMake = !Files.isDirectory(path) || isEmpty(path);
+    if (toMake) {
+      TargetChecks.requireOutsideStores(path);
+    }
     return Ownership.of(path)
         .open(
             MessageStore.class,

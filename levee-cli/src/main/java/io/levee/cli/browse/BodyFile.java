@@ -2,6 +2,7 @@ package io.levee.cli.browse;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.message.FoundMessage;
+import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,6 +21,7 @@ final class BodyFile {
 
   /** Text is written as UTF-8, a map or stream as JSON, and anything else as bytes. */
   static void write(FoundMessage message, Path file) throws IOException {
+    TargetChecks.requireOutsideStores(file);
     Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), ".levee", ".partial");
     try {
       try (InputStream in = BodyStream.open(message);

@@ -1,12 +1,13 @@
 package io.levee.cli.demo;
 
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /** The demo's directory and child processes. Cleans them up on close, Ctrl-C and SIGTERM. */
 final class Workspace implements AutoCloseable {
@@ -30,15 +31,9 @@ final class Workspace implements AutoCloseable {
 
   /** In {@code directory}, which is kept. It must be empty, or old messages would be counted. */
   static Workspace in(Path directory) throws IOException {
-    if (Files.exists(directory) && !Files.isDirectory(directory)) {
-      throw new IOException(directory + " is not a directory");
-    }
+    TargetChecks.requireEmpty(directory, Set.of());
+    TargetChecks.requireOutsideStores(directory);
     Files.createDirectories(directory);
-    try (Stream<Path> files = Files.list(directory)) {
-      if (files.findAny().isPresent()) {
-        throw new IOException(directory + " is not empty. Choose a new or empty directory.");
-      }
-    }
     return new Workspace(directory, true);
   }
 
@@ -77,15 +72,8 @@ final class Workspace implements AutoCloseable {
   private synchronized void cleanUp() throws IOException {
     processes.forEach(Process::destroyForcibly);
     processes.forEach(process -> process.onExit().join());
-    if (keep || !Files.exists(directory)) {
-      return;
-    }
-    List<Path> files;
-    try (Stream<Path> walk = Files.walk(directory)) {
-      files = walk.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path file : files) {
-      Files.delete(file);
+    if (!keep) {
+      DurableFiles.deleteTree(directory);
     }
   }
 

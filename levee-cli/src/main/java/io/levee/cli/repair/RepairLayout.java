@@ -1,10 +1,11 @@
 package io.levee.cli.repair;
 
+import io.levee.leveldb.engine.directory.StagedTarget;
+import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Gives the new directory the layout of the damaged one, so that it can take its place: a broker's
@@ -15,30 +16,29 @@ final class RepairLayout implements AutoCloseable {
   private static final String BROKER_NAME = "broker";
 
   private final Path source;
-  private final Path target;
+  private final StagedTarget target;
   private final Path store;
-  private final boolean existed;
 
-  private RepairLayout(Path source, Path target, Path store) {
+  private RepairLayout(Path source, StagedTarget target, Path sourceStore) throws IOException {
     this.source = source;
     this.target = target;
-    this.store = store;
-    this.existed = Files.exists(target);
+    this.store = target.createDirectories().resolve(source.relativize(sourceStore));
   }
 
-  /** Refuses a {@code target} that is not empty, or that is inside {@code source}. */
+  /** Refuses a {@code target} that is not empty, or that is inside {@code source} or a store. */
   static RepairLayout of(Path source, Path sourceStore, Path target) throws IOException {
-    if (Files.exists(source) && resolved(target).startsWith(source.toRealPath())) {
+    Path directory = TargetChecks.resolve(target);
+    if (Files.exists(source) && directory.startsWith(source.toRealPath())) {
       throw new IOException(
           "Cannot repair to %s: it is inside %s, which a repair does not change. Choose another directory."
               .formatted(target, source));
     }
-    if (Files.exists(target) && !isEmptyDirectory(target)) {
+    if (Files.isRegularFile(directory) || !TargetChecks.entries(directory).isEmpty()) {
       throw new IOException(
           "Cannot repair to %s: it is not an empty directory. Choose another one, or empty it."
               .formatted(target));
     }
-    return new RepairLayout(source, target, target.resolve(source.relativize(sourceStore)));
+    return new RepairLayout(source, StagedTarget.at(target), sourceStore);
   }
 
   /** Where the new store goes. */
@@ -49,9 +49,9 @@ final class RepairLayout implements AutoCloseable {
   /** Copies the broker's name. The store is usable without it. */
   void complete(Consumer<String> warnings) {
     Path name = source.resolve(BROKER_NAME);
-    if (!store.equals(target) && Files.isRegularFile(name)) {
+    if (!store.equals(target.path()) && Files.isRegularFile(name)) {
       try {
-        Files.copy(name, target.resolve(BROKER_NAME));
+        Files.copy(name, target.path().resolve(BROKER_NAME));
       } catch (IOException e) {
         warnings.accept("Cannot copy the broker's name from " + name + ": " + e);
       }
@@ -61,25 +61,6 @@ final class RepairLayout implements AutoCloseable {
   /** After a failure, removes the directory that was created for the store. */
   @Override
   public void close() throws IOException {
-    if (!existed && isEmptyDirectory(target)) {
-      Files.delete(target);
-    }
-  }
-
-  private static boolean isEmptyDirectory(Path path) throws IOException {
-    if (!Files.isDirectory(path)) {
-      return false;
-    }
-    try (Stream<Path> files = Files.list(path)) {
-      return files.allMatch(file -> file.endsWith("lost+found"));
-    }
-  }
-
-  /** The real path that {@code path} has or will have. */
-  private static Path resolved(Path path) throws IOException {
-    Path absolute = path.toAbsolutePath();
-    return Files.exists(absolute) || absolute.getParent() == null
-        ? absolute.toRealPath()
-        : resolved(absolute.getParent()).resolve(absolute.getFileName()).normalize();
+    target.close();
   }
 }

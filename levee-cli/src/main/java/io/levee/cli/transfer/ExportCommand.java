@@ -13,6 +13,7 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.kahadb.KahaDbExport;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.InDoubt;
+import io.levee.leveldb.engine.directory.StagedTarget;
 import io.levee.store.ProgressListener;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -143,11 +144,19 @@ public final class ExportCommand implements Callable<Integer> {
       }
       return file;
     }
-    StagedOutput staged = new StagedOutput(json ? file : kahaDb, !json, place.path());
-    try (Ownership owner = Ownership.ofCopy(place.path(), staged.target());
+    if (json && Files.isDirectory(file)) {
+      throw new IOException(file + " is a directory. Name a file, or use --kahadb.");
+    }
+    if (!json && Files.exists(kahaDb.resolve("copied-to-levee"))) {
+      throw new IOException(
+          kahaDb
+              + " is the KahaDB directory from before the migration, and its messages are outdated. Choose a new directory.");
+    }
+    StagedTarget staged = StagedTarget.at(json ? file : kahaDb);
+    try (Ownership owner = Ownership.ofCopy(place.path(), staged.path());
         staged) {
       owner.include(staged.partial());
-      staged.create(!json);
+      staged.stageBeside(!json);
       if (json) {
         try (OutputStream out = Files.newOutputStream(staged.partial())) {
           writeJson(source, place, out, totals, progress);
@@ -156,12 +165,12 @@ public final class ExportCommand implements Callable<Integer> {
         new KahaDbExport(source, prioritizedTopics, totals, progress).run(staged.partial());
       }
       progress.progress("Syncing", 0, 0);
-      staged.publish();
+      staged.commit();
     } catch (IOException e) {
       throw new IOException(
           "Cannot export to " + (json ? file : kahaDb) + ": " + e.getMessage(), e);
     }
-    return staged.target();
+    return staged.path();
   }
 
   private static void writeJson(

@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** File operations that survive a power cut. */
 public final class FileTrees {
@@ -34,24 +32,14 @@ public final class FileTrees {
 
   /** Deletes {@code root} with all that it contains, if it exists. */
   public static void delete(Path root) throws IOException {
-    if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
-      return;
+    if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+      DurableFiles.deleteTree(root);
+      DurableFiles.force(root.getParent());
     }
-    try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
-    DurableFiles.force(root.getParent());
   }
 
   /** Empty if {@code directory} does not exist. */
   static List<Path> list(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return List.of();
-    }
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.toList();
-    }
+    return Files.isDirectory(directory) ? DurableFiles.list(directory) : List.of();
   }
 }

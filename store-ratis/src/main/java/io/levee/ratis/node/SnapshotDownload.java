@@ -50,7 +50,7 @@ final class SnapshotDownload {
         throw new ControlException("The node was stopped.");
       }
       Receiver receiver = new Receiver(cluster);
-      StoreCopier.write(
+      StoreCopier.writeReserved(
           directory.beginInstall(),
           engineOptions(),
           target -> {

@@ -5,14 +5,13 @@ import io.levee.activemq.migration.StoreCopy;
 import io.levee.cli.admin.StorePlace;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.ImportMarker;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.apache.activemq.util.IOHelper;
 
 /**
  * The store that an import writes to. From {@link #begin} until {@link #complete} or {@link
@@ -36,7 +35,6 @@ final class ImportTarget implements AutoCloseable {
   /** Opens the store, or creates it in its empty directory. */
   ImportTarget(StorePlace place, boolean create) throws IOException {
     this.place = place;
-    this.created = create;
     this.marker = ImportMarker.claim(place.path());
     // The source may have been configured with any limits.
     StoreOptions options =
@@ -58,6 +56,12 @@ final class ImportTarget implements AutoCloseable {
       marker.close();
       throw e;
     }
+    // Another command may have filled the directory before this one had its lock.
+    created =
+        create
+            && store.destinations().isEmpty()
+            && store.collections().list().isEmpty()
+            && store.topics().list().isEmpty();
     gate = new StoreGate(store, failure -> {}); // the gate also throws each failure
     undo = new UndoLog(store, gate);
   }
@@ -119,14 +123,9 @@ final class ImportTarget implements AutoCloseable {
 
   /** The marker goes last, so that a half deleted store stays closed. */
   private void deleteStore() throws IOException {
-    try (Stream<Path> files = Files.list(place.path())) {
-      for (Path file : files.toList()) {
-        String name = file.getFileName().toString();
-        if (!name.equals(ImportMarker.FILE)
-            && !ImportDirectory.isIgnored(name)
-            && !IOHelper.deleteFile(file.toFile())) {
-          throw new IOException("Cannot delete " + file);
-        }
+    for (Path file : DurableFiles.list(place.path())) {
+      if (StoreDirectory.isStoreFile(file.getFileName().toString())) {
+        DurableFiles.deleteTree(file);
       }
     }
     marker.clear();

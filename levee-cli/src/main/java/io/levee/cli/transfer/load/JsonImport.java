@@ -9,6 +9,9 @@ import io.levee.cli.transfer.format.ToolCollections;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.load.RecordSequence.Line;
 import io.levee.leveldb.engine.directory.ImportMarker;
+import io.levee.leveldb.engine.directory.StagedTarget;
+import io.levee.leveldb.engine.directory.StoreDirectory;
+import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.Bytes;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
@@ -16,10 +19,22 @@ import io.levee.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Runs an import: it either applies every line or leaves the store as it was. */
 public final class JsonImport {
+
+  private static final String STORE = "store";
+
+  /** What a broker creates beside its store. */
+  private static final Set<String> BROKER_FILES = Set.of("lock", "broker");
+
+  /** What remains if the creation of a store fails or is killed before it writes any data. */
+  private static final Pattern LEFTOVERS =
+      Pattern.compile("levee\\.(?:lock|native|epoch\\.\\d+)|" + ImportMarker.FILE);
 
   private final Path directory;
   private final Totals totals;
@@ -38,7 +53,7 @@ public final class JsonImport {
       place.openReadOnly().close(); // reports a directory without a store
       return false;
     }
-    try (ImportTarget target = new ImportTarget(place, ImportDirectory.isVacant(place.path()))) {
+    try (ImportTarget target = new ImportTarget(place, isVacant(place.path()))) {
       return target.undoInterrupted(progress);
     }
   }
@@ -51,25 +66,66 @@ public final class JsonImport {
    */
   public Path run(ImportInput input, Optional<Layout> layout, boolean again) throws IOException {
     StorePlace.in(directory, totals::warn).requireSingleStore();
-    try (ImportDirectory root = new ImportDirectory(directory);
-        RecordSequence records = new RecordSequence(new RecordReader(input, directory), totals)) {
+    if (Files.exists(directory) && !Files.isDirectory(directory)) {
+      throw new IOException(
+          directory + " is not a directory. The arguments are FILE DIR, in this order.");
+    }
+    try (StagedTarget root = target(directory);
+        RecordSequence records =
+            new RecordSequence(new RecordReader(input, root.createDirectories()), totals)) {
       Line first = records.next().orElseThrow(() -> new IOException("The input has no records."));
-      Path path = root.storePath(layout.orElse(records.layout()));
-      boolean create = ImportDirectory.isVacant(path);
-      if (create && Files.getFileStore(path).getUsableSpace() < ImportTarget.RESERVE_BYTES) {
-        throw new IOException(diskFull() + " Nothing was imported.");
-      }
-      try (ImportTarget target = new ImportTarget(new StorePlace(path, totals::warn), create)) {
-        if (target.undoInterrupted(progress)) {
-          totals.warn("Removed what an interrupted import had written.");
-        }
-        try {
-          load(target, first, records, input, again);
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
-          throw abandon(target, e);
-        }
+      Path named = Files.exists(directory) ? directory : root.path();
+      Path path =
+          isBrokers(root.path(), layout.orElse(records.layout())) ? named.resolve(STORE) : named;
+      try (StagedTarget store = target(path)) {
+        store.createDirectories();
+        importInto(path, first, records, input, again);
       }
       return path;
+    }
+  }
+
+  /** An import may add to a store, but creates none inside another. */
+  private static StagedTarget target(Path path) throws IOException {
+    return StoreDirectory.holdsStore(path) || StoreDirectory.holdsStore(path.resolve(STORE))
+        ? StagedTarget.unchecked(path)
+        : StagedTarget.at(path);
+  }
+
+  /** Whether the store is, or is to be, in the subdirectory {@code store}. */
+  private static boolean isBrokers(Path root, Layout layout) throws IOException {
+    List<String> names = visibleNames(root);
+    return Files.isDirectory(root.resolve(STORE))
+        || (names.isEmpty()
+            ? layout == Layout.BROKER && !root.endsWith(STORE)
+            : BROKER_FILES.containsAll(names));
+  }
+
+  /** Whether there is no store yet. */
+  private static boolean isVacant(Path path) throws IOException {
+    return visibleNames(path).stream().allMatch(LEFTOVERS.asMatchPredicate());
+  }
+
+  private static List<String> visibleNames(Path path) throws IOException {
+    return TargetChecks.entries(path).stream().filter(name -> !name.startsWith(".")).toList();
+  }
+
+  private void importInto(
+      Path path, Line first, RecordSequence records, ImportInput input, boolean again)
+      throws IOException {
+    boolean create = isVacant(path);
+    if (create && Files.getFileStore(path).getUsableSpace() < ImportTarget.RESERVE_BYTES) {
+      throw new IOException(diskFull() + " Nothing was imported.");
+    }
+    try (ImportTarget target = new ImportTarget(new StorePlace(path, totals::warn), create)) {
+      if (target.undoInterrupted(progress)) {
+        totals.warn("Removed what an interrupted import had written.");
+      }
+      try {
+        load(target, first, records, input, again);
+      } catch (IOException | RuntimeException | OutOfMemoryError e) {
+        throw abandon(target, e);
+      }
     }
   }
 

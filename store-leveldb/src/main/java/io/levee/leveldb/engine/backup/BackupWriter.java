@@ -9,6 +9,8 @@ import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.PositionalFile;
+import io.levee.leveldb.engine.directory.StagedTarget;
+import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -61,13 +63,17 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   static BackupWriter open(Path directory, long marginBytes) throws IOException {
-    BackupFiles files = new BackupFiles(directory);
-    CopyTarget.requireOutsideStores(directory);
-    if (!Files.exists(files.manifestFile())) {
-      CopyTarget.requireEmpty(directory, OWN_NAMES);
+    BackupFiles files;
+    DirectoryLock lock;
+    try (StagedTarget target = StagedTarget.at(directory)) {
+      files = new BackupFiles(target.path());
+      if (!Files.exists(files.manifestFile())) {
+        boolean begun = Files.exists(target.path().resolve(DirectoryLock.FILE));
+        TargetChecks.requireEmpty(target.path(), begun ? OWN_NAMES : Set.of(BackupFiles.PIECES));
+      }
+      target.createDirectories();
+      lock = files.lock(true);
     }
-    Files.createDirectories(directory);
-    DirectoryLock lock = files.lock(true);
     try {
       return new BackupWriter(files, lock, marginBytes);
     } catch (IOException | RuntimeException | Error e) {
@@ -192,7 +198,7 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   private List<Path> pieceFiles() throws IOException {
-    return Spool.list(files.pieces(), "*").stream()
+    return DurableFiles.list(files.pieces()).stream()
         .filter(file -> Piece.NAME.matcher(file.getFileName().toString()).matches())
         .toList();
   }

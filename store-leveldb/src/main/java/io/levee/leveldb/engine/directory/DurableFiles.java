@@ -1,14 +1,19 @@
 package io.levee.leveldb.engine.directory;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Forces to stable storage what LevelDB 1.13 leaves in memory: the file {@code CURRENT}, and the
@@ -56,6 +61,31 @@ public final class DurableFiles {
       return true;
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  /** Returns the entries of {@code directory}, sorted. */
+  public static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.sorted().toList();
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  /**
+   * Deletes a file or a directory tree if it exists. Follows no symbolic link, and does not sync.
+   */
+  public static void deleteTree(Path root) throws IOException {
+    try {
+      if (Files.isDirectory(root, NOFOLLOW_LINKS)) {
+        for (Path entry : list(root)) {
+          deleteTree(entry);
+        }
+      }
+      Files.delete(root);
+    } catch (NoSuchFileException e) {
+      // It is already gone.
     }
   }
 }

@@ -62,6 +62,8 @@ public final class StoreDirectory {
       Pattern.compile(
           "LOCK|LOG|LOG\\.old|\\d+\\.dbtmp|lost|levee\\..*|lost\\+found|\\..*|"
               + ROCKSDB_NOTES.pattern());
+  private static final Pattern OWN_MARKS =
+      Pattern.compile("FORMAT-\\d+|LOCK|levee\\.(?:lock|epoch\\.\\d+)");
   private static final String CREATING = "levee.creating";
   private static final String REPAIRING = "repair-in-progress";
 
@@ -89,6 +91,40 @@ public final class StoreDirectory {
           Code.DIRECTORY, "there is no Levee store in " + path + "; check the path");
     }
     return directory.withoutForeignFiles();
+  }
+
+  /**
+   * Whether {@code path} holds a store of any format, even a damaged or unfinished one. Copies of a
+   * few store files in a directory of other files do not count.
+   */
+  public static boolean holdsStore(Path path) throws IOException {
+    if (!Files.isDirectory(path) || !Files.isReadable(path)) {
+      return Files.exists(path.resolve("CURRENT"))
+          && Files.exists(path.resolve(DirectoryLock.FILE));
+    }
+    boolean data = false;
+    boolean marked = false;
+    boolean foreign = false;
+    for (String name : TargetChecks.entries(path)) {
+      if (List.of(INCOMPLETE_COPY, INCOMPLETE_REPAIR, REPAIRING, ImportMarker.FILE, CREATING)
+          .contains(name)) {
+        data = true;
+      } else if (DATA.matcher(name).matches() && Files.isRegularFile(path.resolve(name))) {
+        data |= !name.endsWith(".log"); // other programs number their logs too
+      } else {
+        foreign |= !WITHOUT_DATA.matcher(name).matches();
+      }
+      marked |= OWN_MARKS.matcher(name).matches();
+    }
+    return data && (marked || !foreign);
+  }
+
+  /** Whether a store creates files of this name. */
+  public static boolean isStoreFile(String name) {
+    return DATA.matcher(name).matches()
+        || (WITHOUT_DATA.matcher(name).matches()
+            && !name.startsWith(".")
+            && !name.equals("lost+found"));
   }
 
   private static void refuseFile(Path path) {
