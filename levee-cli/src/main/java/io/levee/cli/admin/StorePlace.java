@@ -7,6 +7,7 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
@@ -91,7 +92,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
    */
   public MessageStore openOrMake() throws IOException {
     requireSingleStore();
-    boolean toMake = !Files.isDirectory(path) || isEmpty(path);
+    boolean toMake = !Files.isDirectory(path) || DurableFiles.list(path).isEmpty();
     if (toMake) {
       TargetChecks.requireOutsideStores(path);
     }
@@ -102,12 +103,6 @@ public record StorePlace(Path path, Consumer<String> warnings) {
                 toMake
                     ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
                     : LevelDbMessageStore.open(openExisting(), StoreOptions.DEFAULT));
-  }
-
-  private static boolean isEmpty(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
-      return files.findAny().isEmpty();
-    }
   }
 
   /**
