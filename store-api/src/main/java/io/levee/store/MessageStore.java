@@ -265,6 +265,13 @@ public interface MessageStore extends AutoCloseable {
   DiskUse diskUse(int limit);
 
   /**
+   * Asks the store to free even small amounts of dead space for the next few seconds, at the cost
+   * of more disk I/O. Returns at once. Call it repeatedly while the store is near a size limit of
+   * your own; near its disk reserve, the store does this by itself. By default it does nothing.
+   */
+  default void reclaimSpace() {}
+
+  /**
    * Completes pending commits, syncs everything to disk and releases all resources. Closing again
    * has no effect. Must not be called on the committing thread (see {@link
    * StoreTransaction#beforeVisible}).

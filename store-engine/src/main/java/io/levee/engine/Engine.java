@@ -55,6 +55,12 @@ public interface Engine extends AutoCloseable {
   void compact(KeyRange range);
 
   /**
+   * Asks the engine to free what it can in the background for the next few seconds, even where that
+   * copies much live data. Returns at once. By default it does nothing.
+   */
+  default void reclaimSpace() {}
+
+  /**
    * Writes a consistent copy of the engine into {@code directory}, which must be missing or empty.
    * The copy has every write that returned before the call, and no part of a batch without the
    * rest. Reads and writes go on meanwhile; a {@link #close} waits for it.

@@ -39,6 +39,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public void reclaimSpace() {
+    engine.reclaimSpace();
+  }
+
+  @Override
   public void checkpointTo(Path directory) {
     engine.checkpointTo(directory);
   }

@@ -83,6 +83,15 @@ public final class GuardedEngine implements Engine {
   }
 
   @Override
+  public void reclaimSpace() {
+    pass(
+        () -> {
+          raw.reclaimSpace();
+          return null;
+        });
+  }
+
+  @Override
   public void checkpointTo(Path directory) {
     requireNonNull(directory, "directory");
     refuseWithinScan("checkpointTo");

@@ -38,6 +38,9 @@ public interface RawEngine {
   /** As {@link Engine#compact}. */
   void compact(KeyRange range);
 
+  /** As {@link Engine#reclaimSpace}. */
+  default void reclaimSpace() {}
+
   /** As {@link Engine#checkpointTo}. */
   default void checkpointTo(Path directory) {
     throw new UnsupportedOperationException(getClass().getName() + " cannot write a checkpoint");

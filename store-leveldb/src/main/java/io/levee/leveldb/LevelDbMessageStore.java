@@ -300,6 +300,15 @@ public final class LevelDbMessageStore implements MessageStore {
     return parts.monitor.diskUse(limit);
   }
 
+  @Override
+  public void reclaimSpace() {
+    access.reading(
+        () -> {
+          parts.compactions.hurry();
+          return null;
+        });
+  }
+
   /**
    * Writes a consistent copy of this store into {@code directory}, which must be missing or empty.
    * The copy opens like a closed store. It has every commit that was confirmed before the call, and

@@ -15,6 +15,7 @@ import io.levee.leveldb.housekeeping.EraseChore;
 import io.levee.leveldb.housekeeping.EraseItemsChore;
 import io.levee.leveldb.housekeeping.Housekeeper;
 import io.levee.leveldb.housekeeping.LeftOverContentChore;
+import io.levee.leveldb.housekeeping.LiveData;
 import io.levee.leveldb.housekeeping.SweepChore;
 import io.levee.leveldb.housekeeping.TopicChore;
 import io.levee.leveldb.housekeeping.TopicCompactionChore;
@@ -65,6 +66,7 @@ final class StoreComponents {
   final ProducerReader producers;
   final ContentBatches contentBatches;
   final ExpiryChore expiry;
+  final CompactChore compactions;
   final DeadLetters deadLetters;
   final Subscriptions subscriptions;
   final DtxStore dtx;
@@ -107,7 +109,13 @@ final class StoreComponents {
     deadLetters = new DeadLetterReader(access, engine, visible, messages);
     subscriptions = new SubscriptionReader(access, visible, messages);
     dtx = new Branches(access, engine, visible);
-    CompactChore compactions = new CompactChore(engine, visible, deadSpace);
+    compactions =
+        new CompactChore(
+            engine,
+            new LiveData(engine, visible, image.unfinished()),
+            deadSpace,
+            committer::commitNumber,
+            options.diskReserveBytes());
     monitor =
         new Monitor(
             measures,

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.activemq.broker.BrokerService;
 
 /** Opens the adapter's store, reopens it after a failure, and closes it. */
@@ -151,12 +152,17 @@ public final class StoreLifecycle {
     return open.gate()
         .status()
         .map(
-            status ->
-                reportedSize.of(
-                    status,
-                    open.transactions().unwrittenBytes(),
-                    ReportedSize.jobBytes(open.gate()),
-                    () -> reportedSize.liveBytes(open.gate())));
+            status -> {
+              long jobBytes = ReportedSize.jobBytes(open.gate());
+              LongSupplier liveBytes = () -> reportedSize.liveBytes(open.gate());
+              long size =
+                  reportedSize.of(
+                      status, open.transactions().unwrittenBytes(), jobBytes, liveBytes);
+              if (reportedSize.needsReclaiming(size, liveBytes)) {
+                ReportedSize.reclaim(open.gate());
+              }
+              return size;
+            });
   }
 
   /** The size of the store's files; 0 while the store is closed. */

@@ -108,6 +108,25 @@ public final class ReportedSize {
   }
 
   /**
+   * Whether dead space may block producers at the reported {@code size}. A {@code
+   * storeUsageHighWaterMark} blocks them below the limit, so a mostly dead store counts earlier.
+   */
+  public boolean needsReclaiming(long size, LongSupplier liveBytes) {
+    long limit = limitBytes.getAsLong();
+    return limit > 0
+        && (size >= limit - limit / 10 || (size >= limit / 4 && liveBytes.getAsLong() < size / 4));
+  }
+
+  /** Asks the store to free dead space. A failed store is left for the send to report. */
+  public static void reclaim(StoreGate gate) {
+    try {
+      gate.ask(Function.identity()).reclaimSpace();
+    } catch (IOException | StoreException e) {
+      LOG.debug("Cannot reclaim space", e);
+    }
+  }
+
+  /**
    * The stored bytes that are neither jobs nor dead; 0 for a failed store, as {@link #jobBytes}.
    */
   public long liveBytes(StoreGate gate) {

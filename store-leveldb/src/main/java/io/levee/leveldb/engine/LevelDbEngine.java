@@ -225,6 +225,11 @@ public final class LevelDbEngine implements RawEngine {
   }
 
   @Override
+  public void reclaimSpace() {
+    maintenance.hurry();
+  }
+
+  @Override
   public void checkpointTo(Path directory) {
     checkpointer.checkpoint();
     IndexType type = StoreDirectory.recordedIndex(location.door());

@@ -21,6 +21,9 @@ final class Maintenance {
   /** Preallocated space outlasts shorter pauses, so that the next burst need not write zeros. */
   private static final long IDLE_NANOS = 15_000_000_000L;
 
+  /** How long one request to {@link #hurry} lasts. */
+  private static final long URGENT_NANOS = 3_000_000_000L;
+
   private final LogAppender appender;
   private final Checkpointer checkpointer;
   private final SegmentCollector collector;
@@ -30,6 +33,8 @@ final class Maintenance {
   private volatile boolean stopping;
   private long upToDateAtNanos = System.nanoTime();
   private long writtenAtNanos = System.nanoTime();
+  private long rolledAtNanos = System.nanoTime();
+  private volatile long urgentUntilNanos = System.nanoTime();
   private LogPosition seen;
   private boolean collected;
 
@@ -53,6 +58,12 @@ final class Maintenance {
     LockSupport.unpark(thread);
   }
 
+  /** Reclaims space for a few seconds as if the disk were low. */
+  void hurry() {
+    urgentUntilNanos = System.nanoTime() + URGENT_NANOS;
+    wake();
+  }
+
   /** Returns when the current step has ended, which an interrupt does not shorten. */
   void stop() {
     stopping = true;
@@ -67,9 +78,9 @@ final class Maintenance {
     checkpointer.exclusively(
         () -> {
           checkpointer.checkpoint();
-          reclaimer.freeDeadSegments(false); // so that the next segment can reuse one
-          sealNewestSegmentIfDead();
-          reclaimer.freeDeadSegments(false);
+          reclaimer.freeDeadSegments(); // so that the next segment can reuse one
+          sealNewestSegmentIfDead(false);
+          reclaimer.freeDeadSegments();
         });
   }
 
@@ -102,26 +113,43 @@ final class Maintenance {
 
   private void step() {
     long now = System.nanoTime();
-    if (!appender.position().equals(seen)) {
-      seen = appender.position();
-      writtenAtNanos = now;
-    }
-    boolean idle = now - writtenAtNanos >= IDLE_NANOS;
-    reclaimer.freeDeadSegments(idle); // first: the rest may be waiting for this space
+    noteWrites(now);
+    boolean quiet = now - rolledAtNanos >= IDLE_NANOS;
+    boolean urgent = now - urgentUntilNanos < 0 || reclaimer.isDiskLow();
+    reclaimer.freeDeadSegments(); // first: the rest may be waiting for this space
     checkpointer.finishPending();
     if (checkpointer.isUpToDate()) {
       upToDateAtNanos = now;
-      sealNewestSegmentIfDead();
+      sealNewestSegmentIfDead(urgent);
     } else if (checkpointer.isFull() || now - upToDateAtNanos >= CHECKPOINT_NANOS) {
       upToDateAtNanos = now;
       checkpointer.checkpoint();
+      if (urgent) {
+        sealNewestSegmentIfDead(true);
+      }
     }
-    collected = collector.collectOne(now, reclaimer.isDiskLow());
-    reclaimer.freeDeadSegments(idle);
+    collected = collector.collectOne(now, urgent, quiet);
+    reclaimer.freeDeadSegments();
+    if (now - writtenAtNanos >= IDLE_NANOS) {
+      reclaimer.releaseUnused(0);
+    } else if (quiet) {
+      reclaimer.releaseUnused(1); // a slow writer needs only the next segment
+    }
   }
 
-  private void sealNewestSegmentIfDead() {
-    if (checkpointer.isUpToDate() && reclaimer.isNewestSegmentMostlyDead()) {
+  private void noteWrites(long now) {
+    LogPosition position = appender.position();
+    if (seen == null || position.segment() != seen.segment()) {
+      rolledAtNanos = now;
+    }
+    if (!position.equals(seen)) {
+      writtenAtNanos = now;
+    }
+    seen = position;
+  }
+
+  private void sealNewestSegmentIfDead(boolean urgent) {
+    if (checkpointer.isUpToDate() && reclaimer.isNewestSegmentWorthSealing(urgent)) {
       appender.roll();
       checkpointer.checkpoint();
     }

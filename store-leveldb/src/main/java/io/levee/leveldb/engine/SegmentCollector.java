@@ -68,29 +68,32 @@ final class SegmentCollector {
   }
 
   /**
-   * Collects one segment if that is worthwhile at {@code nowNanos}, and returns whether it did. On
-   * a low disk it copies more for less, so that draining one of several queues makes room.
+   * Collects one segment if that is worthwhile at {@code nowNanos}, and returns whether it did.
+   *
+   * @param urgent space is short: it copies more for less, so that draining one of several queues
+   *     makes room
+   * @param quiet little is being written: it also takes fuller segments, until the log is at most
+   *     one third garbage
    */
-  boolean collectOne(long nowNanos, boolean diskLow) {
-    OptionalLong victim = choose(nowNanos, diskLow);
+  boolean collectOne(long nowNanos, boolean urgent, boolean quiet) {
+    OptionalLong victim = choose(nowNanos, urgent, quiet);
     victim.ifPresent(this::collect);
     return victim.isPresent();
   }
 
-  private OptionalLong choose(long nowNanos, boolean diskLow) {
+  private OptionalLong choose(long nowNanos, boolean urgent, boolean quiet) {
+    Map<Long, Usage> sealed = checkpoint.segments().headMap(checkpoint.position().segment());
+    double maxLiveShare = urgent ? 0.75 : quiet && isOneThirdGarbage(sealed) ? 2.0 / 3 : 0.5;
     Candidates settled = new Candidates();
     Candidates sparse = new Candidates();
-    for (Map.Entry<Long, Usage> segment :
-        checkpoint.segments().headMap(checkpoint.position().segment()).entrySet()) {
+    for (Map.Entry<Long, Usage> segment : sealed.entrySet()) {
       Usage usage = segment.getValue();
-      long fileLength = inheritedFileLengths.getOrDefault(segment.getKey(), 0L);
       // Every file counts for something, so the short segments of brief openings go as well.
-      long size = Math.max(usage.length(), fileLength) + segmentBytes / 64;
-      long mostLiveBytes = diskLow ? size * 3 / 4 : size / 2;
-      if (usage.liveBytes() >= mostLiveBytes || unmovable.contains(segment.getKey())) {
+      long size = fileBytes(segment) + segmentBytes / 64;
+      if (usage.liveBytes() >= size * maxLiveShare || unmovable.contains(segment.getKey())) {
         continue;
       }
-      if (diskLow || nowNanos - usage.changedAtNanos() >= SETTLE_NANOS) {
+      if (urgent || nowNanos - usage.changedAtNanos() >= SETTLE_NANOS) {
         settled.add(segment.getKey(), size, usage.liveBytes());
       }
       if (usage.liveBytes() < size / 4) {
@@ -100,7 +103,24 @@ final class SegmentCollector {
     if (sparse.garbageBytes >= URGENT_SEGMENTS * segmentBytes) {
       return sparse.sparsest;
     }
-    return settled.garbageBytes >= segmentBytes / 16 ? settled.sparsest : OptionalLong.empty();
+    boolean worthwhile = urgent || settled.garbageBytes >= segmentBytes / 16;
+    return worthwhile ? settled.sparsest : OptionalLong.empty();
+  }
+
+  /** Half a segment is not counted, because a consumer is usually in the middle of one. */
+  private boolean isOneThirdGarbage(Map<Long, Usage> sealed) {
+    long fileBytes = 0;
+    long liveBytes = 0;
+    for (Map.Entry<Long, Usage> segment : sealed.entrySet()) {
+      fileBytes += fileBytes(segment);
+      liveBytes += segment.getValue().liveBytes();
+    }
+    return fileBytes - segmentBytes / 2 > liveBytes * 3 / 2;
+  }
+
+  private long fileBytes(Map.Entry<Long, Usage> segment) {
+    return Math.max(
+        segment.getValue().length(), inheritedFileLengths.getOrDefault(segment.getKey(), 0L));
   }
 
   private static final class Candidates {

@@ -39,29 +39,38 @@ final class SpaceReclaimer {
   }
 
   /** Whether the newest segment has enough garbage to seal it early. */
-  boolean isNewestSegmentMostlyDead() {
+  boolean isNewestSegmentWorthSealing(boolean urgent) {
     Checkpoint.Usage newest = checkpoint.segments().get(checkpoint.position().segment());
     return newest != null
         && newest.length() >= Math.max(4 << 10, options.segmentBytes() / 256)
-        && newest.liveBytes() < newest.length() / 4;
+        && newest.liveBytes() < newest.length() / (urgent ? 2 : 4);
   }
 
-  /** Frees the dead segments that no reader holds. Spares stay only while they are of use. */
-  void freeDeadSegments(boolean idle) {
+  /** Frees the dead segments that no reader holds. On a low disk, none stays as a spare. */
+  void freeDeadSegments() {
     List<Long> dead = views.takeUnreferenced();
     try {
       for (long segment : dead) {
         files.forget(segment);
         pool.free(segment);
       }
-      if (pool.holdsUnused() && (idle || isDiskLow())) {
-        pool.releaseUnused();
-      }
     } catch (IOException e) {
       throw location.failure(Code.FAILED, "a dead segment cannot be removed: ", e);
     }
     if (!dead.isEmpty()) {
       usage.forget();
+    }
+    if (pool.holdsUnused() && isDiskLow()) {
+      releaseUnused(0);
+    }
+  }
+
+  /** Gives back the preallocated space, except for {@code keptSpares} files. */
+  void releaseUnused(int keptSpares) {
+    try {
+      pool.releaseUnused(keptSpares);
+    } catch (IOException e) {
+      throw location.failure(Code.FAILED, "unused log space cannot be released: ", e);
     }
   }
 

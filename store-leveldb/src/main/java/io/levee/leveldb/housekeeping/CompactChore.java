@@ -4,62 +4,101 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.housekeeping.DeadSpace.Stretch;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
-import io.levee.leveldb.key.CountersRecord.Lane;
-import io.levee.leveldb.key.DeadKeys.Live;
 import io.levee.leveldb.key.Keys;
-import io.levee.leveldb.visible.Visible;
-import io.levee.leveldb.visible.Visible.DestinationView;
-import io.levee.leveldb.visible.VisibleCollections;
-import io.levee.leveldb.visible.VisibleTopics;
-import io.levee.store.Bytes;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 
 /**
- * Gives back the disk space of ranges in which enough was deleted, in a tenth of the time, or ten
- * seconds after the last: a compaction takes the disk and a processor from those who send and take,
- * and no reader waits for it, for readers know where to begin.
+ * Compacts the index to free disk space. Ranges with many deleted keys come from {@link DeadSpace}.
+ * Everything else is found by size: when the store is much larger than its {@link LiveData}, the
+ * whole index is compacted. That covers a few large values, deletes spread over many queues,
+ * overwritten values, and what was deleted before the store was opened.
+ *
+ * <p>Compaction competes with commits, so it pauses while there are any, unless space is short.
  */
 public final class CompactChore implements Housekeeper.Chore {
 
   private static final int REST_TIMES_WORK = 9;
 
-  /** The other upkeep has its turn between slices. */
+  /** The other chores run between slices. */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
 
   /** A long compaction is no reason to let the disk fill up after it. */
   private static final long MAX_REST_NANOS = 10_000_000_000L;
 
+  /** How long one request to {@link #hurry} lasts. */
+  private static final long URGENT_NANOS = 3_000_000_000L;
+
+  private static final long MIN_EXCESS_BYTES = 4 << 20;
+  private static final long MIN_URGENT_EXCESS_BYTES = 64 << 10;
+
+  /** What a full compaction could not free is tried again after this time, or 20 times its own. */
+  private static final long MIN_RETRY_NANOS = 15_000_000_000L;
+
   private final Engine engine;
-  private final Visible visible;
+  private final LiveData live;
   private final DeadSpace deadSpace;
+  private final LongSupplier commitNumber;
+  private final long reserveBytes;
   private final RangeSlices slices;
   private final Queue<Stretch> due = new ConcurrentLinkedQueue<>();
-  private volatile boolean lookedAtEarlierSessions;
+  private volatile long urgentUntilNanos = System.nanoTime();
   private long workedNanos;
   private long workedUntil = System.nanoTime();
+  private long lastRoundCommit = -1;
+  private long flushedCommit = -1;
 
-  public CompactChore(Engine engine, Visible visible, DeadSpace deadSpace) {
+  /** The running full compaction, or null. */
+  private FullCompaction full;
+
+  private volatile Remainder remainder = new Remainder(0, -1, System.nanoTime());
+
+  private record FullCompaction(long liveBytes, long commit, long beganAtNanos) {}
+
+  /** The excess that the last full compaction left, because it is live data without a counter. */
+  private record Remainder(long bytes, long commit, long retryAtNanos) {}
+
+  public CompactChore(
+      Engine engine,
+      LiveData live,
+      DeadSpace deadSpace,
+      LongSupplier commitNumber,
+      long reserveBytes) {
     this.engine = engine;
-    this.visible = visible;
+    this.live = live;
     this.deadSpace = deadSpace;
+    this.commitNumber = commitNumber;
+    this.reserveBytes = reserveBytes;
     this.slices = new RangeSlices(engine);
+  }
+
+  /** Reclaims even small amounts, without pauses, for a few seconds. Thread-safe and cheap. */
+  public void hurry() {
+    long now = System.nanoTime();
+    if (urgentUntilNanos - now < URGENT_NANOS * 2 / 3) {
+      urgentUntilNanos = now + URGENT_NANOS;
+      engine.reclaimSpace();
+    }
   }
 
   @Override
   public void run(Stop stopping) {
+    long begin = System.nanoTime();
+    boolean urgent = begin - urgentUntilNanos < 0 || isNearReserve();
+    long commit = commitNumber.getAsLong();
+    boolean busy = commit != lastRoundCommit;
+    lastRoundCommit = commit;
     long restNanos = Math.min(MAX_REST_NANOS, REST_TIMES_WORK * workedNanos);
-    if (System.nanoTime() - workedUntil < restNanos) {
+    if (busy && !urgent && begin - workedUntil < restNanos) {
       return;
     }
-    long begin = System.nanoTime();
     try {
+      plan(commit, urgent);
       compactWhatIsDue(stopping);
     } catch (EngineException e) {
-      if (e.code() != EngineException.Code.DISK_FULL) { // of which each refused commit tells
+      if (e.code() != EngineException.Code.DISK_FULL) { // each refused commit reports that
         throw e;
       }
     }
@@ -67,74 +106,75 @@ public final class CompactChore implements Housekeeper.Chore {
     workedNanos = workedUntil - begin;
   }
 
-  private void compactWhatIsDue(Stop stopping) {
+  private boolean isNearReserve() {
+    return engine.usableDiskBytes() - reserveBytes < reserveBytes / 2;
+  }
+
+  private void plan(long commit, boolean urgent) {
+    if (full == null && needsFullCompaction(commit, urgent)) {
+      full = new FullCompaction(live.bytes(), commit, System.nanoTime());
+      deadSpace.clear();
+      due.clear();
+      addSlices(new Stretch(Keys.ALL, 0));
+    }
     if (due.isEmpty()) { // or it would grow where more comes due than there is time for
-      deadSpace.takeDue(live()).forEach(this::addSlices);
+      deadSpace.takeDue(live.keys(), urgent).forEach(this::addSlices);
     }
-    if (!lookedAtEarlierSessions) {
-      lookedAtEarlierSessions = true;
-      OversizedRanges.find(engine, visible).forEach(this::addSlices);
+  }
+
+  private boolean needsFullCompaction(long commit, boolean urgent) {
+    Remainder left = remainder;
+    boolean retry = commit != left.commit() && System.nanoTime() - left.retryAtNanos() >= 0;
+    long liveBytes = live.bytes();
+    long tolerated =
+        (retry ? 0 : left.bytes())
+            + (urgent
+                ? Math.max(MIN_URGENT_EXCESS_BYTES, liveBytes / 32)
+                : Math.max(MIN_EXCESS_BYTES, liveBytes / 4));
+    // The engine's sizes lag behind the commits, and leave out the index's log, until a flush.
+    long roughBytes = urgent ? engine.diskBytes() : storedBytes();
+    if (commit != flushedCommit && roughBytes - liveBytes >= tolerated) {
+      engine.compact(Keys.BEYOND_ALL);
+      flushedCommit = commit;
+      liveBytes = Math.max(liveBytes, live.bytes());
     }
+    return commit == flushedCommit && storedBytes() - liveBytes >= tolerated;
+  }
+
+  private void compactWhatIsDue(Stop stopping) {
     long enough = System.nanoTime() + MAX_WORK_NANOS;
     while (!due.isEmpty() && !stopping.isAsked() && System.nanoTime() < enough) {
       engine.compact(due.element().range());
       due.remove(); // not before: a full disk refuses it
     }
-  }
-
-  private Live live() {
-    long messages = 0;
-    for (DestinationView view : visible.destinations()) {
-      messages += view.counters().count();
+    if (full != null && due.isEmpty()) {
+      long now = System.nanoTime();
+      remainder =
+          new Remainder(
+              Math.max(0, storedBytes() - Math.max(full.liveBytes(), live.bytes())),
+              full.commit(),
+              now + Math.max(MIN_RETRY_NANOS, 20 * (now - full.beganAtNanos())));
+      full = null;
     }
-    long items = 0;
-    for (VisibleCollections.View view : visible.collections().all()) {
-      items += view.record().count();
-    }
-    Map<Integer, Long> compactedTopics = new HashMap<>();
-    for (VisibleTopics.View view : visible.topics().all()) {
-      if (view.record().isCompacted()) {
-        compactedTopics.put(view.id(), view.record().count());
-      }
-    }
-    return new Live(messages, items, compactedTopics);
   }
 
   private void addSlices(Stretch stretch) {
     slices.of(stretch.range()).forEach(slice -> due.add(new Stretch(slice, stretch.deadShare())));
   }
 
-  /**
-   * About how many bytes on disk are dead, whether their turn has come or not. For any thread. What
-   * died in earlier sessions is looked for until the first round has done so.
-   */
+  /** The index's tables, and the values in the log that they point to. */
+  private long storedBytes() {
+    return engine.approximateSizeBytes(Keys.ALL);
+  }
+
+  /** Estimates the dead bytes that await erasing or compaction. Thread-safe. */
   public long deadBytes() {
-    long noted = purgedBytes() + deadBytes(due) + deadBytes(deadSpace.notDue(live()));
-    return lookedAtEarlierSessions
-        ? noted
-        : Math.max(noted, deadBytes(OversizedRanges.find(engine, visible)));
+    long noted = deadBytes(due) + deadBytes(deadSpace.notDue(live.keys()));
+    long measured = storedBytes() - live.bytes() - remainder.bytes();
+    return live.purgedBytes() + Math.max(noted, measured < MIN_EXCESS_BYTES ? 0 : measured);
   }
 
   private long deadBytes(Collection<Stretch> stretches) {
     return stretches.stream().mapToLong(stretch -> stretch.deadBytes(engine)).sum();
-  }
-
-  /** What was purged or removed and is not erased yet: no key of it was noted as dead. */
-  private long purgedBytes() {
-    long bytes = 0;
-    for (int id : visible.collections().removed()) {
-      bytes += engine.approximateSizeBytes(Keys.items(id, Bytes.EMPTY, Bytes.EMPTY));
-    }
-    for (DestinationView view : visible.waitingForErasing()) {
-      for (int number = 0; number < view.counters().lanes().size(); number++) {
-        Lane lane = view.counters().lanes().get(number);
-        if (lane.eraseFrom() != 0 && lane.eraseFrom() < lane.low()) {
-          bytes +=
-              engine.approximateSizeBytes(
-                  Keys.entries(view.id(), number, lane.eraseFrom(), lane.low() - 1));
-        }
-      }
-    }
-    return bytes;
   }
 }

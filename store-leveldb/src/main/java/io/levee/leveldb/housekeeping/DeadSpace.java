@@ -13,16 +13,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Where keys were deleted since the last compaction, so that just those ranges are rewritten: a
- * log-structured map keeps deleted entries on disk, and walks them, until somebody does.
+ * Tracks where keys were deleted since the last compaction, so that only those ranges are
+ * rewritten.
  *
- * <p>A range is due when what died in it outweighs what a rewrite would carry along, or when it has
- * been quiet for a while. Noted by the committing thread, taken by the housekeeping thread.
+ * <p>A range is due when its deleted keys outweigh the live ones that a compaction would rewrite,
+ * or when its deletes have paused. Smaller amounts add up until then. The committing thread notes
+ * keys, and the housekeeper takes ranges.
  */
 public final class DeadSpace {
 
   private static final long DUE_WEIGHT = 20_000;
   private static final long WORTH_IT_WEIGHT = 200;
+
+  /** Bounds the heap. Beyond it, small amounts are left to the full compaction, which measures. */
+  private static final int MAX_SCOPES = 10_000;
 
   /** Counting many keys at once misses the CPU caches less often than a few after each fsync. */
   private static final int MAX_UNCOUNTED_KEYS = 512;
@@ -84,26 +88,33 @@ public final class DeadSpace {
   /**
    * Takes the ranges that are due.
    *
-   * @param live how much is stored; ranges that lie across all of it wait longer
+   * @param live how much is stored; ranges that span all of it wait longer
+   * @param urgent space is short, so a range does not wait for its deletes to pause
    */
-  synchronized List<Stretch> takeDue(Live live) {
+  synchronized List<Stretch> takeDue(Live live, boolean urgent) {
     count();
     List<Stretch> due = new ArrayList<>();
     Iterator<Dead> each = byScope.values().iterator();
     while (each.hasNext()) {
       Dead dead = each.next();
-      boolean quiet = dead.weight == dead.weightSeenQuiet;
+      boolean paused = urgent || dead.weight == dead.weightSeenQuiet;
       long carried = DeadKeys.carriedAlong(dead.first, dead.last, live);
-      boolean enough = dead.weight >= Math.max(DUE_WEIGHT, carried / 4);
-      if (enough || (quiet && dead.weight >= WORTH_IT_WEIGHT && dead.weight >= carried / 100)) {
+      if (dead.weight >= Math.max(DUE_WEIGHT, carried / 4)
+          || (paused && dead.weight >= Math.max(WORTH_IT_WEIGHT, carried / 100))) {
         due.add(dead.stretch(live));
         each.remove();
-      } else if (quiet && dead.weight < WORTH_IT_WEIGHT) {
-        each.remove(); // too little to remember for every queue that ever was
+      } else if (paused && dead.weight < WORTH_IT_WEIGHT && byScope.size() > MAX_SCOPES) {
+        each.remove();
       }
       dead.weightSeenQuiet = dead.weight;
     }
     return due;
+  }
+
+  /** Forgets all ranges, because a full compaction begins. */
+  synchronized void clear() {
+    uncounted.clear();
+    byScope.clear();
   }
 
   /** The ranges that are not due yet, without those that are not worth a compaction. */

@@ -3,6 +3,7 @@ package io.levee.leveldb.housekeeping;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,7 +25,18 @@ final class RangeSlices {
 
   /** The slices of {@code range} in order, each of a bounded size where a key lies between. */
   List<KeyRange> of(KeyRange range) {
-    return slices(range).toList();
+    // Halving leaves many empty slices, and each compaction also flushes the index.
+    List<KeyRange> merged = new ArrayList<>();
+    for (KeyRange slice : slices(range).toList()) {
+      int last = merged.size() - 1;
+      KeyRange both = last < 0 ? slice : KeyRange.closedOpen(merged.get(last).first(), slice.end());
+      if (last >= 0 && engine.approximateSizeBytes(both) <= SLICE_BYTES) {
+        merged.set(last, both);
+      } else {
+        merged.add(slice);
+      }
+    }
+    return merged;
   }
 
   private Stream<KeyRange> slices(KeyRange range) {

@@ -20,6 +20,9 @@ public final class Keys {
   public static final KeyRange BEYOND_ALL =
       KeyRange.closed(new byte[] {-1, -1, -1, -1}, new byte[] {-1, -1, -1, -1});
 
+  /** Contains every key of a store, and those of its engine. */
+  public static final KeyRange ALL = KeyRange.closedOpen(new byte[] {0}, BEYOND_ALL.first());
+
   private static final long LAST_SEQUENCE = FENCE - 1;
   private static final int DELAYED_BYTES = 21;
   private static final int ITEM_PREFIX_BYTES = 5;

@@ -83,6 +83,17 @@ final class ReplicatedEngine implements RawEngine {
   }
 
   @Override
+  public void reclaimSpace() {
+    try {
+      local.reclaimSpace();
+    } catch (EngineException e) {
+      if (lease.isValid()) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
   public void checkpointTo(Path directory) {
     lease.requireValid();
     local.checkpointTo(directory);

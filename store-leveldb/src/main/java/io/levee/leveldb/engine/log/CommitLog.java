@@ -220,7 +220,7 @@ public final class CommitLog implements AutoCloseable {
     sync();
     tail.sync();
     segment.truncate(position.offset());
-    pool.releaseUnused();
+    pool.releaseUnused(0);
   }
 
   @Override

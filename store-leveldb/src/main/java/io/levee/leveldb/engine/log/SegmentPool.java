@@ -89,10 +89,15 @@ public final class SegmentPool {
     return !spares.isEmpty() || unusedBytes() > 0;
   }
 
-  /** Deletes the spares and truncates sealed segments after their last records. */
-  public synchronized void releaseUnused() throws IOException {
-    for (Path spare = spares.poll(); spare != null; spare = spares.poll()) {
-      Files.deleteIfExists(spare);
+  /**
+   * Deletes all but {@code keptSpares} spares, and truncates sealed segments after their records.
+   */
+  public synchronized void releaseUnused(int keptSpares) throws IOException {
+    while (spares.size() > keptSpares) {
+      Path spare = spares.poll(); // the writer may have taken it
+      if (spare != null) {
+        Files.deleteIfExists(spare);
+      }
     }
     for (Map.Entry<Long, SealedFile> sealed : reusable.entrySet()) {
       if (sealed.getValue().unusedBytes() > 0) {
