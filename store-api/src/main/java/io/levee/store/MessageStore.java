@@ -272,6 +272,14 @@ public interface MessageStore extends AutoCloseable {
   default void reclaimSpace() {}
 
   /**
+   * Returns the scrubber, which verifies the store's checksums in the background. It is empty if
+   * the store is read-only or has no files.
+   */
+  default Optional<Scrubber> scrubber() {
+    return Optional.empty();
+  }
+
+  /**
    * Completes pending commits, syncs everything to disk and releases all resources. Closing again
    * has no effect. Must not be called on the committing thread (see {@link
    * StoreTransaction#beforeVisible}).

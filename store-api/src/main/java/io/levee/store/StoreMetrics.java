@@ -26,6 +26,7 @@ import java.util.Map;
  * @param longestStalls the longest of those that are over, at most ten, the longest first
  * @param compactions what was done to give disk space back
  * @param branchesInDoubt how many prepared branches wait for their outcome
+ * @param scrub the scrubber's progress and findings. Its findings do survive a close
  */
 public record StoreMetrics(
     StoreStatus status,
@@ -39,7 +40,8 @@ public record StoreMetrics(
     Map<Stall.Cause, StallTime> stallTimes,
     List<Stall> longestStalls,
     Compactions compactions,
-    long branchesInDoubt) {
+    long branchesInDoubt,
+    ScrubStatus scrub) {
 
   /**
    * An amount of messages.
@@ -71,5 +73,35 @@ public record StoreMetrics(
   public StoreMetrics {
     stallTimes = Map.copyOf(stallTimes);
     longestStalls = List.copyOf(longestStalls);
+  }
+
+  /** For a store without a scrubber. */
+  public StoreMetrics(
+      StoreStatus status,
+      long refusals,
+      Volume in,
+      Volume out,
+      Latency commits,
+      Latency syncs,
+      Latency pages,
+      int openPages,
+      Map<Stall.Cause, StallTime> stallTimes,
+      List<Stall> longestStalls,
+      Compactions compactions,
+      long branchesInDoubt) {
+    this(
+        status,
+        refusals,
+        in,
+        out,
+        commits,
+        syncs,
+        pages,
+        openPages,
+        stallTimes,
+        longestStalls,
+        compactions,
+        branchesInDoubt,
+        ScrubStatus.NONE);
   }
 }

@@ -83,6 +83,14 @@ public interface Engine extends AutoCloseable {
   long usableDiskBytes();
 
   /**
+   * An optional service of this engine, such as its scrubber, or empty if it has none of that type.
+   * This also works after a failure or the close.
+   */
+  default <T> Optional<T> service(Class<T> type) {
+    return Optional.empty();
+  }
+
+  /**
    * Waits for running calls, releases everything and refuses later calls. Closing again does
    * nothing. Never called from within a {@link #scan}.
    */

@@ -64,6 +64,11 @@ public abstract class ForwardingEngine implements Engine {
   }
 
   @Override
+  public <T> Optional<T> service(Class<T> type) {
+    return engine.service(type);
+  }
+
+  @Override
   public void close() {
     engine.close();
   }

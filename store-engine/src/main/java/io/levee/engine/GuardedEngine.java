@@ -119,6 +119,11 @@ public final class GuardedEngine implements Engine {
   }
 
   @Override
+  public <T> Optional<T> service(Class<T> type) {
+    return raw.service(requireNonNull(type, "type"));
+  }
+
+  @Override
   public void close() {
     refuseWithinScan("close");
     gate.writeLock().lock();

@@ -55,6 +55,11 @@ public interface RawEngine {
   /** As {@link Engine#usableDiskBytes}. */
   long usableDiskBytes();
 
+  /** As {@link Engine#service}. Unlike the other calls, it may overlap or follow the close. */
+  default <T> Optional<T> service(Class<T> type) {
+    return Optional.empty();
+  }
+
   /** Releases everything. Called once, alone, and last. */
   void close();
 }

@@ -23,6 +23,7 @@ import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.ProgressListener;
+import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
 import io.levee.store.StoreMetrics;
 import io.levee.store.StoreStatus;
@@ -307,6 +308,11 @@ public final class LevelDbMessageStore implements MessageStore {
           parts.compactions.hurry();
           return null;
         });
+  }
+
+  @Override
+  public Optional<Scrubber> scrubber() {
+    return parts.engine.service(Scrubber.class);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.levee.leveldb;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.commit.CommitSettings;
 import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.ScrubOptions;
 import io.levee.leveldb.plan.Limits;
 import java.time.InstantSource;
 import java.util.Objects;
@@ -44,6 +45,9 @@ import java.util.function.Consumer;
  * @param index the index of a new store. If empty, the system property {@code levee.index} decides,
  *     or else LevelDB is used where its library loads and RocksDB elsewhere. An existing store
  *     keeps its index
+ * @param scrubIntervalMillis the time between two passes of the {@link io.levee.store.Scrubber},
+ *     which verifies all checksums in the background; 0 for passes on request only
+ * @param scrubBytesPerSecond the most that the scrubber reads
  */
 public record StoreOptions(
     long writeBufferBytes,
@@ -65,7 +69,9 @@ public record StoreOptions(
     boolean skipDamagedMessages,
     InstantSource clock,
     int logValueBytes,
-    Optional<IndexType> index) {
+    Optional<IndexType> index,
+    long scrubIntervalMillis,
+    long scrubBytesPerSecond) {
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
@@ -119,6 +125,12 @@ public record StoreOptions(
     within("logValueBytes", logValueBytes, 1, EngineOptions.MAX_FILED_BYTES);
     within("flushCommits", flushCommits, 0, 1_000_000_000);
     within("flushIntervalMillis", flushIntervalMillis, 0, 86_400_000);
+    within("scrubIntervalMillis", scrubIntervalMillis, 0, ScrubOptions.MAX_INTERVAL_MILLIS);
+    within(
+        "scrubBytesPerSecond",
+        scrubBytesPerSecond,
+        ScrubOptions.MIN_BYTES_PER_SECOND,
+        ScrubOptions.MAX_BYTES_PER_SECOND);
     if (maxBodyBytes / chunkBytes > MAX_CHUNKS) {
       throw new IllegalArgumentException(
           "maxBodyBytes %d needs more than %d chunks of chunkBytes %d. Raise chunkBytes or lower maxBodyBytes."
@@ -175,6 +187,53 @@ public record StoreOptions(
         skipDamagedMessages,
         clock,
         EngineOptions.defaults().filedBytes());
+  }
+
+  /** With the default scrub settings. */
+  public StoreOptions(
+      long writeBufferBytes,
+      long blockCacheBytes,
+      int maxOpenFiles,
+      int inlineBytes,
+      int chunkBytes,
+      int maxHeaderBytes,
+      long maxBodyBytes,
+      int maxNameBytes,
+      int maxRetainedBytes,
+      int maxValueBytes,
+      long maxTransactionBytes,
+      int maxProducers,
+      long diskReserveBytes,
+      long housekeepingIntervalMillis,
+      int flushCommits,
+      long flushIntervalMillis,
+      boolean skipDamagedMessages,
+      InstantSource clock,
+      int logValueBytes,
+      Optional<IndexType> index) {
+    this(
+        writeBufferBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        inlineBytes,
+        chunkBytes,
+        maxHeaderBytes,
+        maxBodyBytes,
+        maxNameBytes,
+        maxRetainedBytes,
+        maxValueBytes,
+        maxTransactionBytes,
+        maxProducers,
+        diskReserveBytes,
+        housekeepingIntervalMillis,
+        flushCommits,
+        flushIntervalMillis,
+        skipDamagedMessages,
+        clock,
+        logValueBytes,
+        index,
+        ScrubOptions.DEFAULT.intervalMillis(),
+        ScrubOptions.DEFAULT.bytesPerSecond());
   }
 
   /** With the default {@link #index}. */
@@ -255,6 +314,12 @@ public record StoreOptions(
         .withMaxOpenFiles(maxOpenFiles)
         .withDiskReserve(engineFloorBytes, Math.min(16L * MIB, engineFloorBytes / 2))
         .withFiledValues(EngineOptions.defaults().filedKeys(), logValueBytes)
+        .withScrub(
+            new ScrubOptions(
+                scrubIntervalMillis,
+                scrubBytesPerSecond,
+                clock,
+                ScrubOptions.DEFAULT.keyDescriber()))
         .withToleratesDamage(skipDamagedMessages);
   }
 
@@ -375,6 +440,16 @@ public record StoreOptions(
     return with(changed -> changed.index = Optional.of(index));
   }
 
+  /** The same with another {@link #scrubIntervalMillis}. */
+  public StoreOptions withScrubIntervalMillis(long scrubIntervalMillis) {
+    return with(changed -> changed.scrubIntervalMillis = scrubIntervalMillis);
+  }
+
+  /** The same with another {@link #scrubBytesPerSecond}. */
+  public StoreOptions withScrubBytesPerSecond(long scrubBytesPerSecond) {
+    return with(changed -> changed.scrubBytesPerSecond = scrubBytesPerSecond);
+  }
+
   /** Checked when all of it is together, so that no setting is named twice for each other one. */
   private StoreOptions with(Consumer<Settings> change) {
     Settings changed = new Settings(this);
@@ -404,6 +479,8 @@ public record StoreOptions(
     private InstantSource clock;
     private int logValueBytes;
     private Optional<IndexType> index;
+    private long scrubIntervalMillis;
+    private long scrubBytesPerSecond;
 
     Settings(StoreOptions from) {
       writeBufferBytes = from.writeBufferBytes;
@@ -426,6 +503,8 @@ public record StoreOptions(
       clock = from.clock;
       logValueBytes = from.logValueBytes;
       index = from.index;
+      scrubIntervalMillis = from.scrubIntervalMillis;
+      scrubBytesPerSecond = from.scrubBytesPerSecond;
     }
 
     StoreOptions toOptions() {
@@ -449,7 +528,9 @@ public record StoreOptions(
           skipDamagedMessages,
           clock,
           logValueBytes,
-          index);
+          index,
+          scrubIntervalMillis,
+          scrubBytesPerSecond);
     }
   }
 }

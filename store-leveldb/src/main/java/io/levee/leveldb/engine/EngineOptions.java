@@ -36,6 +36,7 @@ import java.util.function.Consumer;
  * @param index the index of a new store; if empty, the one that the system property {@code
  *     levee.index} names, or else LevelDB where its library loads and RocksDB elsewhere. An
  *     existing store keeps its index
+ * @param scrub how often and how fast the files are verified in the background
  */
 public record EngineOptions(
     long writeBufferBytes,
@@ -49,7 +50,8 @@ public record EngineOptions(
     int filedBytes,
     boolean toleratesDamage,
     Optional<Path> nativeDirectory,
-    Optional<IndexType> index) {
+    Optional<IndexType> index,
+    ScrubOptions scrub) {
 
   private static final long MIB = 1 << 20;
 
@@ -71,6 +73,37 @@ public record EngineOptions(
     within("filedBytes", filedBytes, 1, MAX_FILED_BYTES);
     Objects.requireNonNull(nativeDirectory, "nativeDirectory");
     Objects.requireNonNull(index, "index");
+    Objects.requireNonNull(scrub, "scrub");
+  }
+
+  /** With the default {@link #scrub}. */
+  public EngineOptions(
+      long writeBufferBytes,
+      long blockCacheBytes,
+      int maxOpenFiles,
+      int blockBytes,
+      boolean snappy,
+      long floorBytes,
+      long ballastBytes,
+      KeyRange filedKeys,
+      int filedBytes,
+      boolean toleratesDamage,
+      Optional<Path> nativeDirectory,
+      Optional<IndexType> index) {
+    this(
+        writeBufferBytes,
+        blockCacheBytes,
+        maxOpenFiles,
+        blockBytes,
+        snappy,
+        floorBytes,
+        ballastBytes,
+        filedKeys,
+        filedBytes,
+        toleratesDamage,
+        nativeDirectory,
+        index,
+        ScrubOptions.DEFAULT);
   }
 
   /** With the default {@link #index}. */
@@ -170,6 +203,11 @@ public record EngineOptions(
     return with(changed -> changed.index = Optional.of(type));
   }
 
+  /** These options with other {@link #scrub} settings. */
+  public EngineOptions withScrub(ScrubOptions settings) {
+    return with(changed -> changed.scrub = settings);
+  }
+
   long segmentBytes() {
     return Math.min(64 * MIB, writeBufferBytes / 2);
   }
@@ -217,6 +255,7 @@ public record EngineOptions(
     private boolean toleratesDamage;
     private Optional<Path> nativeDirectory;
     private Optional<IndexType> index;
+    private ScrubOptions scrub;
 
     Settings(EngineOptions from) {
       writeBufferBytes = from.writeBufferBytes;
@@ -231,6 +270,7 @@ public record EngineOptions(
       toleratesDamage = from.toleratesDamage;
       nativeDirectory = from.nativeDirectory;
       index = from.index;
+      scrub = from.scrub;
     }
 
     EngineOptions toOptions() {
@@ -246,11 +286,12 @@ public record EngineOptions(
           filedBytes,
           toleratesDamage,
           nativeDirectory,
-          index);
+          index,
+          scrub);
     }
   }
 
-  private static void within(String name, long value, long least, long most) {
+  static void within(String name, long value, long least, long most) {
     if (value < least || value > most) {
       throw new IllegalArgumentException(
           name + " is " + value + "; it must be between " + least + " and " + most);

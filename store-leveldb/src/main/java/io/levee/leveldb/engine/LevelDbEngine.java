@@ -5,6 +5,7 @@ import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.GuardedEngine;
 import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import io.levee.engine.RawEngine;
@@ -20,6 +21,7 @@ import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.log.CommitLog;
 import io.levee.leveldb.engine.log.SegmentFiles;
 import io.levee.leveldb.engine.migration.Format1Values;
+import io.levee.store.Scrubber;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +60,8 @@ public final class LevelDbEngine implements RawEngine {
   private final LocalSnapshot snapshot;
   private final SnapshotServer backups;
   private final DiskUsage usage;
+  private final BackgroundScrubber scrubber;
+  private final boolean created;
 
   LevelDbEngine(
       Held held,
@@ -107,6 +111,12 @@ public final class LevelDbEngine implements RawEngine {
             space::usableBytes,
             options.floorBytes());
     backups = new SnapshotServer(directory, location.door(), snapshot);
+    created = state.log().segments().isEmpty();
+    scrubber =
+        new BackgroundScrubber(
+            new ScrubbedFiles.Sources(
+                location, checkpoint, new GuardedEngine(this), index, appender, checkpointer),
+            options.scrub());
   }
 
   /**
@@ -158,6 +168,7 @@ public final class LevelDbEngine implements RawEngine {
   void start() {
     maintenance.start();
     backups.start();
+    scrubber.start(created);
   }
 
   /** Moves the values of format 1 value files into the log. Returns warnings about what stays. */
@@ -252,7 +263,13 @@ public final class LevelDbEngine implements RawEngine {
   }
 
   @Override
+  public <T> Optional<T> service(Class<T> type) {
+    return type == Scrubber.class ? Optional.of(type.cast(scrubber)) : Optional.empty();
+  }
+
+  @Override
   public void close() {
+    scrubber.stop();
     backups.stop();
     maintenance.stop();
     try (var lock = held.lock();

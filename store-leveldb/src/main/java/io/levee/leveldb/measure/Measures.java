@@ -1,6 +1,8 @@
 package io.levee.leveldb.measure;
 
 import io.levee.engine.Engine;
+import io.levee.store.ScrubStatus;
+import io.levee.store.Scrubber;
 import io.levee.store.Stall.Cause;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -105,6 +107,7 @@ public final class Measures {
             Cause.SLOW_WRITE, slowWrites.time()),
         longest.all(),
         engine.compactions(),
-        branchesInDoubt);
+        branchesInDoubt,
+        engine.service(Scrubber.class).map(Scrubber::status).orElse(ScrubStatus.NONE));
   }
 }

@@ -130,6 +130,11 @@ final class ReplicatedEngine implements RawEngine {
   }
 
   @Override
+  public <T> Optional<T> service(Class<T> type) {
+    return local.service(type);
+  }
+
+  @Override
   public void close() {
     lease.end("its store was closed");
   }

@@ -1,0 +1,441 @@
+package io.levee.leveldb.engine;
+
+import static io.levee.leveldb.engine.TestStore.checkpoint;
+import static io.levee.leveldb.engine.TestStore.delete;
+import static io.levee.leveldb.engine.TestStore.fill;
+import static io.levee.leveldb.engine.TestStore.value;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.Engine;
+import io.levee.engine.IndexType;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.store.ScrubFinding;
+import io.levee.store.ScrubStatus;
+import io.levee.store.Scrubber;
+import io.levee.store.StoreException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The scrubber on real files that are damaged while their engine runs. */
+@Timeout(120)
+class ScrubberTest {
+
+  private static final long FAST = 1L << 30;
+  private static final long SLOW = 64 << 10;
+  private static final long WEEK = Duration.ofDays(7).toMillis();
+
+  @TempDir Path root;
+
+  private IndexType type = IndexType.LEVELDB;
+  private InstantSource clock = InstantSource.system();
+
+  private Path store() throws IOException {
+    return root.toRealPath().resolve("store");
+  }
+
+  private Engine open(long intervalMillis, long bytesPerSecond) throws IOException {
+    ScrubOptions scrub =
+        new ScrubOptions(
+            intervalMillis,
+            bytesPerSecond,
+            clock,
+            engine -> key -> "value " + EngineProcess.number(key));
+    return LevelDbEngine.open(store(), TestStore.options().withIndex(type).withScrub(scrub))
+        .engine();
+  }
+
+  /** Holds 601 to 1,200 in reused segment files, and has tables and a log with a batch. */
+  private Engine openAged() throws IOException {
+    Engine engine = open(0, FAST);
+    fill(engine, 1, 600);
+    delete(engine, 600, number -> true);
+    checkpoint(engine);
+    fill(engine, 601, 1200);
+    checkpoint(engine);
+    return engine;
+  }
+
+  private static Scrubber scrubber(Engine engine) {
+    return engine.service(Scrubber.class).orElseThrow();
+  }
+
+  private static List<ScrubFinding> scrub(Engine engine) throws Exception {
+    return scrubber(engine).startPass().get(60, SECONDS).findings();
+  }
+
+  private static ScrubFinding onlyFinding(Engine engine, Path file) throws Exception {
+    List<ScrubFinding> findings = scrub(engine);
+    assertThat(findings).extracting(ScrubFinding::file).containsExactly(file);
+    return findings.get(0);
+  }
+
+  private static void await(Callable<Boolean> condition) throws Exception {
+    while (!condition.call()) {
+      Thread.sleep(5);
+    }
+  }
+
+  /** In place, because the library may have the file mapped. A second call undoes it. */
+  private static void flip(Path path, long at) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.seek(at);
+      int old = file.read();
+      file.seek(at);
+      file.write(old ^ 0x10);
+    }
+  }
+
+  private record Place(Path file, int offset) {}
+
+  private Place placeOf(int number) throws IOException {
+    for (Path segment : StoreFiles.segments(store())) {
+      int at = Files.readString(segment, ISO_8859_1).indexOf(new String(value(number), ISO_8859_1));
+      if (at >= 0) {
+        return new Place(segment, at);
+      }
+    }
+    throw new AssertionError("no segment holds " + number);
+  }
+
+  private Place damageValue(int number) throws IOException {
+    Place place = placeOf(number);
+    flip(place.file(), place.offset() + 7);
+    return place;
+  }
+
+  private Path newest(Pattern name) throws IOException {
+    var files = NumberedFiles.in(store(), name);
+    return files.get(files.lastKey());
+  }
+
+  private static int writtenBytes(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    int end = bytes.length;
+    while (end > 0 && bytes[end - 1] == 0) {
+      end--;
+    }
+    return end;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void namesADamagedLiveValueUntilItsSegmentIsFreed(IndexType index) throws Exception {
+    type = index;
+    List<ScrubFinding> heard = new CopyOnWriteArrayList<>();
+    ScrubFinding finding;
+    try (Engine engine = openAged()) {
+      assertThat(scrub(engine)).isEmpty();
+      scrubber(engine)
+          .addListener(
+              each -> {
+                throw new IllegalStateException("a faulty listener");
+              });
+      scrubber(engine).addListener(heard::add);
+      Place place = damageValue(700);
+
+      finding = onlyFinding(engine, place.file());
+
+      assertThat(finding.live()).isTrue();
+      assertThat(finding.offset()).isBetween(place.offset() - 64L, (long) place.offset());
+      assertThat(finding.unreadable()).containsExactly("value 700");
+      assertThat(finding.message()).contains("at byte " + finding.offset(), "levee repair");
+      assertThat(scrub(engine)).containsExactly(finding);
+      assertThat(heard).containsExactly(finding);
+      TestStore.put(engine, 1201, 1201);
+    }
+    try (Engine engine = open(0, FAST)) {
+      assertThat(scrubber(engine).status().findings()).containsExactly(finding);
+      delete(engine, 1201, number -> true);
+      checkpoint(engine);
+    }
+    try (Engine engine = open(0, FAST)) {
+      assertThat(scrubber(engine).status().findings()).isEmpty();
+    }
+  }
+
+  @Test
+  void tellsDeadDataFromLiveData() throws Exception {
+    try (Engine engine = openAged()) {
+      Place place = damageValue(700);
+      assertThat(onlyFinding(engine, place.file()).live()).isTrue();
+
+      delete(engine, 700, number -> number == 700);
+      ScrubFinding dead = onlyFinding(engine, place.file());
+      assertThat(dead.live()).isFalse();
+      assertThat(dead.unreadableCount()).isZero();
+
+      assertThat(damageValue(701).file()).isEqualTo(place.file());
+      assertThat(onlyFinding(engine, place.file()).unreadable()).containsExactly("value 701");
+    }
+  }
+
+  @Test
+  void findsDamageInRecordsThatNoCheckpointCoversYet() throws Exception {
+    try (Engine engine = open(0, FAST)) {
+      fill(engine, 1, 3);
+      Place place = damageValue(3);
+      assertThat(onlyFinding(engine, place.file()).unreadable()).containsExactly("value 3");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void findsAFlippedBitAnywhereInASegmentOrTable(IndexType index) throws Exception {
+    type = index;
+    SplittableRandom random = new SplittableRandom(45);
+    openAged().close();
+    try (Engine engine = open(0, FAST)) {
+      checkpoint(engine);
+      engine.compact(EngineOptions.ALL_KEYS); // so that no compaction meets the damage
+      for (Path file : List.of(placeOf(700).file(), newest(NumberedFiles.TABLE))) {
+        long size = Files.size(file);
+        for (int round = 0; round < 30; round++) {
+          // The padding in a table's footer has no meaning and no checksum.
+          long at =
+              switch (round) {
+                case 0 -> 0;
+                case 1 -> size - 1;
+                case 2, 3, 4, 5 -> size - 54 - 20 * (round - 2);
+                default -> random.nextLong(size - 53);
+              };
+          flip(file, at);
+          assertThat(onlyFinding(engine, file).offset()).isBetween(at - 5_000, at);
+          flip(file, at);
+          assertThat(scrub(engine)).isEmpty();
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void findsDamageInTheManifestTheLogAndCurrent(IndexType index) throws Exception {
+    type = index;
+    try (Engine engine = openAged()) {
+      engine.compact(EngineOptions.ALL_KEYS);
+      TestStore.put(engine, 1201, 1201);
+      await(() -> writtenBytes(newest(NumberedFiles.LOG)) > 0);
+      assertThat(scrub(engine)).isEmpty();
+      for (Path file :
+          List.of(
+              newest(NumberedFiles.MANIFEST),
+              newest(NumberedFiles.LOG),
+              store().resolve("CURRENT"))) {
+        for (int at : new int[] {8, writtenBytes(file) - 1}) {
+          flip(file, at);
+          ScrubFinding finding = onlyFinding(engine, file);
+          assertThat(finding.live()).isTrue();
+          assertThat(finding.offset()).isLessThanOrEqualTo(at);
+          flip(file, at);
+        }
+      }
+      assertThat(scrub(engine)).isEmpty();
+    }
+  }
+
+  @Test
+  void reportsMissingShortAndUnreadableFilesAndGoesOn() throws Exception {
+    try (Engine engine = openAged()) {
+      engine.compact(EngineOptions.ALL_KEYS);
+      assertThat(TestStore.numbers(engine)).hasSize(600); // the engine now has the files open
+      Path missing = placeOf(700).file();
+      Path cut = placeOf(800).file();
+      Path table = newest(NumberedFiles.TABLE);
+      Files.delete(missing);
+      StoreFiles.truncate(cut, 1_000);
+      Files.delete(table);
+      Path unreadable = Files.createDirectory(store().resolve("999999.log"));
+
+      Map<Path, String> problems =
+          Map.of(missing, "missing", cut, "ends there", table, "missing", unreadable, "read error");
+      assertThat(scrub(engine))
+          .hasSize(problems.size())
+          .allSatisfy(each -> assertThat(each.problem()).contains(problems.get(each.file())))
+          .allMatch(ScrubFinding::live)
+          .filteredOn(each -> each.file().equals(missing))
+          .allMatch(each -> each.unreadableCount() > 10 && each.unreadable().size() == 10);
+      assertThat(TestStore.has(engine, 1200)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void raisesNoFalseAlarmUnderLoad(IndexType index) throws Exception {
+    type = index;
+    List<ScrubFinding> heard = new CopyOnWriteArrayList<>();
+    SplittableRandom random = new SplittableRandom(45);
+    // At the lower rate, segments are freed and reused while they are read.
+    for (long rate : new long[] {FAST, 1 << 20}) {
+      Map<String, ByteBuffer> killed;
+      try (Engine engine = open(1, rate)) {
+        scrubber(engine).addListener(heard::add);
+        int rounds = Integer.getInteger("levee.scrub.rounds", 1_500);
+        for (int round = 0; round < rounds || scrubber(engine).status().passes() < 3; round++) {
+          Batch batch = new Batch();
+          for (int i = random.nextInt(8); i >= 0; i--) {
+            int number = random.nextInt(300);
+            batch.put(EngineProcess.key(number), i % 2 == 0 ? value(number) : new byte[200]);
+          }
+          engine.write(batch, round % 100 < 12 ? Durability.SYNC : Durability.BUFFERED);
+          if (round % 200 == 0) {
+            engine.compact(EngineOptions.ALL_KEYS);
+          }
+        }
+        assertThat(scrub(engine)).isEmpty();
+      }
+      try (Engine engine = open(0, rate)) {
+        TestStore.put(engine, 1, 20);
+        killed = StoreFiles.read(store());
+      }
+      StoreFiles.write(killed, store());
+      Path newest = StoreFiles.newestSegment(store());
+      flip(newest, writtenBytes(newest) + 6); // the start of a torn record
+    }
+    assertThat(heard).isEmpty();
+  }
+
+  @Test
+  void resumesAPassAfterAKill() throws Exception {
+    openAged().close();
+    Map<String, ByteBuffer> killed;
+    try (Engine engine = open(50, 4 * SLOW)) {
+      await(() -> scrubber(engine).status().progress() > 0.5);
+      killed = StoreFiles.read(store());
+    }
+    StoreFiles.write(killed, store());
+    damageValue(610); // before the saved position
+
+    try (Engine engine = open(50, FAST)) {
+      CompletableFuture<Long> passesBeforeFinding = new CompletableFuture<>();
+      scrubber(engine)
+          .addListener(each -> passesBeforeFinding.complete(scrubber(engine).status().passes()));
+      assertThat(passesBeforeFinding.get()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void finishesAPassInShortRuns() throws Exception {
+    openAged().close();
+    int runs = 0;
+    for (Optional<Instant> end = Optional.empty(); end.isEmpty(); runs++) {
+      try (Engine engine = open(20, 16 * SLOW)) {
+        Scrubber scrubber = scrubber(engine);
+        await(() -> scrubber.status().bytesRead() > 100_000 || scrubber.status().passes() > 0);
+        end = scrubber.status().lastPassEnd();
+      }
+    }
+    assertThat(runs).isLessThan(20);
+  }
+
+  @Test
+  void closeEndsASlowPass() throws Exception {
+    openAged().close();
+    CompletableFuture<ScrubStatus> pass;
+    Scrubber scrubber;
+    try (Engine engine = open(0, SLOW)) {
+      scrubber = scrubber(engine);
+      pass = scrubber.startPass();
+      await(() -> scrubber.status().bytesRead() > 0);
+    }
+    assertThatThrownBy(pass::get).hasCauseInstanceOf(StoreException.class);
+    assertThat(scrubber.status().running()).isFalse();
+    assertThat(scrubber.status().passes()).isZero();
+    assertThat(scrubber.startPass()).isCompletedExceptionally();
+  }
+
+  @Test
+  void aListenerMayCloseTheEngine() throws Exception {
+    try (Engine engine = openAged()) {
+      Runnable close = engine::close;
+      damageValue(700);
+      CompletableFuture<Boolean> closed = new CompletableFuture<>();
+      scrubber(engine)
+          .addListener(
+              each -> {
+                close.run();
+                closed.complete(true);
+              });
+      assertThatThrownBy(() -> scrub(engine)).hasCauseInstanceOf(StoreException.class);
+      assertThat(closed.get()).isTrue();
+    }
+  }
+
+  @Test
+  void aDamagedProgressFileOrAFutureDateDoesNotStopIt() throws Exception {
+    clock = InstantSource.offset(InstantSource.system(), Duration.ofDays(10_000));
+    try (Engine engine = openAged()) {
+      scrub(engine);
+    }
+    clock = InstantSource.system();
+    try (Engine engine = open(20, FAST)) {
+      await(() -> scrubber(engine).status().passes() > 1);
+    }
+    flip(store().resolve(ScrubState.FILE), 12);
+    try (Engine engine = open(20, FAST)) {
+      await(() -> scrubber(engine).status().passes() > 0);
+    }
+  }
+
+  @Test
+  void theScheduleContinuesAcrossRestarts() {
+    Instant end = Instant.parse("2026-01-01T00:00:00Z");
+    Duration week = Duration.ofDays(7);
+    ScrubState state = new ScrubState(Optional.of(end), Optional.empty(), List.of());
+
+    assertThat(state.untilDue(end.plus(Duration.ofDays(6)), week)).hasDays(1);
+    assertThat(state.untilDue(end.plus(Duration.ofDays(8)), week)).isZero();
+    assertThat(state.untilDue(end.minusSeconds(1), week)).isZero();
+    assertThat(state.withPass(new ScrubState.Pass(0, 1, 0, 1)).untilDue(end, week)).isZero();
+    assertThat(ScrubState.EMPTY.untilDue(end, week)).isZero();
+  }
+
+  @Test
+  void writesNothingBetweenPassesAndNotWhenReadOnly() throws Exception {
+    Path file = store().resolve(ScrubState.FILE);
+    open(WEEK, FAST).close();
+    assertThat(file).doesNotExist();
+    try (Engine engine = open(WEEK, FAST)) {
+      scrub(engine);
+      Files.delete(file);
+    }
+    assertThat(file).doesNotExist();
+    try (Engine engine = LevelDbEngine.openReadOnly(store(), TestStore.options()).engine()) {
+      assertThat(engine.service(Scrubber.class)).isEmpty();
+    }
+  }
+
+  @Test
+  void aStoreThatWasTakenOverReportsNoDamage() throws Exception {
+    try (Engine engine = openAged()) {
+      Path mark = store().resolve("levee.epoch.1");
+      Path raised = Files.move(mark, mark.resolveSibling("levee.epoch.2"));
+      assertThatThrownBy(() -> scrub(engine)).hasMessageContaining("another process");
+      assertThat(scrubber(engine).status().findings()).isEmpty();
+      Files.move(raised, mark);
+    }
+  }
+}
