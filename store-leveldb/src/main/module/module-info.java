@@ -10,4 +10,5 @@ module io.levee.leveldb {
 
   uses io.levee.engine.spi.DatabaseProvider;
   uses io.levee.leveldb.cluster.ReplicationProvider;
+  uses io.levee.store.NameResolver;
 }

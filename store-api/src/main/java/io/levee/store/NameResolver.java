@@ -12,6 +12,9 @@ import java.util.Optional;
  *
  * <p>Every method returns empty for data that it does not recognize, which is the default. A repair
  * ignores a name that is taken or that contradicts the surviving records.
+ *
+ * <p>It also supplies the ids with which reports name damaged messages. A running store and a check
+ * use the first resolver that is registered with {@link java.util.ServiceLoader}.
  */
 public interface NameResolver {
 
@@ -41,6 +44,19 @@ public interface NameResolver {
     public Subscriber {
       Objects.requireNonNull(name, "name");
       Objects.requireNonNull(data, "data");
+    }
+  }
+
+  /**
+   * The id of an item of a collection.
+   *
+   * @param key the item's key
+   * @param id the id of the message in it
+   */
+  record ItemId(Bytes key, String id) {
+    public ItemId {
+      Objects.requireNonNull(key, "key");
+      Objects.requireNonNull(id, "id");
     }
   }
 
@@ -77,6 +93,21 @@ public interface NameResolver {
    * read it. Without an answer it has the given name in UTF-8 and no data.
    */
   default Optional<Subscriber> subscriber(Declaration topic, String name) {
+    return Optional.empty();
+  }
+
+  /** Returns the id in a message's header. Without one, reports show the message's identity. */
+  default Optional<String> messageIdOf(Bytes header) {
+    return Optional.empty();
+  }
+
+  /** Returns the position of an item that holds a message. Without one, reports show its key. */
+  default Optional<String> positionOf(String collection, Bytes key) {
+    return Optional.empty();
+  }
+
+  /** If {@code item} is an index entry for another item, returns the key and id of that one. */
+  default Optional<ItemId> itemIdIn(String collection, Item item) {
     return Optional.empty();
   }
 }

@@ -18,6 +18,9 @@ import java.util.Objects;
  * @param omittedEntries how many parts are not listed; the totals include them
  * @param notes losses that belong to no single entry
  * @param damage what is wrong with the files of the damaged store, up to 100 findings
+ * @param lostLines the number of lines in {@link #LOST_FILE}; 0 if the repair did not write it
+ * @param firstLost up to 10 of those lines, the certain losses first
+ * @param earlierLists what became of the lists of earlier repairs
  */
 public record RepairReport(
     long saved,
@@ -27,7 +30,13 @@ public record RepairReport(
     List<Entry> entries,
     long omittedEntries,
     List<String> notes,
-    List<String> damage) {
+    List<String> damage,
+    long lostLines,
+    List<LostMessage> firstLost,
+    List<String> earlierLists) {
+
+  /** The file in the repaired store's directory that lists every {@link LostMessage}. */
+  public static final String LOST_FILE = "levee.lost.jsonl";
 
   /** The parts of a store, and what an entry counts for each. */
   public enum Kind {
@@ -81,6 +90,32 @@ public record RepairReport(
     entries = List.copyOf(entries);
     notes = List.copyOf(notes);
     damage = List.copyOf(damage);
+    firstLost = List.copyOf(firstLost);
+    earlierLists = List.copyOf(earlierLists);
+  }
+
+  /** Creates a report without a list of losses. */
+  public RepairReport(
+      long saved,
+      long lost,
+      boolean exact,
+      long mayRedeliver,
+      List<Entry> entries,
+      long omittedEntries,
+      List<String> notes,
+      List<String> damage) {
+    this(
+        saved,
+        lost,
+        exact,
+        mayRedeliver,
+        entries,
+        omittedEntries,
+        notes,
+        damage,
+        0,
+        List.of(),
+        List.of());
   }
 
   /** Returns the {@linkplain Entry#affected affected} entries. */
@@ -108,9 +143,16 @@ public record RepairReport(
       lines.add(number(omittedEntries) + " more entries are not listed.");
     }
     lines.addAll(notes);
+    firstLost.forEach(loss -> lines.add(line(loss)));
+    if (lostLines > 0) {
+      lines.add(
+          "The full list is %s in the repaired store (%s %s)."
+              .formatted(LOST_FILE, number(lostLines), lostLines == 1 ? "line" : "lines"));
+    }
+    lines.addAll(earlierLists);
     lines.add(
         "Messages in total: " + counts(saved, lost, exact) + doubt(Kind.DESTINATION, mayRedeliver));
-    return lines.stream().map(RepairReport::escaped).toList();
+    return lines.stream().map(PlainText::of).toList();
   }
 
   private static String label(Kind kind) {
@@ -143,20 +185,31 @@ public record RepairReport(
     return String.format(Locale.ROOT, "%,d", number);
   }
 
-  private static String escaped(String line) {
-    StringBuilder text = new StringBuilder();
-    line.codePoints()
-        .forEach(
-            c -> {
-              switch (Character.getType(c)) {
-                case Character.CONTROL,
-                    Character.FORMAT,
-                    Character.LINE_SEPARATOR,
-                    Character.PARAGRAPH_SEPARATOR ->
-                    text.append(String.format(Locale.ROOT, "\\u%04x", c));
-                default -> text.appendCodePoint(c);
-              }
-            });
-    return text.toString();
+  private static String line(LostMessage loss) {
+    String place =
+        loss.destination()
+            .map(name -> label(loss.kind()) + name)
+            .orElse("an unknown " + loss.kind().name().toLowerCase(Locale.ROOT).replace('_', ' '));
+    String id = loss.messageId().map(known -> " (id " + known + ")").orElse("");
+    return (loss.certain() ? "Lost: " : "Possibly lost: ")
+        + place
+        + where(loss)
+        + id
+        + ": "
+        + loss.reason()
+        + ".";
+  }
+
+  private static String where(LostMessage loss) {
+    if (loss.position().isPresent()) {
+      return " at " + loss.position().get();
+    }
+    if (loss.sequence().isEmpty() || loss.destination().isEmpty()) {
+      return "";
+    }
+    return (loss.lane().isPresent() ? " in lane " + loss.lane().getAsInt() : "")
+        + " from "
+        + loss.sequence().getAsLong()
+        + (loss.lastSequence().isPresent() ? " to " + loss.lastSequence().getAsLong() : " on");
   }
 }

@@ -12,6 +12,7 @@ import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.repair.LostFile;
 import io.levee.leveldb.repair.StoreRebuilder;
 import io.levee.store.NameResolver;
 import io.levee.store.ProgressListener;
@@ -19,6 +20,7 @@ import io.levee.store.RepairReport;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +29,8 @@ import java.util.Objects;
  * Writes everything that can be read from a damaged store into a new one, and reports what is lost.
  * Counters and indexes are rebuilt, and the new store passes {@link StoreCheck}. The source is only
  * read, and must not be open. Heap use does not depend on the number of messages.
+ *
+ * <p>If anything may be lost, the new store gets the file {@link RepairReport#LOST_FILE}.
  */
 public final class StoreRepair {
 
@@ -78,7 +82,8 @@ public final class StoreRepair {
       RepairTarget target,
       StoreOptions options,
       NameResolver names,
-      ProgressListener progress) {
+      ProgressListener progress)
+      throws IOException {
     EngineOptions engineOptions =
         options
             .engineOptions()
@@ -87,7 +92,8 @@ public final class StoreRepair {
     byte[] firstKey = Keys.store(FormatRecord.NAME);
     try (Salvage salvage =
             Salvage.open(source, target.scratch(), Seal::isIntact, firstKey, progress);
-        Engine engine = LevelDbEngine.open(target.store(), engineOptions).engine()) {
+        Engine engine = LevelDbEngine.open(target.store(), engineOptions).engine();
+        LostFile losses = new LostFile(target.store())) {
       Findings findings = salvage.findings();
       RepairReport report =
           new StoreRebuilder(names, progress, options.clock().millis())
@@ -95,9 +101,13 @@ public final class StoreRepair {
                   salvage.engine(),
                   findings.commitsLost() ? List.of(ALL_KEYS) : findings.uncertainRanges(),
                   () -> salvage.findings().damage(),
-                  engine);
+                  engine,
+                  losses,
+                  losses.keepEarlier(source));
       requireConsistent(StoreCheck.faults(engine, progress));
       return report;
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.levee.activemq.repair;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.codec.HeaderIds;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.codec.OpenWire;
@@ -15,6 +16,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -36,7 +38,8 @@ public final class JmsNameResolver implements NameResolver {
 
   private static final String JMS_HEADER = "jms";
   private static final String STAGED_HEADER = "topic";
-  private static final String JOBS = "activemq.scheduler.JMS";
+  private static final String SCHEDULERS = "activemq.scheduler.";
+  private static final String JOBS = SCHEDULERS + "JMS";
   private static final String MIGRATION_NOTES = "activemq.copy";
   private static final String MIGRATION_STATE = "begun|[0-9a-f]{1,8}";
 
@@ -87,6 +90,33 @@ public final class JmsNameResolver implements NameResolver {
             && first.key().equals(Bytes.utf8("state"))
             && first.value().toUtf8().matches(MIGRATION_STATE);
     return note ? Optional.of(MIGRATION_NOTES) : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> messageIdOf(Bytes header) {
+    return HeaderIds.messageId(header);
+  }
+
+  /** A job's position is its due time and its number, as in {@code levee browse}. */
+  @Override
+  public Optional<String> positionOf(String collection, Bytes key) {
+    ByteBuffer job = key.asBuffer();
+    return collection.startsWith(SCHEDULERS) && key.size() == 17 && job.get() == 'D'
+        ? Optional.of(job.getLong() + "/" + job.getLong())
+        : Optional.empty();
+  }
+
+  /** The broker uses the id of a scheduled message as the id of its job. */
+  @Override
+  public Optional<ItemId> itemIdIn(String collection, Item item) {
+    byte[] key = item.key().toArray();
+    if (!collection.startsWith(SCHEDULERS) || key[0] != 'I' || !isOfScheduler(item)) {
+      return Optional.empty();
+    }
+    ByteBuffer job = ByteBuffer.allocate(17).put((byte) 'D').put(item.value().asBuffer());
+    job.put(key, key.length - Long.BYTES, Long.BYTES);
+    String id = Bytes.copyOf(key, 1, key.length - 2 - Long.BYTES).toUtf8();
+    return Optional.of(new ItemId(Bytes.wrap(job.array()), id));
   }
 
   /** The keys are those of {@code JobKey}. */

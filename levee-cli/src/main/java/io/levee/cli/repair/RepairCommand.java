@@ -11,11 +11,13 @@ import io.levee.cli.option.IndexConverter;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.StoreRepair;
+import io.levee.store.LostMessage;
 import io.levee.store.RepairReport;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,7 +56,11 @@ public final class RepairCommand implements Callable<Integer> {
       List<RepairReport.Entry> entries,
       long omittedEntries,
       List<String> notes,
-      List<String> damage) {}
+      List<String> damage,
+      String lostFile,
+      long lostLines,
+      List<Map<String, Object>> firstLost,
+      List<String> earlierLists) {}
 
   /** A repair is often short of space, so it may use what a broker would keep in reserve. */
   private static final long RESERVE_BYTES = 128L << 20;
@@ -80,7 +86,10 @@ public final class RepairCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    RepairReport report = repair();
+    Path source = StorePlace.in(directory, output::warn).path();
+    RepairReport report = repair(source);
+    Path lostFile =
+        newDirectory.resolve(directory.relativize(source)).resolve(RepairReport.LOST_FILE);
     Result result =
         new Result(
             directory.toString(),
@@ -93,14 +102,17 @@ public final class RepairCommand implements Callable<Integer> {
             report.entries(),
             report.omittedEntries(),
             report.notes(),
-            report.damage());
+            report.damage(),
+            report.lostLines() == 0 ? null : lostFile.toString(),
+            report.lostLines(),
+            report.firstLost().stream().map(LostMessage::fields).toList(),
+            report.earlierLists());
     output.print(result, out -> print(report, out));
     return report.lossless() ? Exit.DONE : Exit.BAD;
   }
 
   @SuppressWarnings("try") // the ownership is applied when it is closed
-  private RepairReport repair() throws IOException {
-    Path source = StorePlace.in(directory, output::warn).path();
+  private RepairReport repair(Path source) throws IOException {
     StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(RESERVE_BYTES);
     if (index != null) {
       options = options.withIndex(index);

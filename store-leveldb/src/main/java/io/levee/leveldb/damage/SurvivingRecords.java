@@ -6,8 +6,11 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.plan.Damage;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /**
  * The records of a store as far as they can be read. Where the engine ends a scan at bytes that it
@@ -28,6 +31,14 @@ public final class SurvivingRecords {
      * @param reason what the engine says
      */
     void gap(byte[] before, byte[] behind, String reason);
+
+    /**
+     * Only the value of {@code key} cannot be read. Returns true if the listener has dealt with it,
+     * and false to make it part of a gap.
+     */
+    default boolean unreadableValue(byte[] key, String reason) {
+      return false;
+    }
   }
 
   private final Engine engine;
@@ -49,6 +60,30 @@ public final class SurvivingRecords {
         (before, behind, reason) -> {});
   }
 
+  /** Visits the keys of {@code range}, whatever their values. Returns false if some are lost. */
+  boolean scanKeys(KeyRange range, Consumer<byte[]> visitor) {
+    boolean[] complete = {true};
+    scanAll(
+        range,
+        (key, value) -> {
+          visitor.accept(key);
+          return true;
+        },
+        new GapListener() {
+          @Override
+          public void gap(byte[] before, byte[] behind, String reason) {
+            complete[0] = false;
+          }
+
+          @Override
+          public boolean unreadableValue(byte[] key, String reason) {
+            visitor.accept(key);
+            return true;
+          }
+        });
+    return complete[0];
+  }
+
   /** Whether {@code key} is certainly not there. */
   public boolean isMissing(byte[] key) {
     try {
@@ -61,6 +96,11 @@ public final class SurvivingRecords {
   /** The value of {@code key}; empty when there is none, or none that can be read. */
   public Optional<byte[]> find(byte[] key) {
     return read(key).filter(value -> Seal.isIntact(key, value));
+  }
+
+  /** As {@link #find(byte[])}, decoded. */
+  public <T> Optional<T> find(byte[] key, BiFunction<byte[], byte[], T> decoder) {
+    return find(key).flatMap(value -> Damage.passOver(() -> decoder.apply(key, value)));
   }
 
   private Optional<byte[]> read(byte[] key) {
@@ -88,6 +128,7 @@ public final class SurvivingRecords {
     private byte[] visited;
     private byte[] gapBefore;
     private String gapReason;
+    private EngineException failure;
 
     Pass(KeyRange range, ScanVisitor visitor, GapListener listener) {
       this.range = range;
@@ -111,6 +152,7 @@ public final class SurvivingRecords {
         engine.scan(KeyRange.closedOpen(from, range.end()), this::visit);
         return true;
       } catch (EngineException e) {
+        failure = e;
         return refuseUnlessUnreadable(e);
       }
     }
@@ -125,6 +167,14 @@ public final class SurvivingRecords {
     }
 
     private void stepOverDamage() {
+      Optional<byte[]> key = failure.key().filter(at -> Arrays.compareUnsigned(at, from) >= 0);
+      if (gapReason == null
+          && key.isPresent()
+          && listener.unreadableValue(key.get(), failure.detail())) {
+        visited = key.get();
+        from = Arrays.copyOf(visited, visited.length + 1);
+        return;
+      }
       byte[] resumed = ReadableAgain.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
       if (gapReason == null) {
         gapBefore = visited;

@@ -65,6 +65,16 @@ public final class KeyShapes {
     return ByteBuffer.wrap(key).getLong(1 + ProducerHash.BYTES);
   }
 
+  /** All {@code IDENTITY} keys of the producer in an {@code IDENTITY} key. */
+  public static KeyRange identitiesOfProducer(byte[] key) {
+    return KeyRange.prefix(Arrays.copyOf(key, 1 + ProducerHash.BYTES));
+  }
+
+  /** The lane in an {@code ENTRY} key, which may be a fence. */
+  public static int laneOf(byte[] key) {
+    return key[ID_BYTES];
+  }
+
   private static byte tag(KeyFamily family) {
     return (byte) family.tag();
   }

@@ -20,6 +20,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -111,17 +113,24 @@ final class BranchRebuilder {
       }
       BranchRecord record = record(exact && lost == 0);
       target.put(Keys.branch(number), record::toBytes);
-      rebuild
-          .report()
-          .add(
-              new RepairReport.Entry(
-                  RepairReport.Kind.BRANCH,
-                  record.id().toString(),
-                  losses.saved(),
-                  lost,
-                  exact,
-                  losses.doubtful(),
-                  losses.notes()));
+      RepairReport.Entry outcome =
+          new RepairReport.Entry(
+              RepairReport.Kind.BRANCH,
+              record.id().toString(),
+              losses.saved(),
+              lost,
+              exact,
+              losses.doubtful(),
+              losses.notes());
+      rebuild.report().add(outcome);
+      if (LossListing.isNeeded(outcome)) {
+        LossListing listing = new LossListing(rebuild, outcome, OptionalInt.empty());
+        OPERATIONS.forEach(
+            family -> listing.list(KeyShapes.ofBranch(family, number), Optional.empty()));
+        if (!exact) {
+          listing.listUnlocated(OptionalLong.of(0));
+        }
+      }
     }
 
     /** {@code copier} returns why the operation is lost, or empty if it has copied it. */
@@ -134,13 +143,15 @@ final class BranchRebuilder {
           decoder,
           (key, record, stored) -> {
             if (survey.isLive(key)) {
-              copier.apply(key, record).ifPresentOrElse(why -> lose(key, why), () -> keep(key));
+              copier
+                  .apply(key, record)
+                  .ifPresentOrElse(why -> lose(key, why, idOf(record)), () -> keep(key));
               bytes += stored.length;
             }
           },
           key -> {
             if (survey.isLive(key)) {
-              lose(key, "its " + family + " record is damaged");
+              lose(key, "its " + family + " record is damaged", Optional.empty());
             }
           });
     }
@@ -150,8 +161,15 @@ final class BranchRebuilder {
       losses.add(1, source.isUncertain(key));
     }
 
-    private void lose(byte[] key, String why) {
+    private Optional<String> idOf(Object operation) {
+      return operation instanceof PreparedRecord send
+          ? rebuild.ids().of(send.entry())
+          : Optional.empty();
+    }
+
+    private void lose(byte[] key, String why, Optional<String> messageId) {
       lost++;
+      rebuild.ledger().add(key, !source.isUncertain(key), why, messageId);
       losses.note("Operation %d is lost: %s.", Keys.ordinalOfOperation(key), why);
     }
 

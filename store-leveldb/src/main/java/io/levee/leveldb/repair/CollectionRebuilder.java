@@ -7,11 +7,13 @@ import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
 import io.levee.store.Item;
+import io.levee.store.RepairReport.Entry;
 import io.levee.store.RepairReport.Kind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedSet;
 
 /** Copies the items of collections, and recounts them. */
@@ -75,6 +77,7 @@ final class CollectionRebuilder {
           if (!source.isUncertain(key)) {
             losses.addUnreadable();
           }
+          rebuild.ledger().add(key, !source.isUncertain(key), LossLedger.DAMAGED, Optional.empty());
         });
     Optional<CollectionRecord> old =
         Optional.ofNullable(records.get(id)).filter(record -> byName.get(record.name()) == id);
@@ -96,12 +99,37 @@ final class CollectionRebuilder {
     } else {
       losses.note("It has no items left and was not recreated.");
     }
-    rebuild
-        .report()
-        .add(
-            old.isPresent() && !source.isUncertain(Keys.collection(id))
-                ? losses.against(old.get().count(), Kind.COLLECTION, name)
-                : losses.withoutCount(!source.isUncertain(items), Kind.COLLECTION, name));
+    Optional<Long> recorded =
+        old.filter(any -> !source.isUncertain(Keys.collection(id))).map(CollectionRecord::count);
+    Entry outcome =
+        recorded
+            .map(count -> losses.against(count, Kind.COLLECTION, name))
+            .orElseGet(
+                () -> losses.withoutCount(!source.isUncertain(items), Kind.COLLECTION, name));
+    rebuild.report().add(outcome);
+    if (LossListing.isNeeded(outcome)) {
+      rebuild.target().flush();
+      source.scan(
+          items,
+          ItemRecord::fromBytes,
+          (key, item, stored) ->
+              rebuild
+                  .names()
+                  .itemIdIn(name, new Item(Keys.userKeyOf(key), item.value()))
+                  .ifPresent(
+                      indexed ->
+                          rebuild
+                              .ledger()
+                              .identify(Keys.item(id, indexed.key()), indexed.id(), key)));
+      new LossListing(rebuild, outcome, OptionalInt.empty())
+          .withPositions(
+              key ->
+                  rebuild
+                      .names()
+                      .positionOf(name, Keys.userKeyOf(key))
+                      .orElse(Keys.userKeyOf(key).toHex()))
+          .listSparse(items, recorded.map(losses::countAgainst));
+    }
   }
 
   private String name(int id, KeyRange items, LossCount losses) {

@@ -14,6 +14,7 @@ import io.levee.store.RepairReport.Kind;
 import io.levee.store.topic.TopicMessage;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Copies the delayed messages of one log topic, and derives its schedule record. */
 final class DelayedCopier {
@@ -57,6 +58,7 @@ final class DelayedCopier {
           if (!source.isUncertain(key)) {
             losses.addUnreadable();
           }
+          rebuild.ledger().add(key, !source.isUncertain(key), LossLedger.DAMAGED, Optional.empty());
         });
     if (schedule.count() > 0) {
       rebuild.target().put(Keys.schedule(id), schedule::toBytes);
@@ -71,6 +73,24 @@ final class DelayedCopier {
                 () -> losses.withoutCount(!source.isUncertain(keys), Kind.DELAYED, topicName));
     if (entry.saved() > 0 || entry.affected()) {
       rebuild.report().add(entry);
+    }
+    if (LossListing.isNeeded(entry)) {
+      rebuild.target().flush();
+      source.scan(
+          KeyShapes.ownedBy(KeyFamily.TOPIC_IDENTITY, id),
+          DelayedIdentityRecord::fromBytes,
+          this::identify);
+      new LossListing(rebuild, entry, OptionalInt.empty())
+          .withPositions(key -> Keys.dueOf(key).atMillis() + "/" + Keys.dueOf(key).number())
+          .listSparse(keys, current.map(was -> losses.countAgainst(was.count())));
+    }
+  }
+
+  private void identify(byte[] identityKey, DelayedIdentityRecord record, byte[] stored) {
+    if (!record.due().equals(Due.NEVER)) {
+      rebuild
+          .ledger()
+          .identify(Keys.delayed(id, record.due()), Keys.nameOf(identityKey), identityKey);
     }
   }
 

@@ -12,6 +12,7 @@ import io.levee.store.RepairReport.Kind;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +26,7 @@ final class DestinationRebuilder {
   private final SourceRecords source;
   private final TargetWriter target;
   private final BranchSurvey branches;
+  private final DestinationLosses losses;
   private final SortedMap<Integer, DestinationState> states = new TreeMap<>();
 
   DestinationRebuilder(Rebuild rebuild, BranchSurvey branches) {
@@ -32,6 +34,7 @@ final class DestinationRebuilder {
     this.source = rebuild.source();
     this.target = rebuild.target();
     this.branches = branches;
+    this.losses = new DestinationLosses(rebuild);
   }
 
   /** Returns the destinations of the new store by id. */
@@ -54,6 +57,7 @@ final class DestinationRebuilder {
         kept.put(state.id, state);
       }
     }
+    losses.list();
     return kept;
   }
 
@@ -115,6 +119,11 @@ final class DestinationRebuilder {
     CountersRecord counters = state.toCounters(retained.isPresent(), sweep);
     Entry entry = outcome(state);
     rebuild.report().add(entry);
+    losses.add(state, entry);
+    if (state.retainedLost) {
+      new LossListing(rebuild, entry, OptionalInt.empty())
+          .listOther("the retained message is damaged or missing");
+    }
     if (kept) {
       DestinationRecord record =
           new DestinationRecord(state.id, state.options, state.createdAtMillis);
@@ -139,6 +148,7 @@ final class DestinationRebuilder {
     boolean had = state.oldCounters().filter(CountersRecord::retained).isPresent();
     if (found.isEmpty() && (had || source.contains(key))) {
       state.losses.note("Its retained message is lost.");
+      state.retainedLost = true;
     } else if (found.isPresent() && source.isUncertain(key)) {
       state.losses.note("Its retained message may be an older one.");
     }

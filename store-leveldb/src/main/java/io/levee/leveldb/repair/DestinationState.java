@@ -21,6 +21,7 @@ final class DestinationState {
     long lowest = Long.MAX_VALUE;
     long highest;
     long count;
+    long doubtful;
     long bytes;
   }
 
@@ -44,6 +45,7 @@ final class DestinationState {
   Optional<Kind> provenKind = Optional.empty();
   int provenLanes = 1;
   boolean hasExpiringMessages;
+  boolean retainedLost;
   long identities;
   long redelivered;
 
@@ -106,11 +108,20 @@ final class DestinationState {
     lane.lowest = Math.min(lane.lowest, position.sequence());
     lane.highest = Math.max(lane.highest, position.sequence());
     lane.count += change;
+    lane.doubtful += doubtful ? change : 0;
     lane.bytes += change * entry.countedBytes();
     identities += entry.identity().isPresent() ? change : 0;
     hasExpiringMessages |= entry.expiresAtMillis() != 0;
     losses.add(change, doubtful);
     subscriptions.count(position.sequence(), entry.countedBytes(), change, doubtful);
+  }
+
+  /** Compares a lane's copied messages with its count, if that is current. */
+  Optional<LossListing.Count> recordedAgainstSaved(int number) {
+    Lane lane = lanes.getOrDefault(number, new Lane());
+    return currentCounters()
+        .map(counters -> counters.lanes().get(number).count())
+        .map(recorded -> new LossListing.Count(recorded - lane.count, lane.doubtful));
   }
 
   long bytes() {

@@ -7,6 +7,7 @@ import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.TopicRecord;
+import io.levee.store.RepairReport.Entry;
 import io.levee.store.RepairReport.Kind;
 import io.levee.store.topic.TopicMessage;
 import java.util.ArrayList;
@@ -70,12 +71,14 @@ final class LogTopicRebuilder {
       losses.note("It has no messages left and was not recreated.");
     }
     new DelayedCopier(rebuild, id).copy(name);
-    rebuild
-        .report()
-        .add(
-            layout.isCurrent()
-                ? losses.against(layout.old.count(), Kind.LOG_TOPIC, name)
-                : losses.withoutCount(layout.isComplete(), Kind.LOG_TOPIC, name));
+    Entry outcome =
+        layout.isCurrent()
+            ? losses.against(layout.old.count(), Kind.LOG_TOPIC, name)
+            : losses.withoutCount(layout.isComplete(), Kind.LOG_TOPIC, name);
+    rebuild.report().add(outcome);
+    if (LossListing.isNeeded(outcome)) {
+      new LogTopicLosses(rebuild, layout).list(outcome);
+    }
   }
 
   private void write(PackLayout layout, String name) {

@@ -40,6 +40,11 @@ final class LossCount {
     return doubtful;
   }
 
+  /** Compares the saved records with the store's own count. */
+  LossListing.Count countAgainst(long recorded) {
+    return new LossListing.Count(recorded - saved, doubtful);
+  }
+
   void note(String format, Object... arguments) {
     if (notes.size() < MAX_NOTES) {
       notes.add(String.format(Locale.ROOT, format, arguments));

@@ -5,6 +5,7 @@ import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
+import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.store.Destination;
@@ -34,6 +35,9 @@ final class MessageCopier {
   private long visited;
   private long lostReasons;
 
+  /** The first sequence number of the current lane that no key so far accounts for. */
+  private long next;
+
   MessageCopier(Rebuild rebuild, Map<Integer, DestinationState> destinations) {
     this.rebuild = rebuild;
     this.source = rebuild.source();
@@ -56,18 +60,38 @@ final class MessageCopier {
     lostReasons = 0;
     for (int lane = 0; lane < state.options.lanes(); lane++) {
       RedeliveryCursor redeliveries = new RedeliveryCursor(source);
+      next = state.oldLow(lane);
       source.scan(
           live(state, lane),
           EntryRecord::fromBytes,
           (key, entry, stored) -> copy(state, key, entry, stored, redeliveries),
-          key -> {
-            if (!source.isUncertain(key)) {
-              state.losses.addUnreadable();
-            }
-          });
+          key -> noteDamaged(state, key));
+      gapThrough(
+          state,
+          lane,
+          state.currentCounters().isPresent()
+              ? state.currentCounters().get().lanes().get(lane).tail()
+              : Long.MAX_VALUE);
     }
     if (lostReasons > 0) {
       state.losses.note("%d dead letters lost their reason.", lostReasons);
+    }
+  }
+
+  private void noteDamaged(DestinationState state, byte[] key) {
+    boolean certain = !source.isUncertain(key);
+    if (certain) {
+      state.losses.addUnreadable();
+    }
+    gapThrough(state, KeyShapes.laneOf(key), Keys.sequenceOf(key) - 1);
+    next = Keys.sequenceOf(key) + 1;
+    rebuild.ledger().add(key, certain, LossLedger.DAMAGED, Optional.empty());
+  }
+
+  /** A gap is left by consumed messages, unless keys are lost there. */
+  private void gapThrough(DestinationState state, int lane, long last) {
+    if (next <= last && source.isUncertain(Keys.entries(state.id, lane, next, last))) {
+      rebuild.ledger().addGap(Keys.entry(state.id, lane, next), last);
     }
   }
 
@@ -81,6 +105,8 @@ final class MessageCopier {
     rebuild.progress().progress("Copying messages", visited, visited > expected ? 0 : expected);
     Position position = Keys.positionOf(key);
     state.sawSequence(position.sequence());
+    gapThrough(state, position.lane(), entry.firstCovered(position.sequence()) - 1);
+    next = position.sequence() + 1;
     Liveness liveness = liveness(state, position, entry);
     if (liveness == Liveness.REMOVED) {
       return;
@@ -90,6 +116,9 @@ final class MessageCopier {
       if (liveness == Liveness.LIVE) {
         state.losses.addUnreadable();
       }
+      rebuild
+          .ledger()
+          .add(key, liveness == Liveness.LIVE, LossLedger.BODY_DAMAGED, rebuild.ids().of(entry));
       return;
     }
     target.put(key, entry.chunked() ? copy.get().toBytes(key) : stored);

@@ -1,5 +1,6 @@
 package io.levee.leveldb.repair;
 
+import io.levee.leveldb.damage.MessageIds;
 import io.levee.store.NameResolver;
 import io.levee.store.ProgressListener;
 
@@ -14,5 +15,7 @@ record Rebuild(
     HeadRebuilder head,
     NameResolver names,
     ReportBuilder report,
+    LossLedger ledger,
+    MessageIds ids,
     ProgressListener progress,
     long nowMillis) {}

@@ -1,5 +1,6 @@
 package io.levee.leveldb.repair;
 
+import io.levee.store.LostMessage;
 import io.levee.store.RepairReport;
 import io.levee.store.RepairReport.Entry;
 import io.levee.store.RepairReport.Kind;
@@ -8,6 +9,7 @@ import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Collects the outcome of a rebuild in bounded memory. */
@@ -15,6 +17,7 @@ final class ReportBuilder {
 
   private static final int MAX_ENTRIES = 1_000;
   private static final int MAX_TEXTS = 100;
+  private static final int MAX_FIRST_LOST = 10;
   private static final Set<Kind> MESSAGES =
       EnumSet.of(Kind.DESTINATION, Kind.LOG_TOPIC, Kind.DELAYED);
 
@@ -26,11 +29,32 @@ final class ReportBuilder {
 
   private final List<Entry> entries = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private final List<LostMessage> first = new ArrayList<>();
+  private final Consumer<LostMessage> list;
+  private int firstCertain;
+  private long listed;
   private long omitted;
   private long saved;
   private long lost;
   private long mayRedeliver;
   private boolean exact = true;
+
+  /** {@code list} receives every loss. */
+  ReportBuilder(Consumer<LostMessage> list) {
+    this.list = list;
+  }
+
+  void lose(LostMessage loss) {
+    list.accept(loss);
+    listed++;
+    // Certain losses say more than ranges, so they displace them.
+    int at = loss.certain() ? firstCertain++ : first.size();
+    if (at < MAX_FIRST_LOST) {
+      first.add(at, loss);
+      first.subList(Math.min(MAX_FIRST_LOST, first.size()), first.size()).clear();
+    }
+    firstCertain = Math.min(firstCertain, MAX_FIRST_LOST);
+  }
 
   void add(Entry entry) {
     if (MESSAGES.contains(entry.kind())) {
@@ -56,10 +80,20 @@ final class ReportBuilder {
     exact = false;
   }
 
-  RepairReport build(List<String> damage) {
+  RepairReport build(List<String> damage, List<String> earlierLists) {
     trim();
     return new RepairReport(
-        saved, lost, exact, mayRedeliver, entries, omitted, bounded(notes), bounded(damage));
+        saved,
+        lost,
+        exact,
+        mayRedeliver,
+        entries,
+        omitted,
+        bounded(notes),
+        bounded(damage),
+        listed,
+        first,
+        earlierLists);
   }
 
   private void trim() {

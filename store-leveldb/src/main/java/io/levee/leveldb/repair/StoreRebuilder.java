@@ -2,19 +2,26 @@ package io.levee.leveldb.repair;
 
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.damage.MessageIds;
+import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.recovery.Recovery;
+import io.levee.store.LostMessage;
 import io.levee.store.NameResolver;
 import io.levee.store.ProgressListener;
 import io.levee.store.RepairReport;
+import io.levee.store.RepairReport.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,16 +45,26 @@ public final class StoreRebuilder {
    * @param from never throws for damage; an unreadable value is empty or fails its seal
    * @param uncertain the key ranges in which puts or deletes may be lost
    * @param damage the findings about files, asked for after all reads
+   * @param losses receives every lost message
+   * @param earlierLists what the report says about the lists of earlier repairs
    * @throws StoreException {@code NEWER_FORMAT}
    */
   public RepairReport rebuild(
-      Engine from, List<KeyRange> uncertain, Supplier<List<String>> damage, Engine to) {
+      Engine from,
+      List<KeyRange> uncertain,
+      Supplier<List<String>> damage,
+      Engine to,
+      Consumer<LostMessage> losses,
+      List<String> earlierLists) {
     SourceRecords source = new SourceRecords(from, uncertain);
     FormatRecord format = format(source);
     TargetWriter target = new TargetWriter(to);
     HeadRebuilder head = new HeadRebuilder(source);
-    ReportBuilder report = new ReportBuilder();
-    Rebuild rebuild = new Rebuild(source, target, head, names, report, progress, nowMillis);
+    ReportBuilder report = new ReportBuilder(losses);
+    LossLedger ledger = new LossLedger(source, target);
+    MessageIds ids = new MessageIds(new SurvivingRecords(from), names, Long.MAX_VALUE);
+    Rebuild rebuild =
+        new Rebuild(source, target, head, names, report, ledger, ids, progress, nowMillis);
 
     Stream.of(Keys.entriesFence(), Keys.expiryFence()).forEach(target::mark);
     Keys.branchFences().forEach(target::mark);
@@ -57,11 +74,12 @@ public final class StoreRebuilder {
     Map<Integer, DestinationState> destinations = new DestinationRebuilder(rebuild, branches).run();
     new BranchRebuilder(rebuild, destinations).run(branches);
     noteUnlisted(source, report);
+    ledger.clear();
 
     target.put(Keys.store(HeadRecord.NAME), head.toRecord()::toBytes);
     target.put(Keys.store(FormatRecord.NAME), format::toBytes);
     target.sync();
-    return report.build(damage.get());
+    return report.build(damage.get(), earlierLists);
   }
 
   private FormatRecord format(SourceRecords source) {
@@ -77,21 +95,25 @@ public final class StoreRebuilder {
     List<String> kinds = new ArrayList<>();
     if (areUncertain(source, KeyFamily.DESTINATION, KeyFamily.COUNTERS, KeyFamily.ENTRY)) {
       kinds.add("destination");
+      report.lose(unnamed(Kind.DESTINATION));
     }
     if (areUncertain(source, KeyFamily.TOPIC, KeyFamily.MESSAGE_PACK)
         || areUncertain(source, KeyFamily.TOPIC, KeyFamily.DELAYED, KeyFamily.SCHEDULE)) {
       kinds.add("log topic");
+      report.lose(unnamed(Kind.LOG_TOPIC));
     }
     if (!kinds.isEmpty()) {
       report.markInexact();
     }
     if (areUncertain(source, KeyFamily.COLLECTION, KeyFamily.ITEM)) {
       kinds.add("collection");
+      report.lose(unnamed(Kind.COLLECTION));
     }
     if (areUncertain(source, KeyFamily.BRANCH, KeyFamily.PREPARED)
         || areUncertain(source, KeyFamily.BRANCH, KeyFamily.HOLD)
         || areUncertain(source, KeyFamily.BRANCH, KeyFamily.PROMISE)) {
       kinds.add("XA branch");
+      report.lose(unnamed(Kind.BRANCH));
     }
     if (!kinds.isEmpty()) {
       report.note(
@@ -102,6 +124,19 @@ public final class StoreRebuilder {
     if (unknown > 0) {
       report.note(unknown + " records of unknown key families were not copied.");
     }
+  }
+
+  private static LostMessage unnamed(Kind kind) {
+    return new LostMessage(
+        kind,
+        Optional.empty(),
+        OptionalInt.empty(),
+        kind == Kind.COLLECTION ? OptionalLong.empty() : OptionalLong.of(0),
+        OptionalLong.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        false,
+        "one that lost all of its records would leave no trace");
   }
 
   private static boolean areUncertain(SourceRecords source, KeyFamily... families) {

@@ -6,9 +6,12 @@ import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.key.Marker;
 import io.levee.store.Bytes;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -67,12 +70,42 @@ final class TargetWriter {
 
   /** Visits the keys of a range. The visitor must not write. */
   void forEachKey(KeyRange range, Consumer<byte[]> visitor) {
+    forEach(range, (key, stored) -> visitor.accept(key));
+  }
+
+  /** Visits the records of a range. The visitor must not write. */
+  void forEach(KeyRange range, BiConsumer<byte[], byte[]> visitor) {
     engine.scan(
         range,
         (key, stored) -> {
-          visitor.accept(key);
+          visitor.accept(key, stored);
           return true;
         });
+  }
+
+  <T> Optional<T> first(KeyRange range, BiFunction<byte[], byte[], T> decoder) {
+    List<T> found = new ArrayList<>(1);
+    engine.scan(range, (key, stored) -> !found.add(decoder.apply(key, stored)));
+    return found.stream().findFirst();
+  }
+
+  /** Deletes a range, and compacts it so that no tombstones remain. */
+  void erase(KeyRange range) {
+    flush();
+    byte[][] from = {range.first()};
+    boolean done = false;
+    while (!done) {
+      done =
+          engine.scan(
+              KeyRange.closedOpen(from[0], range.end()),
+              (key, stored) -> {
+                batch.delete(key);
+                from[0] = key;
+                return batch.sizeBytes() < BATCH_BYTES;
+              });
+      flush();
+    }
+    engine.compact(range);
   }
 
   void flush() {

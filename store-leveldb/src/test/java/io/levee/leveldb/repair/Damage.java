@@ -8,6 +8,7 @@ import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
+import io.levee.store.LostMessage;
 import io.levee.store.NameResolver;
 import io.levee.store.ProgressListener;
 import io.levee.store.RepairReport;
@@ -123,7 +124,7 @@ final class Damage {
   }
 
   /** The new store and the report. */
-  record Repaired(RandomStore store, RepairReport report) {}
+  record Repaired(RandomStore store, RepairReport report, List<LostMessage> lost) {}
 
   Repaired repair() {
     RandomStore target = new RandomStore(store.clock.instant());
@@ -132,10 +133,11 @@ final class Damage {
       Batch batch = new Batch();
       records.forEach((key, value) -> batch.put(key.toArray(), value.toArray()));
       from.write(batch, Durability.SYNC);
+      List<LostMessage> lost = new ArrayList<>();
       RepairReport report =
           new StoreRebuilder(NameResolver.NONE, ProgressListener.NONE, store.clock.millis())
-              .rebuild(from, uncertain, List::of, to);
-      return new Repaired(target, report);
+              .rebuild(from, uncertain, List::of, to, lost::add, List.of());
+      return new Repaired(target, report, lost);
     }
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.key.CountersRecord;
+import io.levee.leveldb.key.Due;
+import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.TopicRecord;
@@ -11,11 +13,14 @@ import io.levee.leveldb.repair.Contents.Held;
 import io.levee.leveldb.repair.Contents.Owner;
 import io.levee.leveldb.repair.Damage.Repaired;
 import io.levee.store.BranchInfo;
+import io.levee.store.Bytes;
+import io.levee.store.LostMessage;
 import io.levee.store.RepairReport;
 import io.levee.store.RepairReport.Entry;
 import io.levee.store.RepairReport.Kind;
 import io.levee.testkit.Seeds;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -90,11 +95,13 @@ class RandomRepairTest {
     if (noticed || damage.done.isEmpty()) {
       if (repaired.report().lossless()) {
         assertThat(shown).isEqualTo(store.describe());
+        assertThat(repaired.lost()).isEmpty();
       }
       Contents after = new Contents(repaired.store().records());
       for (Owner owner : before.held.keySet()) {
         assertKeepsIntact(owner, before, damage, after);
         assertAccounts(owner, before, after, repaired.report());
+        assertListsLosses(owner, before, after, repaired);
       }
       assertReusesNoNumber(before, after);
     }
@@ -152,6 +159,71 @@ class RandomRepairTest {
       assertThat(entry.lost()).as(context).isLessThanOrEqualTo(lost);
       assertThat(entry.mayRedeliver()).as(context).isGreaterThanOrEqualTo(returned);
     }
+  }
+
+  /** Every lost message is covered by a line, no saved one is named, and no id is wrong. */
+  private static void assertListsLosses(
+      Owner owner, Contents before, Contents after, Repaired repaired) {
+    if (owner.kind() == Kind.SUBSCRIPTION) {
+      return; // its messages are those of its topic
+    }
+    Optional<String> name = Optional.ofNullable(after.names.get(owner));
+    // What was not recreated is listed under a name that this test does not know.
+    List<LostMessage> lines =
+        repaired.lost().stream()
+            .filter(
+                line ->
+                    line.kind() == owner.kind()
+                        || (owner.kind() == Kind.DELAYED
+                            && line.kind() == Kind.LOG_TOPIC
+                            && line.destination().isEmpty()))
+            .filter(line -> name.isEmpty() || line.destination().equals(name))
+            .toList();
+    before
+        .of(owner)
+        .forEach(
+            (place, held) -> {
+              List<LostMessage> covering =
+                  lines.stream().filter(line -> covers(line, place)).toList();
+              String context = place + " of " + owner + " " + name + " in " + lines;
+              if (after.of(owner).containsKey(place)) {
+                // An earlier branch with the same number may have left an operation with that
+                // ordinal.
+                boolean unique = owner.kind() != Kind.BRANCH;
+                assertThat(covering)
+                    .as(context)
+                    .noneMatch(line -> line.certain() || (unique && line.messageId().isPresent()));
+                return;
+              }
+              assertThat(covering).as(context).isNotEmpty();
+              if (name.isPresent() && owner.kind() == Kind.DESTINATION) {
+                byte[] key = held.keys().get(0).toArray();
+                Optional<String> id =
+                    before
+                        .record(key, EntryRecord::fromBytes)
+                        .identity()
+                        .map(identity -> identity.producer().toUtf8() + ":" + identity.sequence());
+                int lane = Keys.positionOf(key).lane();
+                assertThat(covering)
+                    .as(context)
+                    .anyMatch(line -> line.lane().orElse(lane) == lane)
+                    .allMatch(line -> line.messageId().isEmpty() || line.messageId().equals(id));
+              }
+            });
+  }
+
+  private static boolean covers(LostMessage line, Object place) {
+    long sequence;
+    if (place instanceof Bytes key && line.kind() == Kind.COLLECTION) {
+      return line.position().map(key.toHex()::equals).orElse(true);
+    } else if (place instanceof Bytes key) {
+      sequence = Keys.ordinalOfOperation(key.toArray());
+    } else {
+      sequence = place instanceof Due due ? due.number() : (long) place;
+    }
+    long first = line.sequence().orElse(Long.MAX_VALUE);
+    return first <= sequence
+        && sequence <= (line.certain() ? first : line.lastSequence().orElse(Long.MAX_VALUE));
   }
 
   private static void assertReusesNoNumber(Contents before, Contents after) {

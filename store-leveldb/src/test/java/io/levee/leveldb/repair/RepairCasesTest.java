@@ -103,7 +103,12 @@ class RepairCasesTest {
       assertThat(sequences(store, ORDERS)).containsExactly(1L, 3L, 5L);
     }
     assertThat(report.lines())
-        .containsExactly("queue://orders: 3 saved, 2 lost", "Messages in total: 3 saved, 2 lost");
+        .containsExactly(
+            "queue://orders: 3 saved, 2 lost",
+            "Lost: queue://orders at 2: its record is damaged.",
+            "Lost: queue://orders at 4: its body is damaged.",
+            "The full list is levee.lost.jsonl in the repaired store (2 lines).",
+            "Messages in total: 3 saved, 2 lost");
   }
 
   @Test
@@ -308,7 +313,11 @@ class RepairCasesTest {
     assertThat(report.entries()).hasSize(1000);
     assertThat(report.lines())
         .startsWith("queue://z\\u000a: 0 saved, 1 lost")
-        .endsWith("1,101 more entries are not listed.", "Messages in total: 2,100 saved, 1 lost");
+        .endsWith(
+            "1,101 more entries are not listed.",
+            "Lost: queue://z\\u000a at 1: its record is damaged.",
+            "The full list is levee.lost.jsonl in the repaired store (1 line).",
+            "Messages in total: 2,100 saved, 1 lost");
   }
 
   @Test

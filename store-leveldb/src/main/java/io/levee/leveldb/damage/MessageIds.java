@@ -1,0 +1,78 @@
+package io.levee.leveldb.damage;
+
+import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.IdentityRecord;
+import io.levee.leveldb.key.KeyShapes;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.Bytes;
+import io.levee.store.MessageIdentity;
+import io.levee.store.NameResolver;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** Derives the ids of messages from records that pass their checksum. Not thread-safe. */
+public final class MessageIds {
+
+  private final SurvivingRecords records;
+  private final NameResolver resolver;
+  private final long maxLookups;
+  private byte[] producerKey;
+  private Optional<Bytes> producer = Optional.empty();
+
+  /** {@code maxLookups} limits how many messages are read to find the name of one producer. */
+  public MessageIds(SurvivingRecords records, NameResolver resolver, long maxLookups) {
+    this.records = records;
+    this.resolver = resolver;
+    this.maxLookups = maxLookups;
+  }
+
+  /** Returns the id in the message's header, or else its identity. */
+  public Optional<String> of(EntryRecord entry) {
+    return resolver.messageIdOf(entry.header()).or(() -> entry.identity().map(MessageIds::text));
+  }
+
+  /**
+   * Returns the id that an {@code IDENTITY} key stands for. The key has only a hash of the
+   * producer's name, so the name must come from another message of that producer.
+   */
+  public Optional<String> ofIdentity(byte[] key) {
+    if (!Arrays.equals(producerKey, KeyShapes.producerOfIdentity(key))) {
+      producer = findProducer(key);
+      producerKey = KeyShapes.producerOfIdentity(key);
+    }
+    return producer.map(name -> text(new MessageIdentity(name, KeyShapes.sequenceOfIdentity(key))));
+  }
+
+  private Optional<Bytes> findProducer(byte[] identityKey) {
+    EntryRecord[] sibling = {null};
+    long[] lookups = {0};
+    records.scan(
+        KeyShapes.identitiesOfProducer(identityKey),
+        (key, value) -> {
+          sibling[0] =
+              records
+                  .find(entryKey(key, IdentityRecord.fromBytes(key, value)), EntryRecord::fromBytes)
+                  .filter(entry -> entry.identity().filter(id -> hasKey(id, key)).isPresent())
+                  .orElse(null);
+          return sibling[0] == null && ++lookups[0] < maxLookups;
+        });
+    // A producer that chooses its own ids, as an AMQP client does, has them only in the headers.
+    return Optional.ofNullable(sibling[0])
+        .filter(entry -> of(entry).equals(entry.identity().map(MessageIds::text)))
+        .flatMap(EntryRecord::identity)
+        .map(MessageIdentity::producer);
+  }
+
+  /** Returns the key of the message that an {@code IDENTITY} record points to. */
+  public static byte[] entryKey(byte[] identityKey, IdentityRecord record) {
+    return Keys.entry(Keys.destinationOfIdentity(identityKey), record.lane(), record.sequence());
+  }
+
+  private static boolean hasKey(MessageIdentity identity, byte[] key) {
+    return Arrays.equals(key, Keys.identity(identity, Keys.destinationOfIdentity(key)));
+  }
+
+  private static String text(MessageIdentity identity) {
+    return identity.producer().toUtf8() + ":" + identity.sequence();
+  }
+}

@@ -1,0 +1,91 @@
+package io.levee.leveldb.repair;
+
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.damage.MessageIds;
+import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.IdentityRecord;
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyShapes;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.repair.LossLedger.Single;
+import io.levee.store.RepairReport.Entry;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Lists the lost messages of destinations, with the ids that the identity index still has. */
+final class DestinationLosses {
+
+  private record Affected(DestinationState state, Entry outcome) {}
+
+  private final Rebuild rebuild;
+  private final SourceRecords source;
+  private final SortedMap<Integer, Affected> affected = new TreeMap<>();
+  private long visited;
+
+  DestinationLosses(Rebuild rebuild) {
+    this.rebuild = rebuild;
+    this.source = rebuild.source();
+  }
+
+  void add(DestinationState state, Entry outcome) {
+    if (LossListing.isNeeded(outcome)) {
+      affected.put(state.id, new Affected(state, outcome));
+    }
+  }
+
+  void list() {
+    if (!affected.isEmpty()) {
+      rebuild.target().flush();
+      source.scan(Keys.family(KeyFamily.IDENTITY), IdentityRecord::fromBytes, this::identify);
+      affected.values().forEach(each -> list(each.state(), each.outcome()));
+    }
+  }
+
+  private void identify(byte[] key, IdentityRecord place, byte[] stored) {
+    rebuild.progress().progress("Naming lost messages", ++visited, 0);
+    Affected owner = affected.get(Keys.destinationOfIdentity(key));
+    if (owner == null
+        || place.lane() >= owner.state().options.lanes()
+        || place.sequence() < owner.state().oldLow(place.lane())) {
+      return;
+    }
+    byte[] entryKey = MessageIds.entryKey(key, place);
+    // Either it was saved, or the same message was under another position, or its header is there.
+    if (rebuild.target().contains(key)
+        || source.find(entryKey, EntryRecord::fromBytes).isPresent()) {
+      return;
+    }
+    Optional<Single> known = rebuild.ledger().find(entryKey);
+    if (known.isEmpty() && source.isUncertain(key) && !source.isUncertain(entryKey)) {
+      return; // the index entry came back after its message was deleted
+    }
+    rebuild
+        .ledger()
+        .add(
+            entryKey,
+            !source.isUncertain(key) || known.filter(Single::certain).isPresent(),
+            known.map(Single::reason).orElse(LossLedger.MISSING),
+            rebuild.ids().ofIdentity(key));
+  }
+
+  private void list(DestinationState state, Entry outcome) {
+    int lanes = state.options.lanes();
+    for (int lane = 0; lane < lanes; lane++) {
+      LossListing listing = new LossListing(rebuild, outcome, OptionalInt.of(lane));
+      if (lanes > 1) {
+        listing.withLaneInPositions();
+      }
+      KeyRange keys = Keys.entries(state.id, lane, 1, Keys.FENCE);
+      if (!listing.list(keys, state.recordedAgainstSaved(lane))) {
+        listing.listUnlocated(OptionalLong.of(state.oldLow(lane)));
+      }
+    }
+    boolean lanesKnown = state.declared || state.oldCounters().isPresent();
+    if (!lanesKnown && source.isUncertain(KeyShapes.ownedBy(KeyFamily.ENTRY, state.id))) {
+      new LossListing(rebuild, outcome, OptionalInt.empty()).listUnlocated(OptionalLong.of(1));
+    }
+  }
+}
