@@ -1,5 +1,6 @@
 package io.levee.faults.restart;
 
+import io.levee.faults.cluster.load.Deliveries;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,7 +59,7 @@ public final class BrokerRestartCampaign {
     BrokerService broker = start(0);
     int port = broker.getTransportConnectors().get(0).getConnectUri().getPort();
     String url = url(port);
-    RestartLedger ledger = new RestartLedger();
+    Deliveries ledger = new Deliveries();
     List<RestartClient> senders = new ArrayList<>();
     List<RestartClient> receivers = new ArrayList<>();
     for (int number = 0; number < clients / 2; number++) {
@@ -71,7 +72,9 @@ public final class BrokerRestartCampaign {
       broker.waitUntilStopped();
       broker = start(port);
       if (restart % 20 == 0) {
-        out.println("  " + restart + " restarts, " + ledger);
+        out.printf(
+            "  %d restarts, %d sent, %d received%n",
+            restart, ledger.counts().sent(), ledger.received());
       }
     }
     finish(senders);
@@ -83,10 +86,10 @@ public final class BrokerRestartCampaign {
     next.finish();
     Counts counts =
         new Counts(
-            ledger.sent(),
+            ledger.counts().sent(),
             ledger.inDoubt(),
-            ledger.receivedTwice(),
-            ledger.missing(),
+            (long) ledger.counts().duplicated() + ledger.counts().redelivered(),
+            ledger.counts().lost(),
             waiting(broker, "ActiveMQ.DLQ"),
             waiting(broker, RestartClient.QUEUE));
     broker.stop();
@@ -105,14 +108,13 @@ public final class BrokerRestartCampaign {
   }
 
   /** Waits until every message has arrived, or arrivals have stopped. */
-  private static void awaitAll(RestartLedger ledger) throws InterruptedException {
-    long missing = ledger.missing();
+  private static void awaitAll(Deliveries ledger) throws InterruptedException {
+    long missing = ledger.counts().lost();
     long lastArrival = System.nanoTime();
     while (missing > 0 && System.nanoTime() - lastArrival < ARRIVES_WITHIN_NANOS) {
-      // Counting holds the ledger's lock, so it must not happen often.
-      TimeUnit.MILLISECONDS.sleep(10 * POLL_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       long before = missing;
-      missing = ledger.missing();
+      missing = ledger.counts().lost();
       if (missing < before) {
         lastArrival = System.nanoTime();
       }

@@ -1,16 +1,17 @@
 package io.levee.faults.restart;
 
+import io.levee.faults.cluster.load.Deliveries;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.command.ActiveMQTextMessage;
 
 /** A client that sends or receives, and goes on while its broker is stopped and started. */
 final class RestartClient {
@@ -54,7 +55,7 @@ final class RestartClient {
   }
 
   /** Sends one message after the other, each when the one before was confirmed. */
-  static RestartClient sender(String url, int number, RestartLedger ledger) throws JMSException {
+  static RestartClient sender(String url, int number, Deliveries ledger) throws JMSException {
     Connection connection = connect(url);
     Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
     MessageProducer producer = session.createProducer(session.createQueue(QUEUE));
@@ -67,32 +68,39 @@ final class RestartClient {
           public void run() throws JMSException {
             String text = number + "-" + ++sequence;
             producer.send(session.createTextMessage(text));
-            ledger.sent(text);
+            ledger.confirmed(text);
           }
         });
   }
 
   /** Receives some messages in each transaction. */
-  static RestartClient receiver(String url, RestartLedger ledger) throws JMSException {
+  static RestartClient receiver(String url, Deliveries ledger) throws JMSException {
     Connection connection = connect(url);
     Session session = connection.createSession(Session.SESSION_TRANSACTED);
     MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
     return new RestartClient(connection, () -> receive(session, consumer, ledger));
   }
 
-  private static void receive(Session session, MessageConsumer consumer, RestartLedger ledger)
+  private static void receive(Session session, MessageConsumer consumer, Deliveries ledger)
       throws JMSException {
-    List<String> received = new ArrayList<>();
+    List<ActiveMQTextMessage> received = new ArrayList<>();
     Message next = consumer.receive(WAIT_MILLIS);
     while (next != null && received.size() < IN_COMMIT) {
-      received.add(((TextMessage) next).getText());
+      received.add((ActiveMQTextMessage) next);
       next = received.size() < IN_COMMIT ? consumer.receive(WAIT_MILLIS) : null;
     }
+    boolean confirmed = true;
     try {
       session.commit();
-      ledger.received(received);
-    } catch (JMSException e) { // its answer was lost, or the broker that knew of it is gone
-      ledger.maybeReceived(received);
+    } catch (JMSException e) { // the reply was lost, or the broker forgot the transaction
+      confirmed = false;
+    }
+    for (ActiveMQTextMessage message : received) {
+      if (confirmed) {
+        ledger.received(message.getText(), message.getBrokerInTime());
+      } else {
+        ledger.receivedInDoubt(message.getText());
+      }
     }
   }
 

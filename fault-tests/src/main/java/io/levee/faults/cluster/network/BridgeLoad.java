@@ -2,6 +2,7 @@ package io.levee.faults.cluster.network;
 
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.CampaignFailure;
+import io.levee.faults.cluster.load.Deliveries;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

@@ -5,6 +5,7 @@ import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.cluster.load.Deliveries;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;

@@ -1,4 +1,4 @@
-package io.levee.faults.cluster.network;
+package io.levee.faults.cluster.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,5 +20,18 @@ class DeliveriesTest {
 
     assertThat(deliveries.counts()).hasToString("sent=3 lost=1 duplicated=1 redelivered=2");
     assertThat(deliveries.someMissing()).containsExactly("lost");
+  }
+
+  @Test
+  void aCommitInDoubtIsNeitherALossNorAFirstDelivery() {
+    Deliveries deliveries = new Deliveries();
+    deliveries.receivedInDoubt("applied");
+    deliveries.confirmed("applied");
+    deliveries.confirmed("rolled back");
+    deliveries.receivedInDoubt("rolled back");
+    deliveries.received("rolled back", 1);
+
+    assertThat(deliveries.counts()).hasToString("sent=2 lost=0 duplicated=0 redelivered=0");
+    assertThat(deliveries.inDoubt()).isOne();
   }
 }
