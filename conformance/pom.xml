@@ -23,6 +23,17 @@
       <groupId>io.levee</groupId>
       <artifactId>levee-jms-adapter</artifactId>
     </dependency>
+    <!-- For its launcher only. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-testkit</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-rocksdb</artifactId>

@@ -2,6 +2,8 @@ package io.levee.conformance;
 
 import io.levee.conformance.agent.StoreAgent;
 import io.levee.conformance.agent.StoreChoice;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -10,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -66,18 +67,11 @@ final class ClassRunner {
     Files.createDirectories(place.resolve("target"));
     Files.write(outcomes, List.of());
     Files.writeString(commitFile(test, store), commit);
-    Process process =
-        new ProcessBuilder(network.with(command(test, store, outcomes)))
-            .directory(place.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(place.resolve("output.txt").toFile())
-            .start();
-    try {
-      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+    Launcher launcher = launcher(test, store, outcomes).wrapper(network.prefix()).directory(place);
+    try (ChildProcess process = launcher.outputTo(place.resolve("output.txt")).start()) {
+      if (!process.endsWithin(limit)) {
         writeThreads(process, place.resolve("threads.txt"));
       }
-    } finally {
-      process.destroyForcibly().waitFor();
     }
     ClassResult result = ClassResult.read(outcomes);
     if (result.failures().isEmpty()) {
@@ -87,20 +81,12 @@ final class ClassRunner {
   }
 
   /** What a class waits for that does not end. */
-  private static void writeThreads(Process process, Path file)
+  private static void writeThreads(ChildProcess process, Path file)
       throws IOException, InterruptedException {
-    Process writing =
-        new ProcessBuilder(program("jstack"), String.valueOf(process.pid()))
-            .redirectErrorStream(true)
-            .redirectOutput(file.toFile())
-            .start();
-    if (!writing.waitFor(1, TimeUnit.MINUTES)) {
-      writing.destroyForcibly();
+    Launcher jstack = Launcher.jdkTool("jstack").arguments(String.valueOf(process.handle().pid()));
+    try (ChildProcess writing = jstack.outputTo(file).start()) {
+      writing.endsWithin(Duration.ofMinutes(1));
     }
-  }
-
-  private static String program(String name) {
-    return Path.of(System.getProperty("java.home"), "bin", name).toString();
   }
 
   /** What the class did when it was run last. */
@@ -125,19 +111,17 @@ final class ClassRunner {
     return root.resolve(store.id()).resolve(test.name() + ".txt");
   }
 
-  private List<String> command(ListedClass test, Store store, Path outcomes) {
+  private Launcher launcher(ListedClass test, Store store, Path outcomes) {
     StoreChoice choice = new StoreChoice(store == Store.LEVEE, test.inMemoryToo(), test.asKahaDb());
-    List<String> command = new ArrayList<>();
-    command.add(program("java"));
-    command.addAll(List.of("-ea", "-Xmx768m", "-javaagent:" + agent + "=" + choice));
+    List<String> options = new ArrayList<>();
+    options.addAll(List.of("-ea", "-Xmx768m", "-javaagent:" + agent + "=" + choice));
     // Most classes are over before the second compiler has earned what it costs.
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-    command.add("-Djava.net.preferIPv4Stack=true");
-    command.add("-Dorg.apache.activemq.AutoFailTestSupport.disableSystemExit=true");
-    command.add("-Dorg.apache.activemq.broker.jmx.createConnector=false");
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(OneClass.class.getName(), outcomes.toString(), test.className()));
-    command.addAll(test.leftOut().keySet());
-    return command;
+    options.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    options.add("-Djava.net.preferIPv4Stack=true");
+    options.add("-Dorg.apache.activemq.AutoFailTestSupport.disableSystemExit=true");
+    options.add("-Dorg.apache.activemq.broker.jmx.createConnector=false");
+    return Launcher.java(options, OneClass.class)
+        .arguments(outcomes.toString(), test.className())
+        .arguments(List.copyOf(test.leftOut().keySet()));
   }
 }

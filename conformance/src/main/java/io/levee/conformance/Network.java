@@ -1,7 +1,7 @@
 package io.levee.conformance;
 
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,7 +15,7 @@ record Network(List<String> prefix) {
 
   private static final String WITH_LOOPBACK = "ip link set lo up && exec \"$@\"";
 
-  static Network ofThisMachine() throws InterruptedException {
+  static Network ofThisMachine() {
     Optional<Network> own =
         Stream.of("-n", "-rn")
             .map(option -> List.of("unshare", option, "sh", "-c", WITH_LOOPBACK, "sh"))
@@ -29,24 +29,11 @@ record Network(List<String> prefix) {
     return prefix.isEmpty();
   }
 
-  List<String> with(List<String> command) {
-    List<String> whole = new ArrayList<>(prefix);
-    whole.addAll(command);
-    return whole;
-  }
-
   private boolean works() {
     try {
-      return new ProcessBuilder(with(List.of("true")))
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start()
-              .waitFor()
-          == 0;
+      Launcher.of("true").wrapper(prefix).run();
+      return true;
     } catch (IOException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
       return false;
     }
   }

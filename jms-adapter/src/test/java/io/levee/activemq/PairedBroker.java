@@ -1,6 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,11 +75,7 @@ public final class PairedBroker implements AutoCloseable {
   }
 
   private void signal(String name) throws Exception {
-    int status =
-        new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
-    if (status != 0) {
-      throw new IOException("kill -" + name + " ended with " + status);
-    }
+    Launcher.of("kill", "-" + name, Long.toString(process.pid())).run();
   }
 
   /** Has the broker stop in order, and waits for the end of its process. */

@@ -2,8 +2,8 @@ package io.levee.perf;
 
 import com.arjuna.ats.jta.TransactionManager;
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.security.CodeSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -56,14 +56,9 @@ final class Versions {
   /** The commit that is checked out here; empty outside of a working copy. */
   private static Optional<String> commit() {
     try {
-      Process git = new ProcessBuilder("git", "describe", "--always", "--dirty").start();
-      String answer = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return git.waitFor() == 0 ? Optional.of(answer.trim()) : Optional.empty();
+      return Optional.of(Launcher.of("git", "describe", "--always", "--dirty").run());
     } catch (IOException e) {
-      return Optional.empty(); // there is no git
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
+      return Optional.empty(); // there is no git, or no working copy
     }
   }
 }

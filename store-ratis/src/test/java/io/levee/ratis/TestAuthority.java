@@ -1,10 +1,10 @@
 package io.levee.ratis;
 
 import io.levee.store.cluster.TlsOptions;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -84,21 +84,14 @@ public final class TestAuthority {
   }
 
   private void generate(String alias, String commonName, List<String> options) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-genkeypair"));
-    command.addAll(List.of("-keyalg", "EC", "-alias", alias, "-dname", "CN=" + commonName));
-    command.addAll(List.of("-keystore", allKeys.toString(), "-storetype", "JKS"));
-    command.addAll(List.of("-storepass:env", "PASSWORD", "-keypass:env", "PASSWORD"));
-    command.addAll(options);
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().put("PASSWORD", PASSWORD);
-    Process keytool = builder.start();
-    keytool.getOutputStream().close();
-    String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (keytool.onExit().join().exitValue() != 0) {
-      throw new IOException(command + " failed: " + output);
-    }
+    Launcher.jdkTool("keytool")
+        .arguments("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-genkeypair")
+        .arguments("-keyalg", "EC", "-alias", alias, "-dname", "CN=" + commonName)
+        .arguments("-keystore", allKeys.toString(), "-storetype", "JKS")
+        .arguments("-storepass:env", "PASSWORD", "-keypass:env", "PASSWORD")
+        .arguments(options)
+        .environment("PASSWORD", PASSWORD)
+        .run();
   }
 
   private static KeyStore emptyStore() throws IOException, GeneralSecurityException {

@@ -1,7 +1,5 @@
 package io.levee.compatibility.pin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.cli.Main;
@@ -9,6 +7,7 @@ import io.levee.compatibility.LeveeCommand;
 import io.levee.compatibility.Resources;
 import io.levee.compatibility.fixture.Fixture;
 import io.levee.perf.result.Run;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,24 +78,16 @@ final class JsonPins {
   }
 
   /** Runs the command and returns its standard output; a migration may log to standard error. */
-  private static String levee(String... arguments) throws IOException, InterruptedException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                java,
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Main.class.getName()));
-    command.addAll(List.of(arguments));
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IOException(
-          "levee %s exited with %d".formatted(String.join(" ", arguments), process.exitValue()));
+  private static String levee(String... arguments) throws IOException {
+    Path log = Files.createTempFile("levee", ".log");
+    try {
+      return Launcher.java(List.of("-XX:TieredStopAtLevel=1"), Main.class)
+          .arguments(arguments)
+          .errorsTo(log)
+          .run();
+    } finally {
+      System.err.print(Files.readString(log));
+      Files.delete(log);
     }
-    return output;
   }
 }

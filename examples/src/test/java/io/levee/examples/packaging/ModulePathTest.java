@@ -1,9 +1,9 @@
 package io.levee.examples.packaging;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,20 +72,12 @@ final class ModulePathTest {
                     source.toString()))
         .isZero();
 
-    Process program =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-p",
-                jars + File.pathSeparator + classes,
-                "-m",
-                "app/app.Main",
-                directory.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(program.getInputStream().readAllBytes(), UTF_8);
+    String output =
+        Launcher.jdkTool("java")
+            .arguments("-XX:TieredStopAtLevel=1", "-p", jars + File.pathSeparator + classes)
+            .arguments("-m", "app/app.Main", directory.toString())
+            .run();
 
-    assertThat(program.waitFor()).as(output).isZero();
     assertThat(output.lines()).filteredOn("opened in module io.levee.leveldb"::equals).hasSize(2);
   }
 }

@@ -1,12 +1,14 @@
 package io.levee.activemq.replication;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Test;
@@ -23,30 +25,22 @@ final class WithoutRatisTest {
             .filter(entry -> !entry.matches(".*(store-ratis|apache.ratis).*"))
             .collect(joining(File.pathSeparator));
     Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Dlog4j2.configurationFile=classpath:log4j2-console.properties",
-                "-cp",
-                classPath,
-                WithoutRatisTest.class.getName(),
-                directory.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(TestNode.PATIENCE.toSeconds(), SECONDS)).isTrue();
-    } finally {
-      process.destroyForcibly();
+    List<String> options =
+        List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-Dlog4j2.configurationFile=classpath:log4j2-console.properties");
+    Launcher launcher = Launcher.java(classPath, options, WithoutRatisTest.class);
+    ChildProcess process = launcher.arguments(directory.toString()).outputTo(output).start();
+    try (process) {
+      assertThat(process.endsWithin(TestNode.PATIENCE)).isTrue();
     }
 
     assertThat(output)
         .content()
         .containsSubsequence(
             "The single broker has run.", "Replication is not installed", "levee-store-ratis");
-    assertThat(process.exitValue()).isOne();
+    assertThat(process.waitFor()).isOne();
     assertThat(directory.resolve("replicated")).doesNotExist();
   }
 

@@ -1,6 +1,5 @@
 package io.levee.cli.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,8 @@ import io.levee.leveldb.cluster.Replica;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaOptions;
 import io.levee.store.cluster.TlsOptions;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -281,14 +282,11 @@ final class ClusterCommandTest {
   /** Runs a program of the JDK. The result has both of its outputs as one. */
   private static Levee.Result fork(
       String program, Map<String, String> environment, List<String> words) throws Exception {
-    ProcessBuilder builder =
-        new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", program).toString());
-    builder.command().addAll(words);
-    builder.environment().putAll(environment);
-    Process process = builder.directory(root.toFile()).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    List<String> lines =
-        new String(process.getInputStream().readAllBytes(), UTF_8).lines().toList();
+    Launcher launcher = Launcher.jdkTool(program).arguments(words).directory(root);
+    environment.forEach(launcher::environment);
+    ChildProcess process = launcher.start();
+    process.closeInput();
+    List<String> lines = process.readLines();
     return new Levee.Result(process.waitFor(), lines, List.of());
   }
 

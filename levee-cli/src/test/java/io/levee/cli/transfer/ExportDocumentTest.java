@@ -1,10 +1,10 @@
 package io.levee.cli.transfer;
 
 import static io.levee.cli.transfer.Transfers.succeed;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.cli.transfer.format.RecordType;
+import io.levee.testkit.process.Launcher;
 import jakarta.jms.MapMessage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,13 +34,7 @@ final class ExportDocumentTest {
   }
 
   static void shell(String command, Path directory) throws Exception {
-    Process process =
-        new ProcessBuilder("sh", "-c", command)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    Launcher.of("sh", "-c", command).directory(directory).run();
   }
 
   private static List<String> blocks(String language) throws IOException {

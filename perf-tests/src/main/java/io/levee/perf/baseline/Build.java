@@ -1,6 +1,7 @@
 package io.levee.perf.baseline;
 
 import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -58,11 +59,12 @@ public final class Build {
   }
 
   /** The commit that is checked out where the build's classes are. */
-  String commit() throws InterruptedException {
+  String commit() {
     Path absolute = location.toAbsolutePath();
     Path directory = Files.isDirectory(absolute) ? absolute : absolute.getParent();
     try {
-      return Tool.run("git", "-C", directory.toString(), "describe", "--always", "--dirty");
+      return Launcher.of("git", "-C", directory.toString(), "describe", "--always", "--dirty")
+          .run();
     } catch (IOException e) {
       System.err.println("No commit found for " + location + ": " + e.getMessage());
       return "unknown";

@@ -1,46 +1,40 @@
 package io.levee.perf.baseline;
 
-import java.io.BufferedReader;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** A running {@link Worker}. Closing it kills the process. */
 final class ChildJvm implements AutoCloseable {
 
-  private final Process process;
-  private final BufferedReader output;
+  private final ChildProcess process;
   private final Map<Metric, Double> metrics = new EnumMap<>(Metric.class);
 
   ChildJvm(Build build, Workload workload, Path store, Scale scale) throws IOException {
     Files.createDirectories(store.getParent());
+    List<String> options =
+        List.of(
+            "-Xms" + workload.heap(),
+            "-Xmx" + workload.heap(),
+            "-XX:+ExitOnOutOfMemoryError",
+            "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
+            // A killed child cannot delete the native library that it extracted.
+            "-Djava.io.tmpdir=" + store.getParent());
     process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms" + workload.heap(),
-                "-Xmx" + workload.heap(),
-                "-XX:+ExitOnOutOfMemoryError",
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                // A killed child cannot delete the native library that it extracted.
-                "-Djava.io.tmpdir=" + store.getParent(),
-                "-cp",
-                build.classPath(),
-                Worker.class.getName(),
-                workload.label(),
-                store.toString(),
-                Double.toString(scale.factor()))
-            .redirectErrorStream(true)
+        Launcher.java(build.classPath(), options, Worker.class)
+            .arguments(workload.label(), store.toString(), Double.toString(scale.factor()))
             .start();
-    output = process.inputReader(StandardCharsets.UTF_8);
   }
 
   /** Waits until the child is idle or has exited, and returns true if it is idle. */
   boolean awaitReady() throws IOException {
-    for (String line = output.readLine(); line != null; line = output.readLine()) {
+    for (String line = process.readLine(); line != null; line = process.readLine()) {
       if (line.equals(Worker.READY)) {
         return true;
       }
@@ -69,8 +63,6 @@ final class ChildJvm implements AutoCloseable {
 
   @Override
   public void close() {
-    // Process.destroyForcibly also closes standard input, so send SIGKILL on its own first.
-    process.toHandle().destroyForcibly();
-    process.onExit().join().destroyForcibly();
+    process.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.perf.baseline;
 
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -15,10 +16,10 @@ final class StoreFiles {
   private StoreFiles() {}
 
   /** Allocated blocks, so that preallocated space counts and holes do not. 1 MB is 10^6 bytes. */
-  static double allocatedMegabytes(Path directory) throws IOException, InterruptedException {
+  static double allocatedMegabytes(Path directory) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        String output = Tool.run("du", "-sk", directory.toAbsolutePath().toString());
+        String output = Launcher.of("du", "-sk", directory.toAbsolutePath().toString()).run();
         return Long.parseLong(output.substring(0, output.indexOf('\t'))) * 1024 / 1e6;
       } catch (IOException e) {
         // du fails if the open store deletes a file during the scan.
@@ -30,7 +31,7 @@ final class StoreFiles {
   }
 
   /** Evicts the files of a closed store, and no others, from the page cache. */
-  static void evict(Path directory) throws IOException, InterruptedException {
+  static void evict(Path directory) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(directory)) {
       files = all.filter(Files::isRegularFile).toList();
@@ -40,7 +41,7 @@ final class StoreFiles {
       try (FileChannel channel = FileChannel.open(file)) {
         channel.force(true);
       }
-      Tool.run("dd", "if=" + file, "iflag=nocache", "count=0", "status=none");
+      Launcher.of("dd", "if=" + file, "iflag=nocache", "count=0", "status=none").run();
     }
   }
 }

@@ -8,28 +8,24 @@ import io.levee.perf.contest.Order.Task;
 import io.levee.perf.peer.Participation;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
-import java.io.BufferedReader;
-import java.io.BufferedWriter;
-import java.io.File;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A contestant's process, seen from the one that leads the contest. Used by one thread. */
 final class WorkerProcess implements AutoCloseable {
 
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final long ENDS_WITHIN_SECONDS = 60;
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
   private final String contestant;
   private final Path log;
-  private final Process process;
-  private final BufferedWriter requests;
-  private final BufferedReader answers;
+  private final ChildProcess process;
 
   /** Starts it; {@code log} receives what it prints. */
   WorkerProcess(
@@ -42,21 +38,15 @@ final class WorkerProcess implements AutoCloseable {
       throws IOException {
     this.contestant = contestant;
     this.log = log;
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-XX:+ExitOnOutOfMemoryError"); // a broker would go on for ever, and do nothing
-    command.addAll(Participation.jvmOptions(contestant));
-    command.addAll(jvmOptions);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Worker.class.getName()));
-    command.addAll(
-        List.of(work, contestant, directory.toString(), JSON.writeValueAsString(setting)));
-    File printed = log.toFile();
+    List<String> options = new ArrayList<>();
+    options.add("-XX:+ExitOnOutOfMemoryError"); // a broker would go on for ever, and do nothing
+    options.addAll(Participation.jvmOptions(contestant));
+    options.addAll(jvmOptions);
     process =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(printed))
+        Launcher.java(options, Worker.class)
+            .arguments(work, contestant, directory.toString(), JSON.writeValueAsString(setting))
+            .errorsTo(log)
             .start();
-    requests = process.outputWriter(StandardCharsets.UTF_8);
-    answers = process.inputReader(StandardCharsets.UTF_8);
   }
 
   String contestant() {
@@ -86,9 +76,7 @@ final class WorkerProcess implements AutoCloseable {
   }
 
   private Answer ask(Request request) throws IOException {
-    requests.write(JSON.writeValueAsString(request));
-    requests.newLine();
-    requests.flush();
+    process.sendLine(JSON.writeValueAsString(request));
     Answer answer = JSON.readValue(nextAnswer(), Answer.class);
     if (answer.failure() != null) {
       throw new IOException(contestant + " failed: " + answer.failure());
@@ -97,9 +85,9 @@ final class WorkerProcess implements AutoCloseable {
   }
 
   private String nextAnswer() throws IOException {
-    String line = answers.readLine();
+    String line = process.readLine();
     while (line != null && !line.startsWith(Order.ANSWER)) {
-      line = answers.readLine();
+      line = process.readLine();
     }
     if (line == null) {
       throw new IOException(
@@ -114,8 +102,8 @@ final class WorkerProcess implements AutoCloseable {
   }
 
   /** Ends it with SIGKILL. */
-  void kill() throws InterruptedException {
-    process.destroyForcibly().waitFor();
+  void kill() {
+    process.kill();
   }
 
   /** Stops its broker or store; the JVM stays. */
@@ -131,7 +119,7 @@ final class WorkerProcess implements AutoCloseable {
     try {
       closeWork();
     } catch (IOException e) {
-      process.destroyForcibly();
+      process.kill();
       throw e;
     }
     exit();
@@ -141,13 +129,13 @@ final class WorkerProcess implements AutoCloseable {
   void exit() throws IOException {
     try {
       if (process.isAlive()) {
-        requests.close();
-        process.waitFor(ENDS_WITHIN_SECONDS, TimeUnit.SECONDS);
+        process.closeInput();
+        process.endsWithin(EXIT_TIMEOUT);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      process.destroyForcibly();
+      process.kill();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.perf.process;
 
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +25,8 @@ public final class DiskCounters {
    * process's own count is of no use for small synced writes: it rises by a whole folio, up to
    * megabytes, for each of them.
    */
-  public static long writtenBytesAfterSync(Path directory)
-      throws IOException, InterruptedException {
-    if (new ProcessBuilder("sync", "-f", directory.toString()).inheritIO().start().waitFor() != 0) {
-      throw new IOException("Cannot sync the file system of " + directory + ".");
-    }
+  public static long writtenBytesAfterSync(Path directory) throws IOException {
+    Launcher.of("sync", "-f", directory.toString()).run();
     return field(directory, WRITTEN_SECTORS) * SECTOR_BYTES;
   }
 

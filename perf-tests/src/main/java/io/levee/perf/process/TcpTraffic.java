@@ -1,7 +1,6 @@
 package io.levee.perf.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -15,20 +14,15 @@ public final class TcpTraffic {
   private TcpTraffic() {}
 
   /** The bytes in both directions of the connections that were accepted on {@code ports}. */
-  public static long bytes(List<Integer> ports) throws IOException, InterruptedException {
+  public static long bytes(List<Integer> ports) throws IOException {
     String filter =
         ports.stream().map(port -> "sport = :" + port).collect(Collectors.joining(" or "));
-    Process ss;
     try {
-      ss = new ProcessBuilder("ss", "-tinH", filter).redirectErrorStream(true).start();
+      return sum(Launcher.of("ss", "-tinH", filter).run());
     } catch (IOException e) {
-      throw new IOException("Cannot run ss to count network bytes. Install iproute2.", e);
+      throw new IOException(
+          "Cannot count network bytes with ss, from iproute2: " + e.getMessage(), e);
     }
-    String output = new String(ss.getInputStream().readAllBytes(), UTF_8);
-    if (ss.waitFor() != 0) {
-      throw new IOException("ss failed: " + output.strip());
-    }
-    return sum(output);
   }
 
   static long sum(String output) {

@@ -13,6 +13,7 @@ import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.index.NativeNames;
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,8 +52,7 @@ final class EpochTest {
   }
 
   private static void signal(String name, ForkedJvm process) throws Exception {
-    Process kill = new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid())).start();
-    assertThat(kill.waitFor()).isZero();
+    Launcher.of("kill", "-" + name, String.valueOf(process.pid())).run();
   }
 
   private static int lastWritten(List<String> lines) {
