@@ -150,10 +150,16 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     }
   }
 
-  /** All files of the store. The dot makes the walk enter a path that is a symbolic link. */
+  /**
+   * All files of the store, without the second names that a killed store has for its index files.
+   * The dot makes the walk enter a path that is a symbolic link.
+   */
   List<Path> files() throws IOException {
     try (Stream<Path> files = Files.walk(path.resolve("."))) {
-      return files.filter(Files::isRegularFile).toList();
+      return files
+          .filter(Files::isRegularFile)
+          .filter(file -> !file.getParent().endsWith("levee.retained"))
+          .toList();
     }
   }
 }

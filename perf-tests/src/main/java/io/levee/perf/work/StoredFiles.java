@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** What a store has in its directory, seen from outside, also while the store is working. */
@@ -17,7 +20,8 @@ public final class StoredFiles {
   public static long bytes(Path directory) throws IOException {
     while (Files.exists(directory)) {
       try (Stream<Path> files = Files.walk(directory)) {
-        return files.mapToLong(StoredFiles::sizeOrNothing).sum();
+        Set<Object> seen = new HashSet<>();
+        return files.mapToLong(file -> sizeOrNothing(file, seen)).sum();
       } catch (UncheckedIOException e) {
         // A directory was deleted before its files could be listed: look again.
       }
@@ -25,9 +29,12 @@ public final class StoredFiles {
     return 0;
   }
 
-  private static long sizeOrNothing(Path file) {
+  /** A file with several hard links counts once. */
+  private static long sizeOrNothing(Path file, Set<Object> seen) {
     try {
-      return Files.isRegularFile(file) ? Files.size(file) : 0;
+      BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+      boolean first = found.fileKey() == null || seen.add(found.fileKey());
+      return found.isRegularFile() && first ? found.size() : 0;
     } catch (IOException e) {
       return 0;
     }

@@ -38,6 +38,11 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
     List<String> damage = new ArrayList<>(state.damage());
     format1.ifPresent(logs -> damage.addAll(logs.warnings()));
     damage.addAll(moreDamage);
+    if (files.usesRetainedFiles()) {
+      damage.add(
+          "Files of the index were missing, as after a failed sync and a power cut. Their links in"
+              + " levee.retained were used, and nothing is lost; check the disk.");
+    }
     boolean old = format1.isPresent();
     return new OpenReport(
         false,

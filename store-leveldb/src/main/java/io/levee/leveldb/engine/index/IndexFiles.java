@@ -36,6 +36,7 @@ public final class IndexFiles {
   private final CloseMarker marker;
   private final Manifest manifest;
   private final boolean manifestRepaired;
+  private final boolean retained;
   private final List<ReadOnlyIndex.Table> tables;
   private final LogScan.Result scan;
 
@@ -43,11 +44,13 @@ public final class IndexFiles {
       CloseMarker marker,
       Manifest manifest,
       boolean manifestRepaired,
+      boolean retained,
       List<ReadOnlyIndex.Table> tables,
       LogScan.Result scan) {
     this.marker = marker;
     this.manifest = manifest;
     this.manifestRepaired = manifestRepaired;
+    this.retained = retained;
     this.tables = tables;
     this.scan = scan;
   }
@@ -74,6 +77,11 @@ public final class IndexFiles {
     CloseMarker marker = CloseMarker.read(directory);
     // Lengths first, or a truncated manifest would be reported as a missing log or table.
     marker.requireLengths();
+    Optional<Manifest> fallback =
+        marker.isBelieved() ? Optional.empty() : RetainedFiles.fallback(directory);
+    if (fallback.isPresent()) {
+      return validateRetained(directory, marker, fallback.get());
+    }
     Manifest written = Manifest.read(directory);
     if (marker.isBelieved()) {
       written.requireWhole();
@@ -90,7 +98,16 @@ public final class IndexFiles {
     LogScan.Result scan = LogScan.scan(manifest, logs);
     marker.requireWhole(scan);
     boolean repaired = manifest.edits().size() < written.edits().size();
-    return new IndexFiles(marker, manifest, repaired, tables, scan);
+    return new IndexFiles(marker, manifest, repaired, false, tables, scan);
+  }
+
+  private static IndexFiles validateRetained(Path directory, CloseMarker marker, Manifest manifest)
+      throws IOException {
+    List<ReadOnlyIndex.Table> tables =
+        verifyTables(directory, manifest, RetainedFiles.with(directory, NumberedFiles.TABLE));
+    SortedMap<Long, LogPrefix> logs =
+        needed(RetainedFiles.with(directory, NumberedFiles.LOG), manifest);
+    return new IndexFiles(marker, manifest, true, true, tables, LogScan.scan(manifest, logs));
   }
 
   private static SortedMap<Long, LogPrefix> logsOrEmpty(Path directory, Manifest manifest)
@@ -105,9 +122,12 @@ public final class IndexFiles {
 
   private static SortedMap<Long, LogPrefix> neededLogs(Path directory, Manifest manifest)
       throws IOException {
+    return needed(NumberedFiles.in(directory, NumberedFiles.LOG), manifest);
+  }
+
+  private static SortedMap<Long, LogPrefix> needed(Map<Long, Path> files, Manifest manifest) {
     SortedMap<Long, LogPrefix> logs = new TreeMap<>();
-    NumberedFiles.in(directory, NumberedFiles.LOG)
-        .forEach((number, file) -> logs.put(number, LogPrefix.whole(file)));
+    files.forEach((number, file) -> logs.put(number, LogPrefix.whole(file)));
     logs.keySet().removeIf(number -> !manifest.needsLog(number));
     return logs;
   }
@@ -143,6 +163,11 @@ public final class IndexFiles {
   /** The library that wrote these files, as their manifest shows. */
   public IndexType type() {
     return manifest.type();
+  }
+
+  /** Whether the index's own files were incomplete, so that {@link RetainedFiles} stand in. */
+  public boolean usesRetainedFiles() {
+    return retained;
   }
 
   /** Whether the store has a valid close marker. */
@@ -192,6 +217,9 @@ public final class IndexFiles {
    */
   public void prepare(Epoch epoch) throws IOException {
     Path door = epoch.door();
+    if (retained) {
+      RetainedFiles.restore(door, neededFiles(), manifest.file());
+    }
     if (!wasClosed() || manifestRepaired || scan.hasTails()) {
       requireStillPresent(door);
       CloseMarker.delete(door); // it records lengths that are about to change
@@ -200,19 +228,24 @@ public final class IndexFiles {
     // Not earlier: a former owner could add a table that is stored aside to the live manifest.
     NativeNames.leadAside(door);
     CloseMarker.delete(door);
+    RetainedFiles.startOver(door);
   }
 
   /** A former owner that ran on until the epoch was raised may have made the validation stale. */
   private void requireStillPresent(Path door) throws IOException {
-    List<Path> files = new ArrayList<>(List.of(manifest.file()));
-    tables.forEach(table -> files.add(table.path()));
-    nonEmptyLogs().forEach(log -> files.add(log.file()));
-    for (Path file : files) {
+    for (Path file : neededFiles()) {
       if (!Files.exists(door.resolve(file.getFileName()))) {
         throw new NoSuchFileException(
             file.toString(), null, "deleted while the store was being opened");
       }
     }
+  }
+
+  private List<Path> neededFiles() {
+    List<Path> files = new ArrayList<>(List.of(manifest.file()));
+    tables.forEach(table -> files.add(table.path()));
+    nonEmptyLogs().forEach(log -> files.add(log.file()));
+    return files;
   }
 
   private List<LogPrefix> nonEmptyLogs() {
@@ -230,6 +263,6 @@ public final class IndexFiles {
    * @return false if that failed; the next open then treats the store as crashed
    */
   public static boolean markClosed(Path door) {
-    return CloseMarker.writeIfPossible(door);
+    return !RetainedFiles.exist(door) && CloseMarker.writeIfPossible(door);
   }
 }

@@ -1,40 +1,68 @@
 package io.levee.leveldb.engine.index;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.levee.leveldb.engine.directory.PositionalFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * LevelDB's diagnostic log, which it rotates only at open. It is truncated when it grows large;
- * LevelDB keeps its write offset, so the file becomes sparse.
+ * Follows LevelDB's diagnostic log, the only place where LevelDB reports a failed sync of its
+ * manifest. LevelDB rotates the log only at open, so it is truncated when it grows large; LevelDB
+ * keeps its write offset, and the file becomes sparse. Not thread-safe.
  */
-public final class InfoLog {
+final class InfoLog implements AutoCloseable {
 
-  private static final String FILE = "LOG";
+  private static final Pattern MANIFEST_ERROR = Pattern.compile(" MANIFEST write: (.*)");
   private static final long MAX_BYTES = 16 << 20;
+  private static final int READ_BYTES = 64 << 10;
 
-  private final Path file;
+  private final PositionalFile file;
+  private long offset;
   private long emptiedAtBytes;
+  private String manifestError;
 
-  InfoLog(Path directory) {
-    this.file = directory.resolve(FILE);
+  /** Keeps the file open, so that renaming or deleting it hides nothing. */
+  InfoLog(Path directory) throws IOException {
+    this.file = PositionalFile.open(directory.resolve("LOG"), READ, WRITE);
   }
 
-  /** Best effort: on an error the file stays large. */
-  void keepSmall() {
-    try {
-      long bytes = Files.size(file);
-      if (bytes - emptiedAtBytes > MAX_BYTES) {
-        try (FileChannel channel = FileChannel.open(file, WRITE)) {
-          channel.truncate(0);
-        }
-        emptiedAtBytes = bytes;
+  /** Whether LevelDB has logged anything since the last {@link #manifestError}. */
+  boolean hasGrown() throws IOException {
+    return file.size() > offset;
+  }
+
+  /** Reads the new lines, and returns the first error of the manifest since the open. */
+  Optional<String> manifestError() throws IOException {
+    for (long size = file.size(); manifestError == null && offset < size; ) {
+      ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(READ_BYTES, size - offset));
+      if (!file.read(buffer, offset)) {
+        break; // another program has truncated it
       }
-    } catch (IOException e) {
-      return; // nothing depends on it
+      String text = new String(buffer.array(), ISO_8859_1);
+      Matcher error = MANIFEST_ERROR.matcher(text);
+      manifestError = error.find() ? error.group(1) : null;
+      int wholeLines = text.lastIndexOf('\n') + 1;
+      if (wholeLines == 0 && text.length() < READ_BYTES) {
+        break; // the line is still being written
+      }
+      offset += wholeLines == 0 ? READ_BYTES : wholeLines;
     }
+    if (manifestError == null && offset - emptiedAtBytes > MAX_BYTES && !hasGrown()) {
+      file.truncate(0);
+      emptiedAtBytes = offset;
+    }
+    return Optional.ofNullable(manifestError);
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
   }
 }

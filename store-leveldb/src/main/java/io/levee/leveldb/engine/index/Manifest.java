@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -92,6 +93,27 @@ public final class Manifest {
     repaired.end = end;
     kept.forEach(edit -> repaired.apply(0, edit)); // parsed before, so no offset is reported
     return repaired;
+  }
+
+  /** Whether its tables and its oldest log are among those with these numbers. */
+  boolean hasFiles(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
+    return logsOnDisk.contains(logNumber) && tablesOnDisk.containsAll(tables.keySet());
+  }
+
+  /**
+   * The fewest first edits that need only these files. Later ones may rest on a failed sync, and
+   * the logs hold what they added.
+   */
+  Optional<Manifest> oldestStateWith(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
+    Manifest older = new Manifest(file);
+    older.end = end;
+    for (byte[] edit : edits) {
+      older.apply(0, edit); // parsed before, so no offset is reported
+      if (older.hasFiles(tablesOnDisk, logsOnDisk)) {
+        return Optional.of(older);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Rewrites the file so that the closed database numbers new files from {@code number} on. */

@@ -36,17 +36,18 @@ public final class NativeIndex implements Index {
   private final Epoch epoch;
   private final NativeNames names;
   private final Database db;
-  private final InfoLog infoLog;
+  private final ManifestGuard guard; // null for RocksDB
   private final CompactionProgress progress;
   private volatile String damagedTable; // searched for once, because the error is sticky
   private boolean closed;
 
-  private NativeIndex(Path directory, Epoch epoch, NativeNames names, Database db) {
+  private NativeIndex(
+      Path directory, Epoch epoch, NativeNames names, Database db, ManifestGuard guard) {
     this.directory = directory;
     this.epoch = epoch;
     this.names = names;
     this.db = db;
-    this.infoLog = new InfoLog(epoch.door());
+    this.guard = guard;
     this.progress = new CompactionProgress(epoch.door());
   }
 
@@ -63,11 +64,16 @@ public final class NativeIndex implements Index {
     DatabaseProvider provider = IndexLibraries.load(type, settings.nativeDirectory());
     NativeNames names = NativeNames.of(epoch);
     Database db = null;
+    ManifestGuard guard = null;
     NativeIndex index = null;
     try {
+      guard = type == IndexType.LEVELDB ? new ManifestGuard(epoch) : null;
       db = provider.open(names.file(), settings, create);
       DurableFiles.forceRoots(epoch.door());
-      index = new NativeIndex(directory, epoch, names, db);
+      if (guard != null) {
+        guard.start();
+      }
+      index = new NativeIndex(directory, epoch, names, db, guard);
       return index;
     } catch (IOException | RuntimeException e) {
       String reason = names.plainMessage(e, directory);
@@ -75,7 +81,7 @@ public final class NativeIndex implements Index {
           new EngineException(openFailure(reason), directory + " cannot be opened: " + reason, e));
     } finally {
       if (index == null) {
-        release(db, names);
+        release(db, guard, names);
       }
     }
   }
@@ -106,10 +112,10 @@ public final class NativeIndex implements Index {
       db.write(batch);
       // LevelDB does not sync the name of a new log. This also fails after a takeover.
       DurableFiles.force(epoch.door());
+      checkManifest();
     } catch (IOException e) {
       throw epoch.explain(writeFailure(e));
     }
-    infoLog.keepSmall();
   }
 
   @Override
@@ -117,8 +123,15 @@ public final class NativeIndex implements Index {
     epoch.requireCurrent();
     try {
       db.compact(range);
+      checkManifest();
     } catch (IOException e) {
       throw epoch.explain(writeFailure(e));
+    }
+  }
+
+  private void checkManifest() throws IOException {
+    if (guard != null) {
+      guard.check();
     }
   }
 
@@ -148,7 +161,7 @@ public final class NativeIndex implements Index {
   public synchronized void close() {
     if (!closed) {
       closed = true;
-      release(db, names);
+      release(db, guard, names);
     }
   }
 
@@ -163,9 +176,12 @@ public final class NativeIndex implements Index {
         && Files.exists(directory.resolve(error.group(1)));
   }
 
-  private static void release(Database db, NativeNames names) {
+  private static void release(Database db, ManifestGuard guard, NativeNames names) {
     if (db != null) {
       db.close();
+    }
+    if (guard != null) {
+      guard.close();
     }
     names.release();
   }
