@@ -1,0 +1,8 @@
+/**
+ * The swarm campaign: each seed ages a store and then combines two or three faults.
+ *
+ * <p>{@link io.levee.faults.swarm.SwarmMain} and the front ends run in child JVMs, and use only API
+ * that commit 6d14cc12 has, so that they run on older builds too. All other classes run in the
+ * campaign's JVM and use no class of the product.
+ */
+package io.levee.faults.swarm;
