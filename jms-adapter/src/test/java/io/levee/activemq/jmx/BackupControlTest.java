@@ -51,6 +51,9 @@ final class BackupControlTest extends XaBrokerCase {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("backup.manifest is damaged");
     assertThatThrownBy(() -> backUp("relative")).rootCause().hasMessageContaining("absolute");
+    Path inside = adapter.getDirectory().toPath().toAbsolutePath().resolve("store/a/b");
+    assertThatThrownBy(() -> backUp(inside)).rootCause().hasMessageContaining("inside the store");
+    assertThat(inside.getParent()).doesNotExist();
 
     put("still running");
     assertThat(broker.isStopping()).isFalse();
