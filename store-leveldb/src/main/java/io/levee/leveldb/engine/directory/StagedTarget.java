@@ -70,7 +70,7 @@ public final class StagedTarget implements Closeable {
         createdDirectories.push(Files.createDirectory(directory));
       } catch (FileAlreadyExistsException e) {
         if (!Files.isDirectory(directory)) { // otherwise another command has just created it
-          throw TargetChecks.refusal("%s is not a directory.", directory);
+          throw TargetChecks.refusal("%s is not a directory.".formatted(directory));
         }
       }
     }

@@ -33,17 +33,18 @@ public final class TargetChecks {
   public static void requireOutsideStores(Path target) throws IOException {
     for (Path at = resolve(target); at.getParent() != null; at = at.getParent()) {
       if (StoreDirectory.holdsStore(at)) {
-        throw refusal("%s is inside the store in %s. Choose a path outside it.", target, at);
+        throw refusal(
+            "%s is inside the store in %s. Choose a path outside it.".formatted(target, at));
       }
       if (isReserved(at)) {
         throw refusal(
-            "Cannot write to %s: Levee uses %s for its own files. Choose a path outside %s.",
-            target, at, at.getParent());
+            "Cannot write to %s: Levee uses %s for its own files. Choose a path outside %s."
+                .formatted(target, at, at.getParent()));
       }
       if (Files.isSymbolicLink(at)) {
         throw refusal(
-            "Cannot write to %s: %s is a broken symbolic link. Create what it points to.",
-            target, at);
+            "Cannot write to %s: %s is a broken symbolic link. Create what it points to."
+                .formatted(target, at));
       }
     }
   }
@@ -64,21 +65,21 @@ public final class TargetChecks {
   /** Refuses a file, and a directory with other entries than {@code tolerated} and lost+found. */
   public static void requireEmpty(Path directory, Set<String> tolerated) throws IOException {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
-      throw refusal("%s is not a directory.", directory);
+      throw refusal("%s is not a directory.".formatted(directory));
     }
     List<String> names =
         entries(directory).stream().filter(name -> !tolerated.contains(name)).toList();
     if (names.contains(StoreDirectory.INCOMPLETE_REPAIR)
         || names.contains(StoreDirectory.INCOMPLETE_COPY)) {
       throw refusal(
-          "%s is not empty: a restore or repair into it is running or was interrupted. If it was"
-              + " interrupted, empty that directory and repeat the command.",
-          directory);
+          ("%s is not empty: a restore or repair into it is running or was interrupted. If it was"
+                  + " interrupted, empty that directory and repeat the command.")
+              .formatted(directory));
     }
     if (!names.isEmpty()) {
       throw refusal(
-          "%s is not empty: it contains %s. Choose a new or empty directory.",
-          directory, names.get(0));
+          "%s is not empty: it contains %s. Choose a new or empty directory."
+              .formatted(directory, names.get(0)));
     }
   }
 
@@ -96,7 +97,8 @@ public final class TargetChecks {
   static void requireReplaceable(Path target, boolean directory) throws IOException {
     if (target.getParent() == null || !Files.isDirectory(target.getParent())) {
       throw refusal(
-          "Cannot write %s: its parent directory does not exist. Create it first.", target);
+          "Cannot write %s: its parent directory does not exist. Create it first."
+              .formatted(target));
     }
     if (!Files.exists(target, NOFOLLOW_LINKS)) {
       return;
@@ -105,14 +107,14 @@ public final class TargetChecks {
       requireEmpty(target, Set.of());
       if (!DurableFiles.list(target).isEmpty() // lost+found
           || !Files.getFileStore(target).equals(Files.getFileStore(target.getParent()))) {
-        throw refusal("%s is a mount point. Name a new directory inside it.", target);
+        throw refusal("%s is a mount point. Name a new directory inside it.".formatted(target));
       }
     } else if (Files.size(target) > 0 || !Files.isRegularFile(target, NOFOLLOW_LINKS)) {
-      throw refusal("%s already exists. Delete it, or choose another name.", target);
+      throw refusal("%s already exists. Delete it, or choose another name.".formatted(target));
     }
   }
 
-  static EngineException refusal(String format, Object... values) {
-    return new EngineException(Code.DIRECTORY, format.formatted(values));
+  static EngineException refusal(String message) {
+    return new EngineException(Code.DIRECTORY, message);
   }
 }
