@@ -1,9 +1,9 @@
 package io.levee.faults;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
@@ -13,10 +13,20 @@ final class RemainingCopies {
 
   private static final int FILTER_MASK = (1 << 24) - 1;
 
+  /** The length and the family tag of a message's key. */
+  private static final byte[] KEY_START = {14, 0x20};
+
+  /** From there to the header, for a short or long record with an inline or a chunked body. */
+  private static final int[] KEY_DISTANCES = {52, 53, 64, 65};
+
   private RemainingCopies() {}
 
-  /** How many of {@code messages} have both their header and the end of their body in a file. */
-  static long count(RepairSample sample, BitSet messages, Path store) throws IOException {
+  /**
+   * How many of {@code messages} have both their header and the end of their body in files other
+   * than {@code damaged}.
+   */
+  static long count(RepairSample sample, BitSet messages, Path store, Path damaged)
+      throws IOException {
     Set<Long> wanted = new HashSet<>();
     messages.stream()
         .forEach(
@@ -27,40 +37,33 @@ final class RemainingCopies {
     BitSet filter = new BitSet();
     wanted.forEach(mark -> filter.set(mark.intValue() & FILTER_MASK));
     Set<Long> found = new HashSet<>();
+    Set<Long> withKey = new HashSet<>();
     for (Path name : Directories.list(store)) {
+      if (name.equals(damaged) || !Files.isRegularFile(store.resolve(name))) {
+        continue;
+      }
       byte[] bytes = Files.readAllBytes(store.resolve(name));
+      boolean reusable = name.toString().matches("segment-.*|levee\\.spare.*");
       long mark = 0;
-      for (int at = 0, end = usedBytes(store, name, bytes.length); at < end; at++) {
+      for (int at = 0; at < bytes.length; at++) {
         mark = mark << Byte.SIZE | (bytes[at] & 0xFF);
         if (filter.get((int) mark & FILTER_MASK) && wanted.contains(mark)) {
           found.add(mark);
+          if (!reusable || followsItsKey(bytes, at + 1 - Long.BYTES)) {
+            withKey.add(mark);
+          }
         }
       }
     }
     return messages.stream()
-        .filter(n -> found.contains(sample.headerMark(n)) && found.contains(sample.bodyMark(n)))
+        .filter(n -> withKey.contains(sample.headerMark(n)) && found.contains(sample.bodyMark(n)))
         .count();
   }
 
-  /** A segment in a reused file is followed by the remains of a freed one, which do not count. */
-  private static int usedBytes(Path store, Path name, int length) throws IOException {
-    if (!name.toString().startsWith("segment-")) {
-      return length;
-    }
-    long number = Long.parseLong(name.toString().substring("segment-".length()));
-    Path next = store.resolve("segment-%010d".formatted(number + 1));
-    if (Files.exists(next) && field(next, 2) == number + 1) {
-      return (int) Math.min(length, field(next, 4));
-    }
-    Path tail = store.resolve("levee.tail");
-    return Files.exists(tail) && field(tail, 1) == number
-        ? (int) Math.min(length, field(tail, 2))
-        : length;
-  }
-
-  private static long field(Path file, int index) throws IOException {
-    try (var in = Files.newInputStream(file)) {
-      return ByteBuffer.wrap(in.readNBytes((index + 1) * Long.BYTES)).getLong(index * Long.BYTES);
-    }
+  /** In a reused file, newer records may have overwritten the key before a header. */
+  private static boolean followsItsKey(byte[] bytes, int header) {
+    return Arrays.stream(KEY_DISTANCES)
+        .map(distance -> header - distance)
+        .anyMatch(key -> key >= 0 && Arrays.equals(bytes, key, key + 2, KEY_START, 0, 2));
   }
 }

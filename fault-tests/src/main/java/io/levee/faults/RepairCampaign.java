@@ -2,7 +2,6 @@ package io.levee.faults;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.faults.Damage.Operation;
 import io.levee.faults.RepairSample.Contents;
 import io.levee.faults.RepairSample.Shape;
 import io.levee.leveldb.StoreCheck;
@@ -22,18 +21,12 @@ import java.util.SplittableRandom;
 
 /**
  * Damages one file of a closed or killed store, repairs it, and compares the result and the report
- * with what was stored.
+ * with what was stored. A message may be lost only if the damaged place held its only copy.
  */
 final class RepairCampaign implements Campaign {
 
   private static final int FULL_MESSAGES = 100_000;
   private static final List<Shape> SHAPES = List.of(Shape.values());
-
-  /** A thousandth of the full store. A smaller store has as many messages in a block. */
-  private static final int MAX_LOST = 100;
-
-  /** A tiny message takes over 25 bytes of a table, and the damage cuts two blocks besides. */
-  private static final int MAX_TINY_LOST = 300;
 
   private final int messages;
 
@@ -157,18 +150,11 @@ final class RepairCampaign implements Campaign {
       if (lost == 0) {
         return contents.consumedAgain() > 0 ? "redelivers" : report.lossless() ? "whole" : "doubt";
       }
-      if (fault.operation() != Operation.DELETE && lost <= MAX_LOST) {
-        return "within-100";
-      }
-      boolean tinyInIndex =
-          sample.shape() == Shape.TINY
-              && fault.operation() == Operation.ZERO
-              && lost < MAX_TINY_LOST;
-      if (tinyInIndex) {
-        return "tiny-over-100";
-      }
-      require(fault.operation() == Operation.DELETE, "LOST", lost + " messages: " + report.lines());
-      long held = RemainingCopies.count(sample, contents.missing(), damaged);
+      require(
+          lost <= fault.reach() / sample.shape().leastStoredBytes() + 2,
+          "LOST",
+          lost + " messages, more than fit into the damaged place: " + report.lines());
+      long held = RemainingCopies.count(sample, contents.missing(), damaged, fault.file());
       require(held == 0, "LOST", "other files hold " + held + " of the " + lost + " lost messages");
       return "only-copy";
     }

@@ -77,6 +77,16 @@ record RepairFault(Operation operation, Path file, int offset, int bits) {
     };
   }
 
+  /** How many bytes the fault can make unreadable. In a table, those are whole blocks. */
+  int reach() {
+    boolean table = file.toString().endsWith(".sst");
+    return switch (operation) {
+      case FLIP -> table ? BLOCK_BYTES : 1;
+      case ZERO -> table ? 2 * BLOCK_BYTES : BLOCK_BYTES;
+      default -> Integer.MAX_VALUE;
+    };
+  }
+
   /** Makes {@code copy} the damaged form of {@code store}. The other files are hard links. */
   void apply(Path store, Path copy) throws IOException {
     Directories.delete(copy);

@@ -16,6 +16,7 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -50,6 +51,11 @@ final class RepairSample {
     Shape(int least, int most) {
       this.least = least;
       this.most = most;
+    }
+
+    /** What a message takes in a file at least: its random bytes, its checksum and its lengths. */
+    int leastStoredBytes() {
+      return least + Long.BYTES + Integer.BYTES + 5;
     }
   }
 
@@ -137,6 +143,11 @@ final class RepairSample {
           return;
         }
       } catch (NoSuchFileException changed) {
+        Directories.delete(directory);
+      } catch (UncheckedIOException e) {
+        if (!(e.getCause() instanceof NoSuchFileException)) {
+          throw e;
+        }
         Directories.delete(directory);
       }
     }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -55,17 +56,48 @@ class RepairCampaignTest {
   }
 
   @Test
-  void aKilledFormat1StoreSurvivesAFlipInAnyFileAndTheLossOfARedundantOne() throws IOException {
+  void aKilledFormat1StoreSurvivesDamageToARedundantFile() throws IOException {
     Path store = unzip("library-killed.zip");
     long messages = repair(store).saved();
     assertThat(messages).isPositive();
 
-    for (String file : List.of("000005.sst", "000007.log", "000007.mirror", "MANIFEST-000006")) {
+    for (String file : List.of("000007.log", "000007.mirror", "MANIFEST-000006")) {
       assertLossless(new RepairFault(Operation.FLIP, Path.of(file), 50, 0x55), store, messages);
     }
     assertLossless(new RepairFault(Operation.ZERO, Path.of("000007.log"), 0, 0), store, messages);
     assertLossless(new RepairFault(Operation.DELETE, Path.of("CURRENT"), 0, 0), store, messages);
     assertLossless(new RepairFault(Operation.DELETE, Path.of("000007.log"), 0, 0), store, messages);
+  }
+
+  @Test
+  void aFlipInATableIsNotCorrectedAndIsReported() throws IOException {
+    Path store = unzip("library-killed.zip");
+
+    RepairReport report =
+        repair(new RepairFault(Operation.FLIP, Path.of("000005.sst"), 50, 0x55), store);
+
+    assertThat(report.lossless()).isFalse();
+    assertThat(report.damage()).singleElement().asString().startsWith("000005.sst is damaged");
+    assertThat(report.saved()).isEqualTo(repair(store).saved());
+  }
+
+  @Test
+  void theSearchForCopiesFindsEveryMessageInTheCommitLog() throws IOException, BadRoundException {
+    Path store = work.resolve("store");
+    StoreOptions options = StoreOptions.DEFAULT.withDiskReserveBytes(0);
+    RepairSample sample =
+        RepairSample.write(store, options, RepairSample.Shape.MIXED, 200, true, 1);
+    for (Path name : Directories.list(store)) {
+      if (name.toString().matches("\\d+\\.(log|sst)")) {
+        Files.delete(store.resolve(name));
+      }
+    }
+    BitSet messages = new BitSet();
+    messages.set(0, 200);
+
+    assertThat(RemainingCopies.count(sample, messages, store, Path.of("CURRENT"))).isEqualTo(200);
+    assertThat(RemainingCopies.count(sample, messages, store, Path.of("segment-0000000001")))
+        .isZero();
   }
 
   @Test

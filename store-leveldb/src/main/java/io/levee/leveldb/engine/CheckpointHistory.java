@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,6 +36,16 @@ public final class CheckpointHistory {
   /** What a pointer adds to the live bytes of its segment. */
   public static long liveBytes(byte[] key, ValuePointer pointer) {
     return Checkpoint.entryBytes(key, pointer);
+  }
+
+  /** The number of the index write that {@code entry} records; 0 if it is another entry. */
+  public static long batchNumber(IndexEntry entry) {
+    byte[] key = entry.key();
+    byte[] stored = entry.stored();
+    boolean isSlot = Checkpoint.isReserved(key) && key.length == KIND + 2 && key[KIND] == 2;
+    return isSlot && stored != null && stored.length == Long.BYTES
+        ? ByteBuffer.wrap(stored).getLong()
+        : 0;
   }
 
   /** Takes an entry with a reserved key, in any order. */
@@ -72,7 +83,18 @@ public final class CheckpointHistory {
     if (found == null) {
       return LogPosition.START;
     }
-    ByteBuffer in = ByteBuffer.wrap(found.getValue()).position(Long.BYTES);
+    return position(found.getValue());
+  }
+
+  /** How much of the log the index contained when it wrote {@code sequence}, at most. */
+  public Optional<LogPosition> positionAfter(long sequence) {
+    // RocksDB's last level and damaged blocks give the number 0 to entries of any age.
+    return Optional.ofNullable(sequence == 0 ? null : positionsBySequence.ceilingEntry(sequence))
+        .map(found -> position(found.getValue()));
+  }
+
+  private static LogPosition position(byte[] checkpoint) {
+    ByteBuffer in = ByteBuffer.wrap(checkpoint).position(Long.BYTES);
     return new LogPosition(in.getLong(), in.getLong(), in.getLong());
   }
 

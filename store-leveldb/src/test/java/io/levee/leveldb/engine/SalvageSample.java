@@ -98,6 +98,11 @@ final class SalvageSample {
     engine.compact(TestStore.ALL);
   }
 
+  /** The sealed value that {@code key} should have. */
+  byte[] value(String key) {
+    return model.get(key).array();
+  }
+
   /** A copy of the files, to be damaged. */
   Map<String, ByteBuffer> files() {
     return new HashMap<>(files);

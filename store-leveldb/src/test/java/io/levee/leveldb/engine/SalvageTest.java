@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
-import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.SalvageSample.Outcome;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
@@ -50,13 +49,15 @@ class SalvageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void oneFlippedByteAnywhereCostsNothing(boolean closed) throws IOException {
+  void oneFlippedByteIsNeverCorrectedAndCostsAtMostItsBlock(boolean closed) throws IOException {
     SalvageSample sample = sample(closed, SalvageTest::churn);
     for (String name : sample.names(INDEX + "|" + SEGMENTS + "|levee.tail|levee.closed")) {
       int length = sample.usedBytes(name);
       for (int at : offsets(length)) {
         Outcome outcome = salvage(sample, sample.flipped(name, at, 1 + random.nextInt(255)));
-        assertThat(outcome.isExact()).as("%s at %d: %s", name, at, outcome).isTrue();
+        assertThat(outcome.lost().size())
+            .as("%s at %d: %s", name, at, outcome)
+            .isLessThanOrEqualTo(name.matches(TABLES) ? BLOCK / SMALL : 1);
       }
     }
   }
@@ -120,11 +121,8 @@ class SalvageTest {
     int reported = 0;
     for (int at = 0; at < sample.usedBytes(log); at += BLOCK) {
       Outcome outcome = salvage(sample, sample.zeroed(log, at, BLOCK));
-      for (String key : outcome.lost()) {
-        byte[] bytes = key.getBytes(US_ASCII);
-        reported +=
-            outcome.findings().uncertainRanges().contains(KeyRange.closed(bytes, bytes)) ? 1 : 0;
-      }
+      assertThat(outcome.findings().uncertainRanges()).as("%s", outcome).isEmpty();
+      reported += outcome.lost().size(); // their keys are there, with unreadable values
     }
     assertThat(reported).isPositive();
   }

@@ -34,6 +34,8 @@ public final class IndexInventory {
   private final List<Table> tables = new ArrayList<>();
   private final List<KeyRange> lostRanges = new ArrayList<>();
   private final SortedSet<Long> logs = new TreeSet<>();
+  private final List<Table> obsoleteTables = new ArrayList<>();
+  private final SortedSet<Long> obsoleteLogs = new TreeSet<>();
   private boolean closed;
   private boolean shortened;
   private boolean listed;
@@ -56,6 +58,16 @@ public final class IndexInventory {
 
   public List<Table> tables() {
     return tables;
+  }
+
+  /** The tables that the manifest does not list: replaced by a compaction, or its output. */
+  public List<Table> obsoleteTables() {
+    return obsoleteTables;
+  }
+
+  /** The numbers of the logs whose contents are already in tables. */
+  public SortedSet<Long> obsoleteLogs() {
+    return obsoleteLogs;
   }
 
   /** The key ranges of the tables that are missing. */
@@ -158,15 +170,21 @@ public final class IndexInventory {
     }
   }
 
-  private void choose(Optional<Manifest> written, KeyRange allKeys) throws IOException {
+  private void choose(Optional<Manifest> found, KeyRange allKeys) throws IOException {
     SortedMap<Long, Path> onDisk = NumberedFiles.in(directory, NumberedFiles.TABLE);
     logs.addAll(NumberedFiles.in(directory, NumberedFiles.LOG).keySet());
     logs.addAll(NumberedFiles.in(directory, NumberedFiles.MIRROR).keySet());
+    Optional<Manifest> written = found.map(all -> all.withoutUnwrittenEdits(onDisk.keySet()));
+    if (written.isPresent() && !closed && written.get().hasLostEdits(onDisk.keySet(), logs)) {
+      notes.add(written.get().file(), "has lost its last edits, so all tables and logs were read");
+      written = Optional.empty();
+    }
     boolean complete = false;
     if (written.isPresent()) {
-      Manifest manifest = written.get().withoutUnwrittenEdits(onDisk.keySet());
+      Manifest manifest = written.get();
       manifest.tables().forEach((number, span) -> addListed(number, span, onDisk.remove(number)));
-      logs.removeIf(number -> !manifest.needsLog(number));
+      logs.stream().filter(number -> !manifest.needsLog(number)).forEach(obsoleteLogs::add);
+      logs.removeAll(obsoleteLogs);
       lastSequence = manifest.lastSequenceBeforeLog();
       boolean hasLog = manifest.logNumber() == 0 || logs.contains(manifest.logNumber());
       if (!hasLog && !closed) {
@@ -177,10 +195,8 @@ public final class IndexInventory {
       complete = lostRanges.isEmpty() && (hasLog || closed);
     }
     listed = complete || (written.isPresent() && onDisk.isEmpty());
-    if (!complete) {
-      for (Path file : onDisk.values()) {
-        tables.add(new Table(file, Files.size(file), allKeys));
-      }
+    for (Path file : onDisk.values()) {
+      (complete ? obsoleteTables : tables).add(new Table(file, Files.size(file), allKeys));
     }
   }
 

@@ -16,7 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.OptionalInt;
+import java.util.BitSet;
 import java.util.function.Consumer;
 
 /**
@@ -40,8 +40,9 @@ public final class IndexLogSalvage {
    *
    * @param lastSequence the sequence number of its last operation
    * @param firstLost no operation with a lower sequence number is missing; {@link #NO_LOSS} if none
+   * @param lastLost no operation with a higher sequence number is missing
    */
-  public record Result(long lastSequence, long firstLost) {}
+  public record Result(long lastSequence, long firstLost, long lastLost) {}
 
   /** The {@link Result#firstLost} of an intact log. */
   public static final long NO_LOSS = Long.MAX_VALUE;
@@ -55,8 +56,13 @@ public final class IndexLogSalvage {
   private final Consumer<IndexEntry> sink;
   private final ByteArrayOutputStream payload = new ByteArrayOutputStream();
 
+  /** The bytes of {@link #payload} that come from damaged fragments. */
+  private final BitSet unverified = new BitSet();
+
   private long lastSequence;
+  private long lastSequenceBound;
   private long firstLost = NO_LOSS;
+  private long lastLost;
   private boolean inRecord;
   private long damagedAt = LogRecords.NONE;
   private boolean intactAfterDamage;
@@ -70,9 +76,15 @@ public final class IndexLogSalvage {
     this.sink = sink;
   }
 
-  /** Reads the log, whose first operation should follow the sequence number {@code before}. */
-  public Result read(long before, Tail tail) throws IOException {
+  /**
+   * Reads the log.
+   *
+   * @param before the highest sequence number that was found in older files
+   * @param bound an upper bound for the sequence numbers before this log
+   */
+  public Result read(long before, long bound, Tail tail) throws IOException {
     lastSequence = before;
+    lastSequenceBound = bound;
     try (TolerantFile file = new TolerantFile(path)) {
       for (long offset = 0; offset < file.size(); offset += BLOCK_BYTES) {
         readBlock(file.read(offset, (int) Math.min(BLOCK_BYTES, file.size() - offset)), offset);
@@ -86,13 +98,13 @@ public final class IndexLogSalvage {
     } else if (tail == Tail.SCAVENGE && !isZeros(payload.toByteArray())) {
       scavenge();
     }
-    return new Result(lastSequence, firstLost);
+    return new Result(lastSequence, firstLost, lastLost);
   }
 
   private void readBlock(byte[] block, long blockOffset) {
     int at = 0;
     while (at < block.length && BLOCK_BYTES - at >= HEADER_BYTES) {
-      if (isIntact(block, at) || correct(block, at, blockOffset)) {
+      if (isIntact(block, at)) {
         fragment(block, at, blockOffset);
         at += HEADER_BYTES + length(block, at);
       } else {
@@ -101,7 +113,9 @@ public final class IndexLogSalvage {
         do {
           at++;
         } while (at < block.length && !isIntact(block, at));
-        payload.write(block, start, Math.max(0, at - start));
+        int length = Math.max(0, at - start);
+        unverified.set(payload.size(), payload.size() + length);
+        payload.write(block, start, length);
       }
     }
   }
@@ -137,6 +151,7 @@ public final class IndexLogSalvage {
     notes.add(path, "is damaged at or after offset " + damagedAt);
     scavenge();
     payload.reset();
+    unverified.clear();
     damagedAt = LogRecords.NONE;
   }
 
@@ -146,8 +161,12 @@ public final class IndexLogSalvage {
     if (header == null) {
       return false;
     }
-    if (header.operations() > 0 && header.sequence() > lastSequence + 1) {
-      firstLost = Math.min(firstLost, lastSequence + 1);
+    if (header.operations() > 0
+        && header.sequence() > Math.max(lastSequence, lastSequenceBound) + 1) {
+      lose();
+    }
+    if (header.operations() > 0 && lastLost == Long.MAX_VALUE) {
+      lastLost = header.sequence() - 1;
     }
     ByteReader in = new ByteReader(batch, BatchHeader.OPERATIONS_OFFSET, batch.length);
     for (long i = 0; i < header.operations(); i++) {
@@ -158,9 +177,16 @@ public final class IndexLogSalvage {
         return false;
       }
       lastSequence = header.sequence() + i;
+      lastSequenceBound = lastSequence;
       sink.accept(new IndexEntry(key, lastSequence, stored));
     }
     return true;
+  }
+
+  /** Notes a loss that reaches up to the next intact batch. */
+  private void lose() {
+    firstLost = Math.min(firstLost, lastSequence + 1);
+    lastLost = Long.MAX_VALUE;
   }
 
   private static byte[] sized(byte[] batch, ByteReader in) {
@@ -176,7 +202,7 @@ public final class IndexLogSalvage {
    * Numbers the operations consecutively, which keeps their order and stays below the next batch.
    */
   private void scavenge() {
-    firstLost = Math.min(firstLost, lastSequence + 1);
+    lose();
     Bytes bytes = Bytes.of(payload.toByteArray());
     new BatchScavenger(bytes, BatchHeader.OPERATIONS_OFFSET, payload.size(), new Format(bytes))
         .scavenge(
@@ -211,6 +237,13 @@ public final class IndexLogSalvage {
     public Verdict judge(Operation put) {
       return judge.judge(key(bytes, put), value(bytes, put));
     }
+
+    @Override
+    public boolean isCovered(Operation operation) {
+      // The tag and the key's length come just before the key.
+      int damaged = unverified.nextSetBit((int) Math.max(0, operation.keyOffset() - 4));
+      return damaged < 0 || damaged >= operation.end();
+    }
   }
 
   private static byte[] key(Bytes bytes, Operation operation) {
@@ -219,16 +252,6 @@ public final class IndexLogSalvage {
 
   private static byte[] value(Bytes bytes, Operation put) {
     return bytes.read(put.valueOffset(), put.valueLength());
-  }
-
-  private boolean correct(byte[] block, int at, long blockOffset) {
-    if (!fits(block, at) || length(block, at) == 0) {
-      return false;
-    }
-    int end = at + HEADER_BYTES + length(block, at);
-    OptionalInt wrong = MaskedChecksums.correct(block, at + 6, end, at);
-    wrong.ifPresent(index -> notes.corrected(path, blockOffset + index));
-    return wrong.isPresent();
   }
 
   private static boolean isIntact(byte[] block, int at) {

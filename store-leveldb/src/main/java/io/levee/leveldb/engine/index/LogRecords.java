@@ -117,7 +117,12 @@ public final class LogRecords {
   static int crc(byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, offset, length);
-    return Integer.rotateRight((int) crc.getValue(), 15) + CRC_DELTA;
+    return mask((int) crc.getValue());
+  }
+
+  /** The form in which LevelDB stores a CRC-32C. */
+  static int mask(int crc) {
+    return Integer.rotateRight(crc, 15) + CRC_DELTA;
   }
 
   private boolean nextBlock(InputStream in, long end) throws IOException {

@@ -129,9 +129,29 @@ public final class Manifest {
     LogRecords.write(file, edits);
   }
 
+  /**
+   * Whether this manifest has lost edits that took effect. Their new tables are then unlisted, and
+   * the files that those replaced are gone. One missing table is more likely a loss of that table,
+   * unless the manifest ends in a damaged edit.
+   */
+  boolean hasLostEdits(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
+    if (tables.keySet().containsAll(tablesOnDisk)) {
+      return false;
+    }
+    long missing = tables.keySet().stream().filter(table -> !tablesOnDisk.contains(table)).count();
+    boolean logReplaced =
+        !logsOnDisk.contains(logNumber) && logsOnDisk.stream().anyMatch(log -> log > logNumber);
+    return logReplaced || missing > (isTorn() ? 0 : 1);
+  }
+
+  /** Whether the file ends in an incomplete or damaged edit. */
+  boolean isTorn() {
+    return end.droppedBytes() > 0;
+  }
+
   /** Refuses a torn last edit, which a closed store cannot have. */
   void requireWhole() {
-    if (end.droppedBytes() > 0) {
+    if (isTorn()) {
       throw damaged(end.gap());
     }
   }

@@ -21,26 +21,27 @@ final class Snappy {
     long size = header.varint();
     require(size >= 0 && size <= Math.min((long) length * MAX_EXPANSION, Block.MAX_BYTES));
     byte[] out = new byte[(int) size];
-    require(decode(in, header.position(), length, out) == out.length);
+    require(decode(in, header.position(), length, out, false) == out.length);
     return out;
   }
 
   /**
-   * Decompresses damaged input up to the first malformed element, into at most {@code maxBytes}.
-   * The rest of the result is zeros.
+   * Decompresses damaged or truncated input into at most {@code maxBytes}. A malformed copy and the
+   * rest of the result are zeros.
    */
-  static byte[] decompressPrefix(byte[] in, int maxBytes) {
+  static byte[] decompressDamaged(byte[] in, int maxBytes) {
     ByteReader header = new ByteReader(in, 0, in.length);
-    byte[] out = new byte[(int) Math.max(0, Math.min(header.varint(), maxBytes))];
+    header.varint(); // the length, which may be damaged too
+    byte[] out = new byte[(int) Math.min((long) in.length * MAX_EXPANSION, maxBytes)];
     try {
-      decode(in, header.position(), in.length, out);
+      decode(in, header.position(), in.length, out, true);
       return out;
     } catch (DataFormatException damage) {
       return out;
     }
   }
 
-  private static int decode(byte[] in, int start, int length, byte[] out)
+  private static int decode(byte[] in, int start, int length, byte[] out, boolean damaged)
       throws DataFormatException {
     int read = start;
     int written = 0;
@@ -52,14 +53,17 @@ final class Snappy {
       read += operandBytes;
       if ((tag & 3) == LITERAL) {
         long count = 1 + (operandBytes == 0 ? tag >>> 2 : operand);
+        count = damaged ? Math.min(count, length - read) : count;
         require(count <= length - read && count <= out.length - written);
         System.arraycopy(in, read, out, written, (int) count);
         read += (int) count;
         written += (int) count;
-      } else if ((tag & 3) == SHORT_COPY) {
-        written = copy(out, written, (long) (tag >>> 5) << 8 | operand, 4 + ((tag >>> 2) & 7));
       } else {
-        written = copy(out, written, operand, 1 + (tag >>> 2));
+        boolean isShort = (tag & 3) == SHORT_COPY;
+        long distance = isShort ? (long) (tag >>> 5) << 8 | operand : operand;
+        int count = isShort ? 4 + ((tag >>> 2) & 7) : 1 + (tag >>> 2);
+        boolean skipped = damaged && (distance == 0 || distance > written);
+        written = skipped ? written + count : copy(out, written, distance, count);
       }
     }
     return written;

@@ -4,7 +4,6 @@ import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.index.IndexInventory.Table;
 import io.levee.leveldb.engine.index.TableFile.Handle;
-import io.levee.leveldb.engine.resync.ByteCorrection;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import io.levee.leveldb.engine.resync.Verdict;
@@ -15,7 +14,6 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.zip.DataFormatException;
 
 /** Reads every readable entry of a table in order, whatever is damaged. */
@@ -24,7 +22,7 @@ public final class TableSalvage implements EntryCursor {
   private static final int TRAILER_BYTES = 5;
 
   /** How much of a damaged block is searched for intact entries. */
-  private static final int MAX_PREFIX_BYTES = 1 << 20;
+  private static final int MAX_SCAVENGED_BYTES = 4 << 20;
 
   private final Table table;
   private final Verdict.Judge judge;
@@ -36,9 +34,11 @@ public final class TableSalvage implements EntryCursor {
   private final Deque<IndexEntry> ready = new ArrayDeque<>();
   private final List<KeyRange> lostRanges = new ArrayList<>();
 
+  /** The damaged parts since the last intact block. */
+  private final List<Handle> damagedParts = new ArrayList<>();
+
   private long searchOffset;
   private byte[] lastIntactKey;
-  private boolean inLoss;
   private boolean ended;
 
   /** Opens {@code table}. {@code judge} recognizes the keys and stored values of a store. */
@@ -56,7 +56,7 @@ public final class TableSalvage implements EntryCursor {
     while (ready.isEmpty() && !ended) {
       ended = hasIndex ? !readListedBlock() : !searchBlock();
       if (ended) {
-        endLoss(table.keys().end());
+        endLoss(table.keys().end(), table.keys().end());
       }
     }
     return ready.poll();
@@ -145,57 +145,33 @@ public final class TableSalvage implements EntryCursor {
     if (entries.isEmpty()) {
       return false;
     }
-    endLoss(successor(entries.get(0).key())); // a newer version of that key may be lost
+    byte[] first = entries.get(0).key();
+    endLoss(first, successor(first)); // a newer version of that key may be lost
     lastIntactKey = entries.get(entries.size() - 1).key();
     ready.addAll(entries);
     return true;
   }
 
-  /**
-   * Corrects the block that begins at {@code start}, or else saves the entries before the damage.
-   */
   private void salvage(long start, long end) {
-    int length = (int) Math.min(end - start, MAX_PREFIX_BYTES);
-    if (length > TRAILER_BYTES && length <= ByteCorrection.MAX_BYTES) {
-      byte[] stored = file.read(start, length);
-      int checksum = length - Integer.BYTES;
-      OptionalInt wrong = MaskedChecksums.correct(stored, 0, checksum, checksum);
-      List<IndexEntry> entries = wrong.isPresent() ? decode(stored) : List.of();
-      if (continuesData(entries) && accept(entries)) {
-        notes.corrected(table.path(), start + wrong.getAsInt());
-        return;
-      }
-    }
     notes.add(table.path(), "is damaged between offsets " + start + " and " + end);
-    inLoss = true;
-    byte[] stored = file.read(start, length);
-    boolean compressed = length > 0 && stored[0] != 0; // a first entry shares no prefix
-    addVerifiedPrefix(compressed ? Snappy.decompressPrefix(stored, MAX_PREFIX_BYTES) : stored);
+    damagedParts.add(new Handle(start, Math.min(end - start, MAX_SCAVENGED_BYTES)));
   }
 
-  /** No checksum covers the sequence numbers, so these entries count as the oldest. */
-  private void addVerifiedPrefix(byte[] contents) {
-    byte[] block = Arrays.copyOf(contents, contents.length + 2 * Integer.BYTES);
-    block[block.length - Integer.BYTES] = 1; // one restart, at offset 0
-    List<IndexEntry> entries = new ArrayList<>();
-    parse(block, block.length, entries);
-    byte[] previous = lastIntactKey;
-    for (IndexEntry entry : entries) {
-      if (previous == null || Arrays.compareUnsigned(previous, entry.key()) < 0) {
-        previous = entry.key();
-        if (entry.stored() != null && judge.judge(previous, entry.stored()) == Verdict.VERIFIED) {
-          ready.add(new IndexEntry(previous, 0, entry.stored()));
-        }
-      }
-    }
-  }
-
-  private void endLoss(byte[] end) {
+  /** Saves what it can of the damaged blocks before {@code nextKey}. */
+  private void endLoss(byte[] nextKey, byte[] end) {
     byte[] first = lastIntactKey == null ? table.keys().first() : successor(lastIntactKey);
-    if (inLoss && Arrays.compareUnsigned(first, end) < 0) {
+    if (!damagedParts.isEmpty() && Arrays.compareUnsigned(first, end) < 0) {
       lostRanges.add(KeyRange.closedOpen(first, end));
+      BlockScavenger scavenger = new BlockScavenger(first, nextKey, judge);
+      for (Handle part : damagedParts) {
+        // The byte that tells whether the block is compressed may be the damaged one.
+        byte[] stored = file.read(part.offset(), (int) part.length());
+        scavenger.scavenge(stored);
+        scavenger.scavenge(Snappy.decompressDamaged(stored, MAX_SCAVENGED_BYTES));
+      }
+      ready.addAll(scavenger.entries());
     }
-    inLoss = false;
+    damagedParts.clear();
   }
 
   private List<IndexEntry> decode(Handle handle) {

@@ -2,7 +2,6 @@ package io.levee.leveldb.engine.log;
 
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
-import io.levee.leveldb.engine.resync.ByteCorrection;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import java.io.IOException;
@@ -13,11 +12,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
@@ -47,6 +48,7 @@ public final class CommitLogSalvage {
   private final NavigableMap<Long, Path> segments;
   private final Map<Long, SegmentHeader> headers = new HashMap<>();
   private final Map<Long, SegmentHeader> spares = new HashMap<>();
+  private final NavigableMap<Long, SegmentRemains.Part> remains = new TreeMap<>();
   private final Optional<LogTail> tail;
   private final long storeId;
 
@@ -116,6 +118,20 @@ public final class CommitLogSalvage {
     return Optional.ofNullable(headers.get(first)).map(CommitLogSalvage::start);
   }
 
+  /** Adds what is left of freed segments in reused files, which may have copies of lost entries. */
+  public void findRemains(BiConsumer<byte[], byte[]> valuesOfUnknownAge) throws IOException {
+    for (SegmentHeader header : headers.values()) {
+      long from = end(header.number(), OptionalLong.empty()).written().orElse(SegmentHeader.BYTES);
+      for (SegmentRemains.Part part :
+          SegmentRemains.in(
+              segments.get(header.number()), header, from, isSealed, valuesOfUnknownAge)) {
+        if (!segments.containsKey(part.segment())) {
+          remains.put(part.segment(), part);
+        }
+      }
+    }
+  }
+
   /**
    * Reports everything from {@code from} on.
    *
@@ -125,53 +141,91 @@ public final class CommitLogSalvage {
   public boolean read(LogPosition from, LongFunction<OptionalLong> lengths, Visitor visitor)
       throws IOException {
     boolean whole = true;
-    for (long segment : segments.tailMap(from.segment(), true).keySet()) {
+    NavigableSet<Long> numbers = new TreeSet<>(segments.keySet());
+    numbers.addAll(remains.keySet());
+    for (long segment : numbers.tailSet(from.segment(), true)) {
+      long start = segment == from.segment() ? from.offset() : SegmentHeader.BYTES;
+      if (remains.containsKey(segment)) {
+        start = Math.max(start, remains.get(segment).start());
+      }
       if (segment > from.segment() && headers.containsKey(segment)) {
         visitor.reached(start(headers.get(segment)));
       }
       try (SegmentSalvage salvage =
           new SegmentSalvage(this, segment, end(segment, lengths.apply(segment)), visitor)) {
-        whole = salvage.read(segment == from.segment() ? from.offset() : SegmentHeader.BYTES);
+        whole = salvage.read(start);
       }
     }
     tail.ifPresent(known -> visitor.reached(known.written()));
     return whole || tail.isPresent();
   }
 
-  /**
-   * Reads a value that has failed its checksum. It is intact if the damage is in that checksum, or
-   * is a single byte.
-   */
+  /** Reads a value without the usual reader. It is intact if its checksum or its seal matches. */
   public Optional<byte[]> readDamaged(byte[] key, ValuePointer pointer) throws IOException {
     Path path = segments.get(pointer.segment());
-    byte[] value;
-    int stored;
-    try (TolerantFile file = new TolerantFile(path)) {
-      value = file.read(pointer.offset(), pointer.length());
-      stored = ByteBuffer.wrap(file.read(pointer.offset() + value.length, Integer.BYTES)).getInt();
+    byte[] value = readUnverified(pointer).orElse(null);
+    if (value != null && hasChecksumOf(key, pointer, value)) {
+      return Optional.of(value); // in a freed segment, which has another name now
     }
+    if (value != null && isSealed.test(key, value)) {
+      notes.add(
+          file(pointer.segment()).orElseThrow(),
+          "has a damaged checksum at offset " + (pointer.offset() + value.length));
+      return Optional.of(value);
+    }
+    if (path == null) {
+      notes.add(path(pointer.segment()), "is missing");
+    } else {
+      notes.add(
+          path,
+          value == null ? "is truncated" : "has a damaged value at offset " + pointer.offset());
+    }
+    return Optional.empty();
+  }
+
+  /** Whether {@link #readDamaged} would return a value. Notes no damage. */
+  public boolean isReadable(byte[] key, ValuePointer pointer) throws IOException {
+    byte[] value = readUnverified(pointer).orElse(null);
+    return value != null && (isSealed.test(key, value) || hasChecksumOf(key, pointer, value));
+  }
+
+  /** The bytes at {@code pointer} as they are; empty if the segment is missing or too short. */
+  public Optional<byte[]> readUnverified(ValuePointer pointer) throws IOException {
+    return read(pointer.segment(), pointer.offset(), pointer.length());
+  }
+
+  /** Whether the checksum that follows the value at {@code pointer} is that of {@code value}. */
+  public boolean hasChecksumOf(byte[] key, ValuePointer pointer, byte[] value) throws IOException {
     int computed =
         new RecordFormat(storeId)
             .valueChecksum(pointer.segment(), pointer.offset(), key, ByteBuffer.wrap(value));
-    if (computed == stored) {
-      return Optional.of(value); // in a freed segment, which has another name now
+    return read(pointer.segment(), pointer.offset() + pointer.length(), Integer.BYTES)
+        .filter(stored -> ByteBuffer.wrap(stored).getInt() == computed)
+        .isPresent();
+  }
+
+  private Optional<byte[]> read(long segment, long offset, int length) throws IOException {
+    Optional<Path> path = file(segment);
+    if (path.isEmpty() || (remains.containsKey(segment) && offset < remains.get(segment).start())) {
+      return Optional.empty();
     }
-    if (isSealed.test(key, value)) {
-      notes.add(path, "has a damaged checksum at offset " + (pointer.offset() + value.length));
-      return Optional.of(value);
+    try (TolerantFile file = new TolerantFile(path.get())) {
+      return length < 0 || offset + length > file.size()
+          ? Optional.empty()
+          : Optional.of(file.read(offset, length));
     }
-    OptionalInt wrong = ByteCorrection.apply(value, 0, value.length, computed ^ stored);
-    if (wrong.isPresent() && isSealed.test(key, value)) {
-      notes.corrected(path, pointer.offset() + wrong.getAsInt());
-      return Optional.of(value);
-    }
-    notes.add(path, "has a damaged value at offset " + pointer.offset());
-    return Optional.empty();
   }
 
   /** The file of a segment, which may be missing. */
   public Path path(long segment) {
     return SegmentFiles.path(directory, segment);
+  }
+
+  /** The file that holds a segment or its remains. */
+  Optional<Path> file(long segment) {
+    return Optional.ofNullable(remains.get(segment))
+        .map(SegmentRemains.Part::file)
+        .or(() -> Optional.ofNullable(segments.get(segment)));
   }
 
   BiPredicate<byte[], byte[]> isSealed() {
@@ -196,6 +250,11 @@ public final class CommitLogSalvage {
 
   private SegmentSalvage.End end(long segment, OptionalLong indexed) {
     SegmentHeader next = headers.get(segment + 1);
+    SegmentRemains.Part part = remains.get(segment);
+    if (part != null) {
+      long end = next == null ? part.end() : Math.min(part.end(), next.previousEnd());
+      return new SegmentSalvage.End(OptionalLong.of(end), true, Long.MAX_VALUE);
+    }
     if (next != null) {
       return new SegmentSalvage.End(OptionalLong.of(next.previousEnd()), true, Long.MAX_VALUE);
     }

@@ -38,6 +38,11 @@ final class RecordFormat {
     this.storeId = storeId;
   }
 
+  /** The bytes after the value of a put; negative if {@code tag} begins no put. */
+  static int trailerBytes(byte tag) {
+    return tag == PUT ? 0 : tag == PUT_LOGGED ? CHECKSUM_BYTES : -1;
+  }
+
   int headerChecksum(long segment, long offset, long number, int length, int unsynced) {
     salt(segment, offset).putLong(number).putInt(length).putInt(unsynced);
     crc.reset();

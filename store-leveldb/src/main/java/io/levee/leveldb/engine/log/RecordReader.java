@@ -91,9 +91,11 @@ final class RecordReader {
    * @return false if the record is damaged or incomplete
    */
   boolean visit(Header header, OperationVisitor visitor) throws IOException {
-    if (header.end() > limit || !isIntact(header)) {
-      return false;
-    }
+    return header.end() <= limit && isIntact(header) && visitUnverified(header, visitor);
+  }
+
+  /** Reports the operations of a record within the limit. Returns false at a malformed one. */
+  boolean visitUnverified(Header header, OperationVisitor visitor) throws IOException {
     long end = header.end() - RecordFormat.CHECKSUM_BYTES;
     at = header.offset() + RecordFormat.HEADER_BYTES;
     while (at < end) {

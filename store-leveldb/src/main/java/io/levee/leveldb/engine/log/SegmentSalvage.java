@@ -7,7 +7,6 @@ import static io.levee.leveldb.engine.log.RecordFormat.OVERHEAD_BYTES;
 import io.levee.leveldb.engine.log.RecordReader.Header;
 import io.levee.leveldb.engine.resync.BatchScavenger;
 import io.levee.leveldb.engine.resync.BatchScavenger.Operation;
-import io.levee.leveldb.engine.resync.ByteCorrection;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import io.levee.leveldb.engine.resync.Verdict;
@@ -15,7 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 import java.util.zip.CRC32C;
@@ -32,31 +30,43 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
    */
   record End(OptionalLong written, boolean exact, long synced) {}
 
+  private static final int PIECE_BYTES = 64 << 10;
+
   private final Path path;
-  private final long storeId;
   private final long segment;
   private final End end;
+  private final boolean isRemains;
   private final BiPredicate<byte[], byte[]> isSealed;
   private final DamageNotes notes;
   private final CommitLogSalvage.Visitor visitor;
   private final TolerantFile file;
   private final RecordFormat format;
   private final long limit;
-  private RecordReader records;
+  private final RecordReader records;
 
   SegmentSalvage(CommitLogSalvage log, long segment, End end, CommitLogSalvage.Visitor visitor)
       throws IOException {
-    this.path = log.segments().get(segment);
-    this.storeId = log.storeId();
+    this.path = log.file(segment).orElseThrow();
+    long storeId = log.storeId();
     this.segment = segment;
     this.end = end;
     this.isSealed = log.isSealed();
-    this.notes = log.notes();
+    // The remains of a freed segment are incomplete, which is no damage.
+    this.isRemains = !log.segments().containsKey(segment);
+    this.notes = isRemains ? new DamageNotes() : log.notes();
     this.visitor = visitor;
     this.file = new TolerantFile(path);
     this.format = new RecordFormat(storeId);
     this.limit = Math.min(file.size(), end.exact() ? end.written().orElseThrow() : Long.MAX_VALUE);
-    this.records = newReader();
+    this.records =
+        new RecordReader(
+            storeId,
+            segment,
+            (bytes, offset) -> {
+              file.read(bytes, offset);
+              return true;
+            },
+            limit);
   }
 
   /** Reads from the record at {@code start}. Returns false if it ends in a possibly torn record. */
@@ -76,8 +86,12 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
         return header.isEmpty();
       }
       long damagedEnd = header.map(Header::end).orElse(next.map(Header::offset).orElse(written));
-      if (header.isPresent() || !visitWithoutHeader(offset, damagedEnd)) {
-        scavenge(offset, damagedEnd);
+      if (header.isPresent()) {
+        if (scavenge(offset, HEADER_BYTES, damagedEnd) && damagedEnd <= limit) {
+          visitor.intactRecord(new LogPosition(segment, offset, header.get().number()));
+        }
+      } else if (!visitWithoutHeader(offset, damagedEnd)) {
+        scavenge(offset, isRemains ? 0 : HEADER_BYTES, damagedEnd);
       }
       offset = damagedEnd;
     }
@@ -91,7 +105,8 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
 
   private boolean visit(Header header) throws IOException {
     visitor.beginOperations(segment, header.offset());
-    if (!records.visit(header, visitor) && !(correct(header) && records.visit(header, visitor))) {
+    if (!records.visit(header, visitor)
+        && !(isDamagedOnlyInValues(header) && records.visitUnverified(header, visitor))) {
       return false;
     }
     visitor.intactRecord(new LogPosition(segment, header.offset(), header.number()));
@@ -113,40 +128,82 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
     return true;
   }
 
-  private boolean correct(Header header) {
-    int length = header.operationBytes();
-    if (length > ByteCorrection.MAX_BYTES || header.end() > limit) {
+  /**
+   * Whether the record is intact apart from logged values, which stay unreadable. A CRC is linear:
+   * damage in a value changes the record's checksum exactly as it changes the value's. If that
+   * explains the whole mismatch, the keys and the other operations are verified.
+   */
+  private boolean isDamagedOnlyInValues(Header header) throws IOException {
+    // After the known end, such a record is a torn write.
+    if (header.end() > Math.min(limit, end.written().orElse(limit))) {
       return false;
     }
-    long start = header.offset() + HEADER_BYTES;
-    byte[] bytes = file.read(start, length + CHECKSUM_BYTES);
-    CRC32C crc = new CRC32C();
-    format.beginOperations(crc, segment, header.offset());
-    crc.update(bytes, 0, length);
-    int computed = (int) crc.getValue();
-    int stored = ByteBuffer.wrap(bytes).getInt(length);
-    OptionalInt wrong;
-    if (ByteCorrection.differInOneByte(computed, stored)) {
-      ByteBuffer.wrap(bytes).putInt(length, computed);
-      wrong = OptionalInt.of(length + Integer.numberOfLeadingZeros(computed ^ stored) / 8);
-    } else {
-      wrong = ByteCorrection.apply(bytes, 0, length, computed ^ stored);
-    }
-    if (wrong.isEmpty()) {
+    DamagedValues values = new DamagedValues(header);
+    if (!records.visitUnverified(header, values) || !values.explainChecksum()) {
       return false;
     }
-    notes.corrected(path, start + wrong.getAsInt());
-    file.correct(start + wrong.getAsInt(), bytes[wrong.getAsInt()]);
-    records = newReader();
+    notes.add(path, "has a damaged value at offset " + values.firstOffset);
     return true;
   }
 
+  /** Computes a record's checksum, with the effect of each damaged value cancelled. */
+  private final class DamagedValues implements OperationVisitor {
+    private final CRC32C crc = new CRC32C();
+    private final long checksumOffset;
+    private long done;
+    private long firstOffset;
+
+    DamagedValues(Header header) {
+      format.beginOperations(crc, segment, header.offset());
+      done = header.offset() + HEADER_BYTES;
+      checksumOffset = header.end() - CHECKSUM_BYTES;
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {}
+
+    @Override
+    public void delete(byte[] key) {}
+
+    @Override
+    public void putLogged(byte[] key, ValuePointer pointer) {
+      byte[] value = file.read(pointer.offset(), pointer.length());
+      long trailer = pointer.offset() + value.length;
+      int stored = readInt(trailer);
+      int computed = format.valueChecksum(segment, pointer.offset(), key, ByteBuffer.wrap(value));
+      if (stored != computed) {
+        firstOffset = firstOffset == 0 ? pointer.offset() : firstOffset;
+        // If the value is sealed, the damage is in its trailer.
+        int cancelling =
+            isSealed.test(key, value) ? computed : stored ^ Integer.reverseBytes(stored ^ computed);
+        updateTo(trailer);
+        crc.update(ByteBuffer.allocate(CHECKSUM_BYTES).putInt(0, cancelling));
+        done += CHECKSUM_BYTES;
+      }
+    }
+
+    boolean explainChecksum() {
+      updateTo(checksumOffset);
+      return (int) crc.getValue() == readInt(checksumOffset);
+    }
+
+    private void updateTo(long offset) {
+      for (; done < offset; done = Math.min(offset, done + PIECE_BYTES)) {
+        crc.update(file.read(done, (int) Math.min(PIECE_BYTES, offset - done)));
+      }
+    }
+  }
+
+  private int readInt(long offset) {
+    return ByteBuffer.wrap(file.read(offset, Integer.BYTES)).getInt();
+  }
+
   /** In an unsynced part, a second break may be the end of an old page, whose values are sealed. */
-  private void scavenge(long start, long recordEnd) {
+  private boolean scavenge(long start, int headerBytes, long recordEnd) {
     notes.add(path, "is damaged between offsets " + start + " and " + recordEnd);
     visitor.beginOperations(segment, start);
     long to = Math.min(recordEnd - CHECKSUM_BYTES, limit);
-    new BatchScavenger(file, start + HEADER_BYTES, to, this)
+    return new BatchScavenger(file, start + headerBytes, to, this)
         .scavenge(recordEnd <= end.synced() ? Integer.MAX_VALUE : 1, this::report);
   }
 
@@ -168,7 +225,7 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
 
   @Override
   public int trailerBytes(byte tag) {
-    return tag == RecordFormat.PUT ? 0 : tag == RecordFormat.PUT_LOGGED ? CHECKSUM_BYTES : -1;
+    return RecordFormat.trailerBytes(tag);
   }
 
   @Override
@@ -178,9 +235,11 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
     if (put.tag() == RecordFormat.PUT) {
       return isSealed.test(key, value) ? Verdict.VERIFIED : Verdict.BAD;
     }
-    int stored = ByteBuffer.wrap(file.read(put.end() - CHECKSUM_BYTES, CHECKSUM_BYTES)).getInt();
+    int stored = readInt(put.end() - CHECKSUM_BYTES);
     int computed = format.valueChecksum(segment, put.valueOffset(), key, ByteBuffer.wrap(value));
-    return stored == computed ? Verdict.VERIFIED : Verdict.BAD;
+    // An old page of a reused file has sealed values too, but only in an unsynced part.
+    boolean intact = stored == computed || (put.end() <= end.synced() && isSealed.test(key, value));
+    return intact ? Verdict.VERIFIED : Verdict.BAD;
   }
 
   private ValuePointer pointer(Operation put) {
@@ -201,14 +260,5 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
       }
     }
     return Optional.empty();
-  }
-
-  private RecordReader newReader() {
-    RecordReader.Source source =
-        (bytes, offset) -> {
-          file.read(bytes, offset);
-          return true;
-        };
-    return new RecordReader(storeId, segment, source, limit);
   }
 }

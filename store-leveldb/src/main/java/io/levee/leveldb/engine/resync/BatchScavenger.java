@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine.resync;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +28,11 @@ public final class BatchScavenger {
 
     /** Judges a put. */
     Verdict judge(Operation put);
+
+    /** Whether an outer checksum that matches covers all bytes of {@code operation}. */
+    default boolean isCovered(Operation operation) {
+      return false;
+    }
   }
 
   /**
@@ -61,6 +67,7 @@ public final class BatchScavenger {
   private final long from;
   private final long to;
   private long at;
+  private boolean allVerified = true;
 
   /** Scavenges the bytes from {@code from} to {@code to}, where the last operation should end. */
   public BatchScavenger(Bytes bytes, long from, long to, Format format) {
@@ -74,10 +81,17 @@ public final class BatchScavenger {
    * Reports the operations that can be trusted, in order.
    *
    * @param maxBreaks with more breaks than this, nothing after the first one is reported
+   * @return whether every operation was verified, so that none is lost
    */
-  public void scavenge(int maxBreaks, Consumer<Operation> found) {
+  public boolean scavenge(int maxBreaks, Consumer<Operation> found) {
     int breaks = walk(false, Integer.MAX_VALUE, operation -> {});
     walk(breaks > 0, breaks > maxBreaks ? 1 : Integer.MAX_VALUE, found);
+    return allVerified;
+  }
+
+  /** The verified put that begins at {@code offset}, if there is one. */
+  public Optional<Operation> verifiedPut(long offset) {
+    return Optional.ofNullable(parse(offset)).filter(put -> judge(put) == Verdict.VERIFIED);
   }
 
   /** Returns the number of breaks, and stops at the one numbered {@code lastBreak}. */
@@ -87,6 +101,10 @@ public final class BatchScavenger {
     for (long offset = from; offset < to && breaks < lastBreak; ) {
       Operation operation = parse(offset);
       Verdict verdict = judge(operation);
+      if (verdict == Verdict.PLAUSIBLE && format.isCovered(operation)) {
+        verdict = Verdict.VERIFIED;
+      }
+      allVerified &= verdict == Verdict.VERIFIED;
       if (verdict == Verdict.BAD) {
         breaks++;
         held = null;

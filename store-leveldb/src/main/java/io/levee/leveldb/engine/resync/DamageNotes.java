@@ -25,11 +25,6 @@ public final class DamageNotes {
     }
   }
 
-  /** Notes that {@link ByteCorrection} has restored the byte at {@code offset}. */
-  public void corrected(Path file, long offset) {
-    add(file, "has a wrong byte at offset " + offset + ", which was corrected from its checksum");
-  }
-
   /** The sentences, ordered by file name. */
   public synchronized List<String> sentences() {
     List<String> all = new ArrayList<>();

@@ -7,12 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /**
  * A buffered, read-only file whose bad sectors read as zeros, so that they show as checksum
- * failures. Corrections are applied to what is read, never to the file. Used by one thread.
+ * failures. Used by one thread.
  */
 public final class TolerantFile implements Bytes, AutoCloseable {
 
@@ -22,7 +20,6 @@ public final class TolerantFile implements Bytes, AutoCloseable {
   private final PositionalFile file;
   private final long size;
   private final byte[] window = new byte[WINDOW_BYTES];
-  private final NavigableMap<Long, Byte> corrections = new TreeMap<>();
   private long windowOffset = -WINDOW_BYTES;
 
   /** Opens {@code path}. A file that cannot be opened is an error, not damage. */
@@ -58,12 +55,6 @@ public final class TolerantFile implements Bytes, AutoCloseable {
     }
   }
 
-  /** From now on, the byte at {@code offset} reads as {@code value}. */
-  public void correct(long offset, byte value) {
-    corrections.put(offset, value);
-    windowOffset = -WINDOW_BYTES;
-  }
-
   @Override
   public void close() throws IOException {
     file.close();
@@ -77,9 +68,6 @@ public final class TolerantFile implements Bytes, AutoCloseable {
           fill(page, PAGE_BYTES);
         }
       }
-      corrections
-          .subMap(windowOffset, windowOffset + WINDOW_BYTES)
-          .forEach((at, value) -> window[(int) (at - windowOffset)] = value);
     }
     return (int) (offset - windowOffset);
   }

@@ -42,6 +42,8 @@ final class IndexSurvey {
   private final Map<Long, Long> newestPointers = new HashMap<>();
   private long newestSequence = -1;
   private long firstLostSequence = NO_LOSS;
+  private long sequenceBound;
+  private long newestBatch;
   private long entries;
   private boolean anySealed;
 
@@ -64,15 +66,63 @@ final class IndexSurvey {
       survey(table);
       progress.report(++done);
     }
-    long sequence = Math.max(newestSequence, inventory.lastSequenceBeforeLogs());
+    long sequence = newestSequence;
+    sequenceBound =
+        inventory.isListed() ? inventory.lastSequenceBeforeLogs() : boundByBatchNumber();
     if (inventory.isLogMissing() && format1) {
-      firstLostSequence = sequence + 1;
+      firstLostSequence = Math.max(sequence, inventory.lastSequenceBeforeLogs()) + 1;
     }
     Consumer<IndexEntry> sink = logSink.andThen(this::count);
     for (long number : inventory.logs()) {
       Result result = readLog(number, sequence, sink);
       sequence = Math.max(sequence, result.lastSequence());
       firstLostSequence = Math.min(firstLostSequence, result.firstLost());
+    }
+    if (!lostRanges.isEmpty() || firstLostSequence != NO_LOSS) {
+      readObsoleteFiles(sink);
+    }
+  }
+
+  /**
+   * RocksDB's last level has no sequence numbers, so without a manifest they seem to have a gap
+   * before the logs. There is none if a log has the write that follows the last one in the tables.
+   */
+  private long boundByBatchNumber() throws IOException {
+    long[] bound = {inventory.lastSequenceBeforeLogs()};
+    Consumer<IndexEntry> next =
+        entry -> {
+          if (CheckpointHistory.batchNumber(entry) == newestBatch + 1) {
+            bound[0] = Math.max(bound[0], entry.sequence());
+          }
+        };
+    if (newestBatch > 0) {
+      for (Path log : NumberedFiles.in(directory, NumberedFiles.LOG).values()) {
+        new IndexLogSalvage(log, this::judge, new DamageNotes(), next).read(0, 0, Tail.DROP);
+      }
+    }
+    return bound[0];
+  }
+
+  /** Files that were about to be deleted or installed may have copies of the lost entries. */
+  private void readObsoleteFiles(Consumer<IndexEntry> sink) throws IOException {
+    Consumer<IndexEntry> lost =
+        entry -> {
+          if (entry.sequence() >= firstLostSequence || lostRanges.contains(entry.key())) {
+            sink.accept(entry);
+          }
+        };
+    DamageNotes ignored = new DamageNotes(); // an unfinished file is no damage
+    for (Table table : inventory.obsoleteTables()) {
+      try (TableSalvage salvage = new TableSalvage(table, this::judge, ignored)) {
+        for (IndexEntry entry = salvage.next(); entry != null; entry = salvage.next()) {
+          lost.accept(entry);
+        }
+      }
+    }
+    for (Map.Entry<Long, Path> log : NumberedFiles.in(directory, NumberedFiles.LOG).entrySet()) {
+      if (inventory.obsoleteLogs().contains(log.getKey())) {
+        new IndexLogSalvage(log.getValue(), this::judge, ignored, lost).read(0, 0, Tail.DROP);
+      }
     }
   }
 
@@ -90,7 +140,10 @@ final class IndexSurvey {
     }
   }
 
-  /** A format 1 log has a mirror. If either is intact and reaches as far, it alone is read. */
+  /**
+   * A format 1 log has a mirror. If either is intact and reaches as far, it alone is read. A
+   * shorter log can still replace the damaged start of its mirror.
+   */
   private Result readLog(long number, long before, Consumer<IndexEntry> sink) throws IOException {
     Tail tail = inventory.wasClosed() ? Tail.DAMAGE : format1 ? Tail.DROP : Tail.SCAVENGE;
     List<Path> copies =
@@ -106,22 +159,36 @@ final class IndexSurvey {
         copies = copies.subList(0, 1);
       } else if (mirror.firstLost() == NO_LOSS && mirror.lastSequence() >= log.lastSequence()) {
         copies = copies.subList(1, 2);
+      } else if (log.firstLost() == NO_LOSS && log.lastSequence() >= mirror.lastLost()) {
+        read(copies.get(0), before, tail, sink);
+        read(
+            copies.get(1),
+            before,
+            tail,
+            entry -> {
+              if (entry.sequence() > log.lastSequence()) {
+                sink.accept(entry);
+              }
+            });
+        return new Result(mirror.lastSequence(), NO_LOSS, 0);
       }
     }
-    Result all = new Result(before, NO_LOSS);
+    Result all = new Result(before, NO_LOSS, 0);
     for (Path copy : copies) {
       Result one = read(copy, before, tail, sink);
       all =
           new Result(
               Math.max(all.lastSequence(), one.lastSequence()),
-              Math.min(all.firstLost(), one.firstLost()));
+              Math.min(all.firstLost(), one.firstLost()),
+              Math.max(all.lastLost(), one.lastLost()));
     }
     return all;
   }
 
   private Result read(Path log, long before, Tail tail, Consumer<IndexEntry> sink)
       throws IOException {
-    return new IndexLogSalvage(log, this::judge, notes, sink).read(Math.max(0, before), tail);
+    return new IndexLogSalvage(log, this::judge, notes, sink)
+        .read(Math.max(0, before), sequenceBound, tail);
   }
 
   private void count(IndexEntry entry) {
@@ -129,6 +196,7 @@ final class IndexSurvey {
     newestSequence = Math.max(newestSequence, entry.sequence());
     if (CheckpointHistory.isReserved(entry.key())) {
       checkpoints.add(entry);
+      newestBatch = Math.max(newestBatch, CheckpointHistory.batchNumber(entry));
     } else if (StoredValues.isPointer(entry.stored())) {
       long segment = StoredValues.pointer(entry.stored()).segment();
       newestPointers.merge(segment, entry.sequence(), Math::max);
@@ -159,6 +227,11 @@ final class IndexSurvey {
   /** From this sequence number on, entries with any key may be lost; {@code NO_LOSS} if none. */
   long firstLostSequence() {
     return firstLostSequence;
+  }
+
+  /** Whether a version of {@code key} may be lost. */
+  boolean mayHaveLost(byte[] key) {
+    return firstLostSequence != NO_LOSS || lostRanges.contains(key);
   }
 
   CheckpointHistory checkpoints() {

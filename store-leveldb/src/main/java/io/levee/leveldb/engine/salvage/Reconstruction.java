@@ -8,6 +8,7 @@ import io.levee.leveldb.engine.StoredValues;
 import io.levee.leveldb.engine.index.IndexEntry;
 import io.levee.leveldb.engine.log.CommitLogSalvage;
 import io.levee.leveldb.engine.log.LogPosition;
+import io.levee.leveldb.engine.log.ValuePointer;
 import io.levee.leveldb.engine.migration.ValueSalvage;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.store.ProgressListener;
@@ -18,13 +19,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** Joins what is left of the index with what is left of the commit log. Used once. */
 final class Reconstruction {
 
   private static final String MERGING = "Merging index and log";
   private static final String COMPARING = "Comparing index and log";
+
+  private static final byte[] UNREADABLE = {};
 
   private final IndexSurvey survey;
   private final CheckpointHistory checkpoints;
@@ -72,6 +76,14 @@ final class Reconstruction {
           directory,
           lostRanges::contains,
           (key, value) -> sorter.add(new IndexEntry(key, 0, StoredValues.inline(value))));
+    }
+    if (!lostRanges.isEmpty() || survey.firstLostSequence() != NO_LOSS || listsMissingSegment()) {
+      log.findRemains(
+          (key, value) -> {
+            if (lostRanges.contains(key)) {
+              sorter.add(new IndexEntry(key, LogExtractor.order(0, 0), StoredValues.inline(value)));
+            }
+          });
     }
     LogPosition checkpoint = checkpoint();
     LogPosition allKeysFrom = checkpoints.positionBefore(survey.firstLostSequence());
@@ -139,39 +151,84 @@ final class Reconstruction {
     VersionResolver resolver =
         new VersionResolver(survey, LogExtractor.order(checkpoint), extracted.completeFrom());
     long entries = survey.entries() + extracted.operations();
-    LongPredicate hasLostPointers = segment -> true;
+    Predicate<ValuePointer> isDead = pointer -> false;
     if (knowsSegments && !uncertainRanges.isEmpty()) {
       Map<Long, Long> found =
           resolver.certainLiveBytes(runs(), new Progress(listener, COMPARING, entries));
-      hasLostPointers = segment -> !addsUp(found, segment);
+      isDead = pointer -> isAccountedFor(pointer, found);
     }
     KeyRanges uncertain = new KeyRanges();
     uncertainRanges.forEach(uncertain::add);
     resolver.resolve(
         runs(),
-        hasLostPointers,
+        isDead,
         new Progress(listener, MERGING, entries),
-        (key, stored) -> {
-          if (!pointsIntoFreedSegment(stored, checkpoint)) {
-            table.append(key, stored);
-          } else if (survey.firstLostSequence() != NO_LOSS) {
-            // A moved value is not in the commit log, so the index's log had the only copy.
-            uncertain.add(KeyRange.closed(key, key));
+        (key, stored, inline) -> {
+          byte[] value =
+              StoredValues.isPointer(stored)
+                  ? bestCopy(key, stored, inline, checkpoint, uncertain)
+                  : stored;
+          if (value != null) {
+            table.append(key, value);
           }
         });
     uncertainRanges = uncertain.toList();
     table.flush();
   }
 
-  /** A segment is freed only after its last value was deleted or moved, so that write was lost. */
-  private boolean pointsIntoFreedSegment(byte[] stored, LogPosition checkpoint) {
-    if (!knowsSegments || !StoredValues.isPointer(stored)) {
-      return false;
+  /**
+   * Whether the segment table counts this value, and all live bytes of its segment were found. A
+   * freed segment proves nothing: its values were deleted or moved, and the move may be what is
+   * lost.
+   */
+  private boolean isAccountedFor(ValuePointer pointer, Map<Long, Long> found) {
+    return pointer.offset() < checkpoints.length(pointer.segment()).orElse(0)
+        && addsUp(found, pointer.segment());
+  }
+
+  /**
+   * Chooses between a logged value and the copy that the collector may have moved into the index.
+   * Returns null if the key was probably deleted, and adds it to {@code uncertain} on a doubt.
+   */
+  private byte[] bestCopy(
+      byte[] key, byte[] stored, byte[] inline, LogPosition checkpoint, KeyRanges uncertain)
+      throws IOException {
+    ValuePointer pointer = StoredValues.pointer(stored);
+    boolean mayBeMoved = inline != null && StoredValues.value(inline).length == pointer.length();
+    boolean freed = isFreed(pointer.segment(), checkpoint);
+    if (!mayBeMoved && !freed) {
+      return stored;
     }
-    long segment = StoredValues.pointer(stored).segment();
-    return segment < checkpoint.segment()
+    if (freed && !survey.mayHaveLost(key)) {
+      return null; // from an obsolete table
+    }
+    if (mayBeMoved && log.hasChecksumOf(key, pointer, StoredValues.value(inline))) {
+      return inline;
+    }
+    if (!survey.mayHaveLost(key) || log.isReadable(key, pointer)) {
+      return stored;
+    }
+    if (mayBeMoved) {
+      uncertain.add(KeyRange.closed(key, key));
+      return inline;
+    }
+    // The lost write deleted or moved the value. If a delete would be known, the value is lost.
+    return uncertain.contains(key) ? null : UNREADABLE;
+  }
+
+  private boolean isFreed(long segment, LogPosition checkpoint) {
+    return knowsSegments
+        && segment < checkpoint.segment()
         && !unfreedSegments.contains(segment)
         && checkpoints.liveBytes(segment).isEmpty();
+  }
+
+  /** Perhaps the index has lost the writes that freed it, and nothing else shows that. */
+  private boolean listsMissingSegment() {
+    return !log.segments().keySet().containsAll(checkpoints.listedSegments())
+        || LongStream.rangeClosed(
+                checkpoints.positionBefore(Long.MAX_VALUE).segment(), log.newestSegment())
+            .anyMatch(segment -> !log.segments().containsKey(segment));
   }
 
   private boolean matchesSegmentTable() throws IOException {

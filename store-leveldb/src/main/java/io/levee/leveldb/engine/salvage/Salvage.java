@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /** The readable records of a damaged store. The store stays locked against writers until close. */
@@ -22,13 +23,15 @@ public final class Salvage implements AutoCloseable {
   /** With less free space than this, a failed write of a scratch file is taken for a full disk. */
   private static final long FULL_DISK_BYTES = 1 << 20;
 
+  private final SalvagedEngine records;
   private final Engine engine;
   private final DamageNotes notes;
   private final List<KeyRange> uncertainRanges;
   private final boolean commitsLost;
 
-  private Salvage(Engine engine, DamageNotes notes, Reconstruction reconstruction) {
-    this.engine = engine;
+  private Salvage(SalvagedEngine records, DamageNotes notes, Reconstruction reconstruction) {
+    this.records = records;
+    this.engine = new GuardedEngine(records);
     this.notes = notes;
     this.uncertainRanges = reconstruction.uncertainRanges();
     this.commitsLost = reconstruction.commitsLost();
@@ -101,8 +104,8 @@ public final class Salvage implements AutoCloseable {
     try {
       reconstruction.run(path, firstKey, table);
       sorter.deleteFiles();
-      Engine engine = new GuardedEngine(new SalvagedEngine(path, table, log, notes, lock::close));
-      return new Salvage(engine, notes, reconstruction);
+      return new Salvage(
+          new SalvagedEngine(path, table, log, notes, lock::close), notes, reconstruction);
     } catch (IOException | RuntimeException | Error e) {
       table.close();
       throw e;
@@ -123,6 +126,14 @@ public final class Salvage implements AutoCloseable {
    */
   public Engine engine() {
     return engine;
+  }
+
+  /**
+   * The damaged bytes of a value that {@link #engine} returns as empty, if the commit log has them.
+   * They can help to name what is lost, and must never be stored.
+   */
+  public Optional<byte[]> unverifiedValue(byte[] key) {
+    return records.unverifiedValue(key);
   }
 
   /** Complete as far as the keys go; damaged values are added when they are read. */

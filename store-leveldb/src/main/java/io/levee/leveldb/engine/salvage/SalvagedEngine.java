@@ -100,13 +100,31 @@ final class SalvagedEngine implements RawEngine {
       throws IOException {
     Long size = segmentSizes.get(pointer.segment());
     if (size == null || pointer.length() < 0 || pointer.offset() + pointer.length() > size) {
-      notes.add(log.path(pointer.segment()), size == null ? "is missing" : "is truncated");
-      return Optional.empty();
+      return log.readDamaged(key, pointer);
     }
     try {
       return Optional.of(values.read(key, pointer));
     } catch (DamagedSegmentException e) {
       return log.readDamaged(key, pointer);
+    }
+  }
+
+  /** See {@link Salvage#unverifiedValue}. */
+  Optional<byte[]> unverifiedValue(byte[] key) {
+    byte[][] found = {null};
+    try {
+      table.scan(
+          key,
+          Arrays.copyOf(key, key.length + 1),
+          (unused, stored) -> {
+            found[0] = stored;
+            return false;
+          });
+      return StoredValues.isPointer(found[0])
+          ? log.readUnverified(StoredValues.pointer(found[0]))
+          : Optional.empty();
+    } catch (IOException e) {
+      throw unreadable(e);
     }
   }
 

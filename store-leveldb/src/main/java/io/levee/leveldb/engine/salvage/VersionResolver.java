@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * Decides the value of each key from its versions in the index and in the commit log.
@@ -22,7 +22,8 @@ final class VersionResolver {
 
   /** Receives the live keys in order. */
   interface Sink {
-    void accept(byte[] key, byte[] stored) throws IOException;
+    /** {@code inline} is the newest value of the key that the index itself holds, or null. */
+    void accept(byte[] key, byte[] stored, byte[] inline) throws IOException;
   }
 
   private static final int PROGRESS_ENTRIES = 1 << 14;
@@ -34,6 +35,7 @@ final class VersionResolver {
   /** The versions of one key that matter. Each is null if there is none. */
   private static final class Versions {
     IndexEntry indexed;
+    byte[] inline;
     IndexEntry beforeCheckpoint;
     IndexEntry afterCheckpoint;
 
@@ -55,7 +57,7 @@ final class VersionResolver {
         runs,
         progress,
         (key, versions) -> {
-          byte[] stored = atCheckpoint(versions, segment -> false);
+          byte[] stored = atCheckpoint(versions, pointer -> true);
           if (StoredValues.isPointer(stored)) {
             ValuePointer pointer = StoredValues.pointer(stored);
             bytes.merge(pointer.segment(), CheckpointHistory.liveBytes(key, pointer), Long::sum);
@@ -67,9 +69,9 @@ final class VersionResolver {
   /**
    * Reports the final value of every key.
    *
-   * @param hasLostPointers whether a segment may have live values that the index no longer knows
+   * @param isDead whether a logged value that the index does not point to is known to be deleted
    */
-  void resolve(List<SortedRun> runs, LongPredicate hasLostPointers, Progress progress, Sink sink)
+  void resolve(List<SortedRun> runs, Predicate<ValuePointer> isDead, Progress progress, Sink sink)
       throws IOException {
     forEachKey(
         runs,
@@ -78,14 +80,14 @@ final class VersionResolver {
           byte[] stored =
               versions.afterCheckpoint != null
                   ? versions.afterCheckpoint.stored()
-                  : atCheckpoint(versions, hasLostPointers);
+                  : atCheckpoint(versions, isDead);
           if (stored != null) {
-            sink.accept(key, stored);
+            sink.accept(key, stored, versions.inline);
           }
         });
   }
 
-  private byte[] atCheckpoint(Versions versions, LongPredicate hasLostPointers) {
+  private byte[] atCheckpoint(Versions versions, Predicate<ValuePointer> isDead) {
     byte[] indexed = versions.indexed == null ? null : versions.indexed.stored();
     IndexEntry logged = versions.beforeCheckpoint;
     if (logged == null || Arrays.equals(indexed, logged.stored())) {
@@ -97,10 +99,8 @@ final class VersionResolver {
     if (versions.indexed != null && indexLooksNewer(versions)) {
       return indexed;
     }
-    boolean dead =
-        StoredValues.isPointer(logged.stored())
-            && !hasLostPointers.test(LogExtractor.segmentOf(logged.sequence()));
-    if (dead) {
+    if (StoredValues.isPointer(logged.stored())
+        && isDead.test(StoredValues.pointer(logged.stored()))) {
       // A value in the index may be this one, moved by the collector; a pointer is older.
       return StoredValues.isPointer(indexed) ? null : indexed;
     }
@@ -113,9 +113,23 @@ final class VersionResolver {
       ValuePointer pointer = StoredValues.pointer(versions.indexed.stored());
       return LogExtractor.order(pointer.segment(), pointer.offset()) > logged;
     }
+    long sequence = versions.indexed.sequence();
+    CheckpointHistory checkpoints = survey.checkpoints();
+    if (LogExtractor.order(checkpoints.positionBefore(sequence)) > logged) {
+      return true;
+    }
+    if (checkpoints
+        .positionAfter(sequence)
+        .filter(at -> LogExtractor.order(at) <= logged)
+        .isPresent()) {
+      return false;
+    }
+    if (versions.indexed.stored() == null) {
+      return !versions.indexedIsInLog; // the key of a message is not written again once deleted
+    }
     // The pointers into a segment tell when the index took over that segment's operations.
     return !versions.indexedIsInLog
-        && versions.indexed.sequence() > survey.newestPointerInto(LogExtractor.segmentOf(logged));
+        && sequence > survey.newestPointerInto(LogExtractor.segmentOf(logged));
   }
 
   private interface KeyVisitor {
@@ -147,6 +161,9 @@ final class VersionResolver {
     if (!LogExtractor.isFromLog(entry)) {
       if (versions.indexed == null) {
         versions.indexed = entry;
+      }
+      if (versions.inline == null && !StoredValues.isPointer(entry.stored())) {
+        versions.inline = entry.stored();
       }
     } else if (entry.sequence() >= checkpoint) {
       if (versions.afterCheckpoint == null) {
