@@ -59,6 +59,11 @@
         <!-- The largest commit batch, from 8mb to 512mb. Only the last 2 MiB of a transaction's bodies count. -->
         <!-- <property name="maxTransactionSize" value="512mb"/> -->
 
+        <!-- The time between two background checks of all checksums (a week; 0 turns them off), and how much
+             they read per second. -->
+        <!-- <property name="scrubIntervalMillis" value="604800000"/> -->
+        <!-- <property name="scrubRate" value="4mb"/> -->
+
         <!-- Skip and log unreadable messages instead of stopping the broker. They stay in the store.
              Also repair a damaged manifest or table footer at startup: see levee/docs/repair.md. -->
         <!-- <property name="skipDamagedMessages" value="false"/> -->

@@ -7,6 +7,7 @@ import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.ScrubOptions;
 import java.util.Optional;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
@@ -124,6 +125,23 @@ abstract class AdapterSettings extends ReplicationSettings {
    */
   public void setIndex(String index) {
     options = options.withIndex(IndexType.parse(index));
+  }
+
+  /**
+   * The time between two passes of the scrubber, which verifies all checksums in the background.
+   * Default: a week. With 0, it runs only on request.
+   */
+  public void setScrubIntervalMillis(long millis) {
+    options = options.withScrubIntervalMillis(millis);
+  }
+
+  /** How much the scrubber reads per second, at least {@code 64kb}. Default: {@code 4mb}. */
+  public void setScrubRate(String size) {
+    long bytes = ByteSize.parse("scrubRate", size);
+    if (bytes < ScrubOptions.MIN_BYTES_PER_SECOND || bytes > ScrubOptions.MAX_BYTES_PER_SECOND) {
+      throw new IllegalArgumentException("scrubRate must be between 64kb and 1tb, not " + size);
+    }
+    options = options.withScrubBytesPerSecond(bytes);
   }
 
   /** How much memory holds what was read from disk. */

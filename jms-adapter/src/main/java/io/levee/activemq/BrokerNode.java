@@ -37,7 +37,9 @@ final class BrokerNode implements LeaderFence.Leader {
         OtherBroker.noteOpened(brokerName, settings.directory());
       }
       if (broker != null && broker.isUseJmx() && !broker.isStopping()) {
-        mbean = AdapterMBean.registerReplication(broker, new ReplicationView(started::status));
+        mbean =
+            AdapterMBean.registerReplication(
+                broker, new ReplicationView(started::status, started::scrubber));
       }
     } catch (Exception e) {
       started.cancelWait();

@@ -4,12 +4,17 @@ import io.levee.activemq.jmx.BackupControl;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.jmx.StoreFigures;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.store.MessageStore;
+import io.levee.store.ScrubStatus;
+import io.levee.store.Scrubber;
+import java.io.IOException;
+import java.util.Optional;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 
 /** The management view of the adapter. */
 final class LeveePersistenceAdapterView extends StoreFigures
-    implements LeveePersistenceAdapterViewMBean {
+    implements LeveePersistenceAdapterViewMBean, ScrubView {
 
   private final BranchControl branches;
   private final StoreHandle handle;
@@ -50,5 +55,22 @@ final class LeveePersistenceAdapterView extends StoreFigures
   @Override
   public CompositeData backup(String directory) throws Exception {
     return BackupControl.backup(handle, directory);
+  }
+
+  @Override
+  public Optional<Scrubber> scrubber() {
+    try {
+      return handle.ask(MessageStore::scrubber);
+    } catch (IOException e) {
+      throw new IllegalStateException(e.getMessage()); // a client may lack the cause's class
+    }
+  }
+
+  @Override
+  public ScrubStatus scrubStatus() {
+    return handle
+        .metrics()
+        .orElseThrow(() -> new IllegalStateException("The store is not open."))
+        .scrub();
   }
 }

@@ -9,7 +9,7 @@ import org.apache.activemq.broker.jmx.MBeanInfo;
  * transactions that nobody ends. A branch is named as {@link #listBranches} names it: {@code
  * format:globalId:qualifier}, the last two in hexadecimal.
  */
-public interface LeveePersistenceAdapterViewMBean extends StoreFiguresMBean {
+public interface LeveePersistenceAdapterViewMBean extends StoreFiguresMBean, ScrubAttributes {
 
   /**
    * Branches that are prepared, and branches that an operator ended and nobody forgot, in the order

@@ -1,15 +1,20 @@
 package io.levee.activemq;
 
+import io.levee.store.ScrubStatus;
+import io.levee.store.Scrubber;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaStatus;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The management view of the broker's node. */
-final class ReplicationView implements ReplicationViewMBean {
+final class ReplicationView implements ReplicationViewMBean, ScrubView {
 
   private final Supplier<ReplicaStatus> status;
+  private final Supplier<Optional<Scrubber>> scrubber;
 
-  ReplicationView(Supplier<ReplicaStatus> status) {
+  ReplicationView(Supplier<ReplicaStatus> status, Supplier<Optional<Scrubber>> scrubber) {
+    this.scrubber = scrubber;
     this.status = status;
   }
 
@@ -74,5 +79,15 @@ final class ReplicationView implements ReplicationViewMBean {
   @Override
   public String getDetail() {
     return status.get().detail();
+  }
+
+  @Override
+  public Optional<Scrubber> scrubber() {
+    return scrubber.get();
+  }
+
+  @Override
+  public ScrubStatus scrubStatus() {
+    return status.get().scrub().orElse(ScrubStatus.NONE);
   }
 }

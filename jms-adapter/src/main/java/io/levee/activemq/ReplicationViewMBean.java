@@ -6,7 +6,7 @@ import org.apache.activemq.broker.jmx.MBeanInfo;
  * A node's view of its cluster, on the leader and on standbys. It is registered as {@code
  * org.apache.activemq:type=Broker,brokerName=…,service=Replication}.
  */
-public interface ReplicationViewMBean {
+public interface ReplicationViewMBean extends ScrubAttributes {
 
   /** This node's id. */
   @MBeanInfo("This node's id")

@@ -2,13 +2,20 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import jakarta.jms.Connection;
+import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,6 +31,7 @@ import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of the store of a running broker. */
@@ -101,6 +109,46 @@ class MonitoringTest {
     assertThat(before).containsPattern("\"writeTime\":\\{\"count\":[1-9]");
     assertThat((String) attribute("Statistics")).contains("\"writeTime\":{\"count\":0,");
     assertThat((long) attribute("CommitCount")).as("what exporters make rates of").isPositive();
+  }
+
+  @Test
+  @Timeout(60)
+  void aScrubReportsADamagedMessageBeforeItIsConsumed() throws Exception {
+    Message message;
+    try (Connection connection =
+        new ActiveMQConnectionFactory("vm://watched?create=false").createConnection()) {
+      Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+      message = session.createTextMessage("payload ".repeat(100));
+      MessageProducer producer = session.createProducer(session.createQueue("orders"));
+      producer.send(message);
+      producer.send(session.createTextMessage("x")); // has the producer's part of the lost id
+    }
+    SortedMap<Long, Path> segments =
+        NumberedFiles.in(Path.of((String) attribute("Data"), "store"), NumberedFiles.SEGMENT);
+    Path segment = segments.get(segments.lastKey());
+    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+      file.seek(Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("payload"));
+      file.write('P');
+    }
+    assertThat(attribute("LastScrubEnd")).isEqualTo("");
+
+    server.invoke(view, "startScrub", null, null);
+    while (attribute("ScrubPassCount").equals(0L)) {
+      Thread.sleep(20);
+    }
+
+    assertThat(attribute("LiveDamageCount")).isEqualTo(1);
+    assertThat(attribute("DeadDamageCount")).isEqualTo(0);
+    assertThat((String[]) attribute("ScrubFindings"))
+        .singleElement()
+        .asString()
+        .contains(
+            segment.getFileName() + " is damaged at byte",
+            "queue://orders",
+            message.getJMSMessageID(),
+            "levee repair");
+    assertThat((String) attribute("LastScrubEnd")).isNotEmpty();
+    assertThat(attribute("Failure")).isEqualTo("");
   }
 
   @Test

@@ -38,9 +38,13 @@ final class SpringConfigurationTest {
             <property name="directory" value="%s"/>
             <property name="diskReserve" value="16mb"/>
             <property name="writeBufferSize" value="8mb"/>
+            <property name="scrubIntervalMillis" value="86400000"/>
+            <property name="scrubRate" value="1mb"/>
             """
                 .formatted(directory))) {
       LeveePersistenceAdapter adapter = context.getBean(LeveePersistenceAdapter.class);
+      assertThat(adapter.handle().options().scrubIntervalMillis()).isEqualTo(86_400_000);
+      assertThat(adapter.handle().options().scrubBytesPerSecond()).isEqualTo(1 << 20);
       adapter.start();
       assertThat(adapter.getDestinations()).isEmpty();
       adapter.stop();
@@ -52,6 +56,8 @@ final class SpringConfigurationTest {
     assertThatThrownBy(() -> context("<property name=\"diskReserve\" value=\"plenty\"/>"))
         .isInstanceOf(BeanCreationException.class)
         .hasStackTraceContaining("diskReserve: 'plenty' is not a size such as");
+    assertThatThrownBy(() -> context("<property name=\"scrubRate\" value=\"0\"/>"))
+        .hasStackTraceContaining("scrubRate must be between 64kb and 1tb, not 0");
   }
 
   @Test

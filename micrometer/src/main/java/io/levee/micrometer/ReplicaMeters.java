@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The status of a node of a replicated store, as gauges called {@code levee.replica.…}. Unlike
+ * The status of a node of a replicated store, as meters called {@code levee.replica.…}. Unlike
  * {@link StoreMeters}, they have values on followers too.
  *
  * <pre>{@code
@@ -66,5 +66,8 @@ public final class ReplicaMeters implements MeterBinder {
         .gauge("replica.applied.index", ReplicaStatus::appliedIndex);
     levee.about("Voting nodes").gauge("replica.members", status -> status.members().size());
     levee.about("Size of the Raft log").byteGauge("replica.log.size", ReplicaStatus::logBytes);
+    ScrubMeters.bind(
+        new Binding<>(registry, () -> source.get().flatMap(ReplicaStatus::scrub), tags),
+        "replica.scrub.");
   }
 }

@@ -71,6 +71,8 @@ public final class StoreMeters implements MeterBinder {
     bindWork(levee);
     bindStalls(levee);
     bindDisk(levee);
+    ScrubMeters.bind(
+        new Binding<>(registry, () -> source.get().map(StoreMetrics::scrub), tags), "scrub.");
   }
 
   private static void bindWork(Binding<StoreMetrics> levee) {

@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -69,6 +70,25 @@ class StoreMetersTest {
     assertThat(gauge("levee.disk.used")).isPositive();
     assertThat(gauge("levee.disk.reserve")).isEqualTo(512 << 20);
     assertThat(gauge("levee.failed")).isZero();
+  }
+
+  @Test
+  void aScrubIsSeen() throws IOException {
+    new StoreMeters(store).bindTo(registry);
+    Path segment = directory.resolve("store/segment-0000000001");
+    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+      file.write('X'); // the header, which holds no message
+    }
+
+    store.scrubber().orElseThrow().startPass().join();
+
+    assertThat(registry.get("levee.scrub.damaged.files").tag("data", "dead").gauge().value())
+        .isOne();
+    assertThat(registry.get("levee.scrub.damaged.files").tag("data", "live").gauge().value())
+        .isZero();
+    assertThat(registry.get("levee.scrub.passes").functionCounter().count()).isOne();
+    assertThat(registry.get("levee.scrub.read").functionCounter().count()).isPositive();
+    assertThat(gauge("levee.scrub.last.end")).isPositive();
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.levee.leveldb;
 
+import io.levee.engine.Engine;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.commit.CommitSettings;
+import io.levee.leveldb.damage.RecordNames;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.ScrubOptions;
 import io.levee.leveldb.plan.Limits;
@@ -9,6 +11,7 @@ import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Every setting of a store, validated once. Settings may differ from one opening to the next.
@@ -82,6 +85,10 @@ public record StoreOptions(
   private static final long MAX_CHUNKS = 4_000_000;
 
   private static final long CHUNK_KEY_BYTES = 16;
+
+  /** A constant, so that equal options give equal engine options. */
+  private static final Function<Engine, Function<byte[], String>> KEY_DESCRIBER =
+      engine -> RecordNames.online(engine)::describe;
 
   /** What fits most: 1 KiB messages by the million, large ones now and then. */
   public static final StoreOptions DEFAULT =
@@ -314,12 +321,7 @@ public record StoreOptions(
         .withMaxOpenFiles(maxOpenFiles)
         .withDiskReserve(engineFloorBytes, Math.min(16L * MIB, engineFloorBytes / 2))
         .withFiledValues(EngineOptions.defaults().filedKeys(), logValueBytes)
-        .withScrub(
-            new ScrubOptions(
-                scrubIntervalMillis,
-                scrubBytesPerSecond,
-                clock,
-                ScrubOptions.DEFAULT.keyDescriber()))
+        .withScrub(new ScrubOptions(scrubIntervalMillis, scrubBytesPerSecond, clock, KEY_DESCRIBER))
         .withToleratesDamage(skipDamagedMessages);
   }
 

@@ -3,8 +3,10 @@ package io.levee.activemq.replication;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.store.MessageStore;
+import io.levee.store.Scrubber;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.activemq.broker.AbstractLocker;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
@@ -103,6 +105,10 @@ public final class LeaderLocker extends AbstractLocker {
 
   public ReplicaStatus status() {
     return node.status();
+  }
+
+  public Optional<Scrubber> scrubber() {
+    return node.scrubber();
   }
 
   /** Closes the node of a standby, which makes {@link #start} throw. A leader is not affected. */

@@ -3,6 +3,7 @@ package io.levee.activemq.replication;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.leveldb.cluster.Replica;
+import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
@@ -132,6 +133,10 @@ final class SharedNode {
 
   ReplicaStatus status() {
     return replica.status();
+  }
+
+  Optional<Scrubber> scrubber() {
+    return replica.scrubber();
   }
 
   private static String name(NodeSettings settings) {

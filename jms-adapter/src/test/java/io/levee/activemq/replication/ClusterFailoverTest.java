@@ -400,6 +400,9 @@ final class ClusterFailoverTest {
                 assertThat(JMX.getAttribute(view, "Leader")).isEqualTo(leader.id);
                 assertThat(JMX.getAttribute(view, "Term")).isEqualTo(leader.status().term());
                 assertThat(JMX.getAttribute(view, "Lag")).isEqualTo(0L);
+                JMX.invoke(view, "startScrub", null, null);
+                assertThat((long) JMX.getAttribute(view, "ScrubPassCount")).isPositive();
+                assertThat(JMX.getAttribute(view, "LiveDamageCount")).isEqualTo(0);
                 assertThat(JMX.getAttribute(view, "AppliedIndex"))
                     .isEqualTo(JMX.getAttribute(view, "CommitIndex"));
                 assertThat((String[]) JMX.getAttribute(view, "FollowerLag"))

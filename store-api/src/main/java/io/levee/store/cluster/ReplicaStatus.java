@@ -1,5 +1,6 @@
 package io.levee.store.cluster;
 
+import io.levee.store.ScrubStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,8 @@ import java.util.Optional;
  *     node id; empty on other nodes
  * @param logBytes the size of the Raft log on disk
  * @param detail what the node waits for, or why it has failed; otherwise empty
+ * @param scrub the scrubber of this node's store; empty while it has no open store, and in a status
+ *     that another node has sent
  */
 public record ReplicaStatus(
     String nodeId,
@@ -31,12 +34,41 @@ public record ReplicaStatus(
     List<Peer> members,
     Map<String, Long> followerLag,
     long logBytes,
-    String detail) {
+    String detail,
+    Optional<ScrubStatus> scrub) {
 
   /** Copies the collections. */
   public ReplicaStatus {
     members = List.copyOf(members);
     followerLag = Map.copyOf(followerLag);
+  }
+
+  /** Without a {@link #scrub} status. */
+  public ReplicaStatus(
+      String nodeId,
+      Optional<String> clusterId,
+      ReplicaRole role,
+      long term,
+      Optional<String> leaderId,
+      long commitIndex,
+      long appliedIndex,
+      List<Peer> members,
+      Map<String, Long> followerLag,
+      long logBytes,
+      String detail) {
+    this(
+        nodeId,
+        clusterId,
+        role,
+        term,
+        leaderId,
+        commitIndex,
+        appliedIndex,
+        members,
+        followerLag,
+        logBytes,
+        detail,
+        Optional.empty());
   }
 
   /**

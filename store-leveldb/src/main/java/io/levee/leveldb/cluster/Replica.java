@@ -1,6 +1,7 @@
 package io.levee.leveldb.cluster;
 
 import io.levee.leveldb.StoreOptions;
+import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ReplicaOptions;
 import io.levee.store.cluster.ReplicaStatus;
@@ -46,6 +47,14 @@ public interface Replica extends AutoCloseable {
 
   /** Returns this node's status without asking the others, also after a failure or the close. */
   ReplicaStatus status();
+
+  /**
+   * Returns the scrubber of this node's copy of the store, in any role. It is empty while the node
+   * joins or installs a snapshot. After a snapshot it is another one, without the old listeners.
+   */
+  default Optional<Scrubber> scrubber() {
+    return Optional.empty();
+  }
 
   /**
    * Closes an open {@link Leadership}, hands the leader's role to another node if this one has it,

@@ -200,19 +200,25 @@ final class ScrubbedFiles {
 
   Optional<ScrubFinding> verifyTable(long number) throws IOException {
     Table table = tables.get(number);
-    if (table.verify(throttle::read).isEmpty()) {
+    Optional<FileDamage> first = table.verify(throttle::read);
+    if (first.isEmpty()) {
       return Optional.empty();
     }
     Optional<FileDamage> again = table.verify(throttle::read);
     listTables();
-    return again
-        .filter(damage -> table.equals(tables.get(number)))
-        .map(damage -> finding(damage, true, new UnreadableValues(), TABLE_ADVICE));
+    if (!table.equals(tables.get(number))) {
+      return Optional.empty();
+    }
+    if (again.isEmpty()) {
+      warnOfTransient(first.get());
+    }
+    return again.map(damage -> finding(damage, true, new UnreadableValues(), TABLE_ADVICE));
   }
 
   Optional<ScrubFinding> verifySegment(long segment) throws IOException {
     long length = segments.get(segment);
-    if (verifier(segment).verify(length).isEmpty() || !isStillListed(segment)) {
+    Optional<FileDamage> first = verifier(segment).verify(length);
+    if (first.isEmpty() || !isStillListed(segment)) {
       return Optional.empty();
     }
     // Until a checkpoint, recovery needs every record, and the index lacks their pointers.
@@ -226,6 +232,7 @@ final class ScrubbedFiles {
     }
     Optional<FileDamage> again = verifier(segment).verify(length);
     if (again.isEmpty()) {
+      warnOfTransient(first.get());
       return Optional.empty();
     }
     FileDamage damage = again.get();
@@ -237,6 +244,14 @@ final class ScrubbedFiles {
     boolean live =
         values.count > 0 || !complete || damage.incomplete() || !isCheckpointed(segment, length);
     return Optional.of(finding(damage, live, values, live ? SEGMENT_ADVICE : DEAD_ADVICE));
+  }
+
+  private void warnOfTransient(FileDamage damage) {
+    log.warn(
+        "{} failed verification at byte {}, but passed a second one: {}. Check the disk.",
+        location.directory().resolve(damage.name()),
+        damage.offset(),
+        damage.problem());
   }
 
   private boolean isStillListed(long segment) {
@@ -380,8 +395,7 @@ final class ScrubbedFiles {
       } catch (DamagedSegmentException e) {
         return false;
       } catch (IOException e) {
-        // Throws unless the file is the cause.
-        FileDamage.unreadable(SegmentFiles.path(location.door(), pointer.segment()), 0, e);
+        FileDamage.requireCausedByFile(SegmentFiles.path(location.door(), pointer.segment()), e);
         return false;
       }
     }

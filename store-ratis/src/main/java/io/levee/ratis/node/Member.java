@@ -11,6 +11,7 @@ import io.levee.ratis.directory.ReplicaDirectory;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
+import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.Peer;
 import java.io.IOException;
@@ -126,6 +127,10 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
 
   ReplicaStore store() {
     return store;
+  }
+
+  Optional<Scrubber> scrubber() {
+    return store.engine().service(Scrubber.class);
   }
 
   Digests digests() {

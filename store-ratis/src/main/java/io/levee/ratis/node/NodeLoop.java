@@ -2,6 +2,7 @@ package io.levee.ratis.node;
 
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.NodeReport;
+import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.cluster.Peer;
@@ -214,7 +215,8 @@ final class NodeLoop {
         raft.map(RaftNode::members).orElse(List.of()),
         raft.map(RaftNode::followerLag).orElse(Map.of()),
         running.map(Member::logBytes).orElse(0L),
-        detail);
+        detail,
+        running.flatMap(Member::scrubber).map(Scrubber::status));
   }
 
   /** A formatted node is without Ratis only while it installs a snapshot. */

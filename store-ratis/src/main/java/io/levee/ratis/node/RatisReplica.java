@@ -8,6 +8,7 @@ import io.levee.leveldb.cluster.Leadership;
 import io.levee.leveldb.cluster.Replica;
 import io.levee.ratis.directory.ReplicaDirectory;
 import io.levee.ratis.security.TransportSecurity;
+import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ReplicaOptions;
 import io.levee.store.cluster.ReplicaStatus;
@@ -88,6 +89,11 @@ public final class RatisReplica implements Replica {
   @Override
   public ReplicaStatus status() {
     return loop.status();
+  }
+
+  @Override
+  public Optional<Scrubber> scrubber() {
+    return loop.member().flatMap(Member::scrubber);
   }
 
   @Override

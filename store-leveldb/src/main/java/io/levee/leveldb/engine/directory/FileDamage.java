@@ -47,11 +47,18 @@ public record FileDamage(String name, long offset, String problem, boolean incom
       return at(file, offset, "read error (" + error.getMessage() + ")");
     }
     String reason = failed instanceof AccessDeniedException ? "access denied" : failed.getReason();
-    if (String.valueOf(reason).contains("Too many open files")) {
-      throw error;
-    }
-    Files.newDirectoryStream(file.getParent()).close(); // the same test for other locales
+    requireCausedByFile(file, error);
     return new FileDamage(
         file.getFileName().toString(), offset, "the file cannot be opened (" + reason + ")", true);
+  }
+
+  /** Throws if {@code file} failed to open because the process is short of file descriptors. */
+  public static void requireCausedByFile(Path file, IOException error) throws IOException {
+    if (error instanceof FileSystemException failed) {
+      if (String.valueOf(failed.getReason()).contains("Too many open files")) {
+        throw error;
+      }
+      Files.newDirectoryStream(file.getParent()).close(); // the same test for other locales
+    }
   }
 }

@@ -12,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -71,11 +72,15 @@ public final class IndexVerifier {
   /** The tables by number. If the manifest is unreliable, the finished tables that are on disk. */
   public NavigableMap<Long, Table> tables() throws IOException {
     Optional<Manifest> manifest = wholeManifest();
+    if (manifest.isEmpty()) {
+      waits.sleep(POLL_MILLIS); // an edit may be half written
+      manifest = wholeManifest();
+    }
     Map<Long, Path> onDisk = NumberedFiles.in(directory, NumberedFiles.TABLE);
     NavigableMap<Long, Table> tables = new TreeMap<>();
     if (manifest.isPresent()) {
       for (Map.Entry<Long, TableSpan> table : manifest.get().tables().entrySet()) {
-        Path name = directory.resolve(NumberedFiles.logName(table.getKey()).replace("log", "sst"));
+        Path name = directory.resolve(String.format(Locale.ROOT, "%06d.sst", table.getKey()));
         Path file = onDisk.getOrDefault(table.getKey(), name);
         tables.put(table.getKey(), new Table(file, table.getValue().bytes()));
       }
@@ -89,6 +94,9 @@ public final class IndexVerifier {
         }
       } catch (NoSuchFileException e) {
         continue; // compacted away
+      } catch (IOException e) {
+        // Its verification reports the error.
+        tables.put(table.getKey(), new Table(table.getValue(), table.getValue().toFile().length()));
       }
     }
     return tables;
@@ -155,9 +163,7 @@ public final class IndexVerifier {
   private Optional<FileDamage> verifyManifest(Path file) throws IOException {
     Optional<Gap> suspected = findGap(file);
     if (suspected.isEmpty()) {
-      return parse(file).isPresent() || findGap(file).isPresent()
-          ? Optional.empty()
-          : Optional.of(FileDamage.at(file, 0, "its edits are incomplete or invalid"));
+      return verifyEdits(file);
     }
     for (int poll = 0; ; poll++) {
       boolean ended = suspected.get().followed() || poll == STALL_POLLS || isOutdated(file);
@@ -170,6 +176,22 @@ public final class IndexVerifier {
         return again.map(Gap::damage);
       }
       suspected = again;
+    }
+  }
+
+  /** A parse that an append has overlapped proves nothing. */
+  private Optional<FileDamage> verifyEdits(Path file) throws IOException {
+    try {
+      LogRecords.End before = LogRecords.read(file, 0, (offset, head, gap) -> {});
+      boolean invalid =
+          parse(file).isEmpty()
+              && before.droppedBytes() == 0
+              && before.equals(LogRecords.read(file, 0, (offset, head, gap) -> {}));
+      return invalid
+          ? Optional.of(FileDamage.at(file, 0, "its edits are incomplete or invalid"))
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(FileDamage.unreadable(file, 0, e));
     }
   }
 
@@ -231,7 +253,7 @@ public final class IndexVerifier {
     } catch (EngineException e) {
       return Optional.empty(); // verifyMetadata reports it
     } catch (IOException e) {
-      FileDamage.unreadable(file, 0, e); // the same, unless this throws
+      FileDamage.requireCausedByFile(file, e);
       return Optional.empty();
     }
   }
@@ -240,8 +262,8 @@ public final class IndexVerifier {
     try {
       return readCurrent();
     } catch (IOException e) {
-      FileDamage.unreadable(directory.resolve("CURRENT"), 0, e); // verifyMetadata reports it
-      return Optional.empty();
+      FileDamage.requireCausedByFile(directory.resolve("CURRENT"), e);
+      return Optional.empty(); // verifyMetadata reports it
     }
   }
 

@@ -1,0 +1,60 @@
+package io.levee.activemq;
+
+import org.apache.activemq.broker.jmx.MBeanInfo;
+
+/**
+ * The {@link io.levee.store.Scrubber} over JMX. These are part of the store's MBean and of the
+ * replication MBean, which a standby has too. The defaults throw {@link
+ * UnsupportedOperationException}.
+ */
+public interface ScrubAttributes {
+
+  @MBeanInfo("Whether the scrubber is verifying the store's files")
+  default boolean isScrubRunning() {
+    throw unsupported();
+  }
+
+  @MBeanInfo("How much of the running scrub pass is done, in percent")
+  default int getScrubProgressPercent() {
+    throw unsupported();
+  }
+
+  @MBeanInfo("Scrub passes completed since the start")
+  default long getScrubPassCount() {
+    throw unsupported();
+  }
+
+  @MBeanInfo("Bytes that the scrubber has read since the start")
+  default long getScrubbedBytes() {
+    throw unsupported();
+  }
+
+  @MBeanInfo("When the last scrub pass was completed; empty if none was")
+  default String getLastScrubEnd() {
+    throw unsupported();
+  }
+
+  @MBeanInfo("Files with damage in data that the store needs")
+  default int getLiveDamageCount() {
+    throw unsupported();
+  }
+
+  @MBeanInfo("Files with damage only in data that the store no longer needs")
+  default int getDeadDamageCount() {
+    throw unsupported();
+  }
+
+  @MBeanInfo("Each damaged file, with the offset and what to do")
+  default String[] getScrubFindings() {
+    throw unsupported();
+  }
+
+  @MBeanInfo("Starts a pass that verifies all checksums, and returns at once")
+  default void startScrub() {
+    throw unsupported();
+  }
+
+  private UnsupportedOperationException unsupported() {
+    return new UnsupportedOperationException(getClass().getName() + " has no scrubber");
+  }
+}
