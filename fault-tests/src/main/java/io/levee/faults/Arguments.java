@@ -82,6 +82,7 @@ public record Arguments(
             new DamageCampaign(),
             new RepairCampaign(),
             new DiskFullCampaign(),
+            new SpaceCampaign(),
             new BackupCampaign());
     if (word.equals("all")) {
       return all.stream().map(campaign -> new Selection(campaign, campaign.fullRounds())).toList();
