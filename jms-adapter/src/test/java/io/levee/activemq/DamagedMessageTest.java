@@ -38,7 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class DamagedMessageTest {
 
-  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
+  /** The broker's handler ignores an {@code IOException} whose text contains "space". */
+  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("workspace");
+
   private static final int MESSAGES = 700;
   private static final int DAMAGED = 500;
 
@@ -66,6 +68,7 @@ final class DamagedMessageTest {
 
   private Watched handler;
   private boolean skip;
+  private String damagedName;
 
   private BrokerService start(int pageMessages) throws Exception {
     handler = new Watched(); // it stops one broker and no other after that
@@ -118,6 +121,10 @@ final class DamagedMessageTest {
         message.setIntProperty("number", number);
         message.writeBytes(body(number));
         producer.send(message);
+        if (number == DAMAGED) {
+          damagedName =
+              "message 1/%d of %s (id %s)".formatted(number + 1, QUEUE, message.getJMSMessageID());
+        }
       }
       session.commit();
     }
@@ -192,7 +199,8 @@ final class DamagedMessageTest {
     List<Integer> first = receiveFromAStoppingBroker(PAGE_MESSAGES);
     assertThat(handler.failures())
         .isNotEmpty()
-        .allSatisfy(failure -> assertThat(failure).hasMessageContaining("CORRUPT"));
+        .allSatisfy(failure -> assertThat(failure).hasMessageContaining("CORRUPT"))
+        .allSatisfy(failure -> assertThat(failure.getCause()).hasMessageContaining(damagedName));
     assertThat(first).isNotEmpty();
 
     // The broker reads ahead of its consumers, and stops when it meets the damage. With a page of
@@ -220,7 +228,9 @@ final class DamagedMessageTest {
     assertThat(handler.failures()).isEmpty();
     assertThat(log.lines())
         .filteredOn(line -> line.matches(".* Skipping .*unreadable .*It remains in the store.*"))
-        .hasSize(1);
+        .singleElement()
+        .asString()
+        .contains(damagedName);
 
     // Now nothing but the damage is left, where every reader begins. LevelDB may have merged the
     // block meanwhile, and then what lay beside the damaged message can be read again.

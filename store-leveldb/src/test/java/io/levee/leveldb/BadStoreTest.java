@@ -113,7 +113,7 @@ class BadStoreTest {
       Position next = transaction.commit().outcomes().get(0).position().orElseThrow();
 
       assertThat(damage.code()).isEqualTo(Code.CORRUPT);
-      assertThat(damage).hasMessageContaining("ENTRY " + stored);
+      assertThat(damage).hasMessageContaining("message 1 of " + QUEUE);
       assertThat(store.read(next)).isPresent();
     }
   }

@@ -100,11 +100,17 @@ class StoreCheckTest {
   @Test
   void theLossOfAMessageIsSeenFromEveryRecordThatLeadsToIt() {
     replace(keyOf("ENTRY 1/1/1"), null);
+    String message = "message 1/1 of queue://orders";
     assertThat(faults())
-        .anyMatch(fault -> fault.matches("lane 1/1 records 1 messages .* contains 0 \\(0 bytes\\)"))
-        .anyMatch(fault -> fault.matches("IDENTITY .* points to ENTRY 1/1/1, which is missing"))
-        .anyMatch(fault -> fault.matches("EXPIRY .* points to a missing message"))
-        .anyMatch(fault -> fault.matches("REDELIVERY .* counts redeliveries of a missing message"))
+        .anyMatch(
+            fault ->
+                fault.matches(
+                    "lane 1 of queue://orders records 1 messages .* contains 0 \\(0 bytes\\)"))
+        .anyMatch(
+            fault -> fault.equals(message + " is in the identity index but its record is missing"))
+        .anyMatch(fault -> fault.equals(message + " has an expiry but its record is missing"))
+        .anyMatch(
+            fault -> fault.equals(message + " has a redelivery count but its record is missing"))
         .anyMatch(fault -> fault.matches("the chunks of body .* belong to no message"));
   }
 
@@ -123,7 +129,7 @@ class StoreCheckTest {
     byte[] tea = keyOf("ITEM 1/746561");
     byte[] value = replace(tea, null);
     assertThat(faults())
-        .containsExactly("collection 1 records 1 items (5 bytes) but contains 0 (0 bytes)");
+        .containsExactly("collection stock records 1 items (5 bytes) but contains 0 (0 bytes)");
     replace(tea, value);
     replace(keyOf("COLLECTION 1"), null);
     assertThat(faults())
@@ -136,8 +142,9 @@ class StoreCheckTest {
   void aBrokenSealIsNamedAndTheOthersAreCheckedAllTheSame() {
     replace(keyOf("ENTRY 1/1/1"), new byte[] {1, 2, 3, 4, 5});
     assertThat(faults())
-        .anyMatch(fault -> fault.equals("the checksum of ENTRY 1/1/1 does not match"))
-        .anyMatch(fault -> fault.startsWith("lane 1/1 records 1 messages"));
+        .anyMatch(
+            fault -> fault.equals("the checksum of message 1/1 of queue://orders does not match"))
+        .anyMatch(fault -> fault.startsWith("lane 1 of queue://orders records 1 messages"));
   }
 
   @Test
@@ -149,7 +156,9 @@ class StoreCheckTest {
             .orElseThrow();
     replace(identity, new IdentityRecord(0, 2).toBytes(identity));
 
-    assertThat(faults()).contains("the identity index does not point back to 1/1/1");
+    assertThat(faults())
+        .contains(
+            "the identity index does not point back to message 1/1 of queue://orders (id producer:1)");
   }
 
   @Test

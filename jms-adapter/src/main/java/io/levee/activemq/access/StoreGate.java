@@ -2,7 +2,6 @@ package io.levee.activemq.access;
 
 import io.levee.activemq.scheduler.StoreAccess;
 import io.levee.store.MessageStore;
-import io.levee.store.Position;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
@@ -92,28 +91,27 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
   }
 
   /**
-   * Takes note that the broker cannot read the message at {@code position}, which stays where it
-   * is. Returns when it is to be passed over.
+   * Takes note that the broker cannot read the message that {@code message} describes, which stays
+   * where it is. Returns when it is to be passed over.
    *
    * @throws IOException that tells of the damage, which the broker has heard of then; or {@code
    *     cause} if that says nothing of the message
    */
-  public void unreadable(Position position, Exception cause) throws Exception {
+  public void unreadable(String message, Exception cause) throws Exception {
     if (cause instanceof SuppressReplyException
         || (cause.getCause() instanceof StoreException e && e.code() != Code.CORRUPT)) {
       throw cause;
     }
     if (skipDamaged) {
-      LOG.error("Skipping the unreadable message at {}. It remains in the store.", position, cause);
+      LOG.error("Skipping the unreadable message at {}. It remains in the store.", message, cause);
       return;
     }
-    IOException damage =
-        new IOException(
-            "Cannot read the message at %s (CORRUPT). See the log, then run 'levee repair', restore a backup or set skipDamagedMessages."
-                .formatted(position),
-            cause);
-    whenFailed.accept(damage);
-    throw damage;
+    throw translated(
+        new StoreException(
+            Code.CORRUPT,
+            "Cannot read the message at %s. Run 'levee repair', restore a backup or set skipDamagedMessages."
+                .formatted(message),
+            cause));
   }
 
   /**
@@ -164,6 +162,6 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
         new IOException(
             "The store has failed (%s). See the log, then %s.".formatted(e.code(), remedy), e);
     whenFailed.accept(failure);
-    return failure;
+    return e.code() == Code.CORRUPT ? new IOException(e.getMessage(), e) : failure;
   }
 }

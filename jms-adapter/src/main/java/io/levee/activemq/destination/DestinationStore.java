@@ -3,6 +3,7 @@ package io.levee.activemq.destination;
 import io.levee.activemq.access.CommitsInFlight;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.ack.Acknowledgements;
+import io.levee.activemq.codec.HeaderIds;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.PriorityBand;
@@ -14,6 +15,7 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
+import io.levee.store.PlainText;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.Receipt.Status;
@@ -271,6 +273,13 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     }
   }
 
+  /** The message's position as in {@code levee browse}, its destination and its id. */
+  private String describe(StoredMessage stored) {
+    String lane = declared.options().lanes() > 1 ? stored.position().lane() + "/" : "";
+    String id = HeaderIds.messageId(stored.header()).map(known -> " (id " + known + ")").orElse("");
+    return PlainText.of(lane + stored.position().sequence() + " of " + place() + id);
+  }
+
   /**
    * Gives a message to {@code listener}, unless it was removed meanwhile or is to be passed over.
    *
@@ -282,7 +291,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     try {
       message = session.messages().toJms(stored);
     } catch (IOException | RuntimeException e) {
-      gate().unreadable(stored.position(), e);
+      gate().unreadable(describe(stored), e);
     }
     if (message.isEmpty()) {
       return false;

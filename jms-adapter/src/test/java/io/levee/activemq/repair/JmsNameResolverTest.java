@@ -11,11 +11,14 @@ import io.levee.activemq.codec.JmsMessages;
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
+import io.levee.engine.KeyRange;
+import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.StoreRepair;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -31,6 +34,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
@@ -149,6 +153,57 @@ final class JmsNameResolverTest {
               .isEqualTo("to topic://news");
           assertThat(broker.getJobSchedulerStore().getJobScheduler("JMS").getAllJobs()).hasSize(1);
         });
+  }
+
+  @Test
+  void checkAndRepairGiveTheIdsThatTheSenderSaw() throws Exception {
+    List<String> ids = new ArrayList<>();
+    withBroker(
+        "damaged",
+        "app",
+        (session, broker) -> {
+          var producer = session.createProducer(ORDERS);
+          for (String text : List.of("kept", "small", "large".repeat(100_000), "later")) {
+            TextMessage message = session.createTextMessage(text);
+            if (text.equals("later")) {
+              message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_600_000);
+            }
+            producer.send(message);
+            ids.add(message.getJMSMessageID());
+          }
+        });
+    Path store = temp.resolve("damaged/store");
+    List<String> faults;
+    try (Engine engine = LevelDbEngine.openExisting(store, EngineOptions.defaults()).engine()) {
+      Batch batch = new Batch();
+      engine.scan(
+          KeyRange.closedOpen(Keys.entriesFence(), new byte[] {0x51}),
+          (key, value) -> {
+            if (KeyText.key(key).matches("ENTRY .*/2|CHUNK .*\\.1|ITEM \\d+/44.*")) {
+              batch.put(key, new byte[value.length]);
+            }
+            return true;
+          });
+      engine.write(batch, Durability.SYNC);
+      faults = StoreCheck.faults(engine);
+    }
+
+    RepairReport report =
+        StoreRepair.repair(
+            store,
+            temp.resolve("repaired"),
+            StoreOptions.DEFAULT,
+            new JmsNameResolver(),
+            ProgressListener.NONE);
+
+    assertThat(String.join("\n", faults))
+        .contains(
+            "message 1/2 of queue://orders (id " + ids.get(1) + ")",
+            "message 1/3 of queue://orders (id " + ids.get(2) + ")",
+            "of collection activemq.scheduler.JMS (id " + ids.get(3) + ")");
+    assertThat(report.firstLost())
+        .extracting(loss -> loss.messageId().orElseThrow())
+        .containsExactlyInAnyOrderElementsOf(ids.subList(1, 4));
   }
 
   @Test

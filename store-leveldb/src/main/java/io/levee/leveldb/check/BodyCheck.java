@@ -5,7 +5,6 @@ import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
 import java.util.HashSet;
@@ -54,7 +53,7 @@ final class BodyCheck {
     if (inContent) {
       sizes.subtract(contentId, Fingerprints.hash(contentId, contentBytes));
       if (contentId >= head.nextContentId()) {
-        findings.add("body %d has an ID that has not been allocated".formatted(contentId));
+        findings.add("body %d has an ID that has not been allocated", contentId);
       }
     }
     contentBytes = 0;
@@ -94,7 +93,7 @@ final class BodyCheck {
     records.scan(
         Keys.branches(KeyFamily.PREPARED),
         (key, value) -> {
-          round.check(KeyText.key(key), PreparedRecord.fromBytes(key, value).entry());
+          round.check(key, PreparedRecord.fromBytes(key, value).entry());
           return true;
         });
     if (!findings.isDamaged(KeyFamily.ENTRY) && !findings.isDamaged(KeyFamily.PREPARED)) {
@@ -119,8 +118,7 @@ final class BodyCheck {
         long bytes = found.getOrDefault(entry.contentId(), 0L);
         if (bytes != entry.bodySize()) {
           findings.add(
-              "the chunks of %s total %d bytes; expected %d"
-                  .formatted(place, bytes, entry.bodySize()));
+              "the chunks of %s total %d bytes; expected %d", place, bytes, entry.bodySize());
         }
       }
     }
@@ -128,7 +126,7 @@ final class BodyCheck {
     void checkOwners() {
       for (long id : found.keySet()) {
         if (!owned.contains(id) && records.isMissing(Keys.unfinished(id))) {
-          findings.add("the chunks of body %d belong to no message".formatted(id));
+          findings.add("the chunks of body %d belong to no message", id);
         }
       }
     }

@@ -1,5 +1,7 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.destinationName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.BranchRecord;
 import io.levee.leveldb.key.HoldRecord;
@@ -36,7 +38,7 @@ final class BranchCheck {
   void run() {
     Keys.branchFences().stream()
         .filter(fence -> records.isMissing(fence))
-        .forEach(fence -> findings.add("the fence %s is missing".formatted(KeyText.key(fence))));
+        .forEach(fence -> findings.add("the fence %s is missing", KeyText.key(fence)));
     records.scan(
         Keys.branches(KeyFamily.BRANCH),
         (key, value) -> {
@@ -74,11 +76,9 @@ final class BranchCheck {
       return; // its branch may be what was lost
     }
     if (branch == null || branch.state() != State.PREPARED) {
-      findings.add("%s belongs to no prepared branch".formatted(KeyText.key(key)));
+      findings.add("%s belongs to no prepared branch", key);
     } else if (Keys.ordinalOfOperation(key) >= branch.operations()) {
-      findings.add(
-          "%s is beyond the %d operations of its branch"
-              .formatted(KeyText.key(key), branch.operations()));
+      findings.add("%s is beyond the %d operations of its branch", key, branch.operations());
     }
   }
 
@@ -96,14 +96,10 @@ final class BranchCheck {
       return; // others may have taken the message from every subscription
     }
     if (!held.add(hold.position())) {
-      findings.add(
-          "%s holds the message at %s, which is already held"
-              .formatted(KeyText.key(key), hold.position()));
+      findings.add("%s holds %s, which is already held", key, hold.position());
     }
     if (records.isMissing(Keys.entry(hold.position())) && !findings.isDamaged(KeyFamily.ENTRY)) {
-      findings.add(
-          "%s holds the message at %s, which is missing"
-              .formatted(KeyText.key(key), hold.position()));
+      findings.add("%s holds %s, which is missing", key, hold.position());
     }
   }
 
@@ -114,7 +110,7 @@ final class BranchCheck {
           default -> Keys.topic(promise.placeId());
         };
     if (records.isMissing(place)) {
-      findings.add("%s needs %s, which is missing".formatted(KeyText.key(key), KeyText.key(place)));
+      findings.add("%s needs %s, which is missing", key, place);
     }
   }
 
@@ -122,20 +118,20 @@ final class BranchCheck {
     BranchRecord branch = branches.get(Keys.branchOf(key));
     if (branch != null && !branch.destinations().contains(destinationId)) {
       findings.add(
-          "%s needs destination %d, which its branch record does not list"
-              .formatted(KeyText.key(key), destinationId));
+          "%s needs %s, which its branch record does not list",
+          key, destinationName(destinationId));
     }
   }
 
   private void checkPromise(long number, BranchRecord branch) {
     if (branch.state() == State.PREPARED && !promising.contains(number) && arePromisesKnown()) {
-      findings.add("the prepared branch %s has no operations".formatted(branch.id()));
+      findings.add("the prepared branch %s has no operations", branch.id());
     }
     for (int destinationId : branch.destinations()) {
       if (records.isMissing(Keys.counters(destinationId))) {
         findings.add(
-            "the branch %s needs destination %d, which is missing"
-                .formatted(branch.id(), destinationId));
+            "the branch %s needs %s, which is missing",
+            branch.id(), destinationName(destinationId));
       }
     }
   }

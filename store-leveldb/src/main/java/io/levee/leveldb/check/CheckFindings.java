@@ -1,11 +1,18 @@
 package io.levee.leveldb.check;
 
+import io.levee.leveldb.damage.RecordNames;
 import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.Bytes;
+import io.levee.store.Position;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What a check has found: sentences for people, and which families are not whole. */
 final class CheckFindings {
@@ -21,27 +28,82 @@ final class CheckFindings {
           KeyFamily.SUBSCRIPTION,
           KeyFamily.SETTLED);
 
-  private final List<String> faults = new ArrayList<>();
+  /** An argument of a finding that is looked up when the finding is printed. */
+  interface Name {
+    String in(RecordNames names);
+  }
+
+  private record Fault(String format, List<Object> arguments) {}
+
+  private final List<Fault> faults = new ArrayList<>();
+  private final Set<Bytes> namedKeys;
   private final Set<KeyFamily> damaged;
 
   CheckFindings() {
-    this(EnumSet.noneOf(KeyFamily.class));
+    this(EnumSet.noneOf(KeyFamily.class), new HashSet<>());
   }
 
-  private CheckFindings(Set<KeyFamily> damaged) {
+  private CheckFindings(Set<KeyFamily> damaged, Set<Bytes> namedKeys) {
+    this.namedKeys = namedKeys;
     this.damaged = damaged;
   }
 
   /** An empty list of faults that shares this one's damaged families, present and future. */
   CheckFindings withSameDamage() {
-    return new CheckFindings(damaged);
+    return new CheckFindings(damaged, namedKeys);
   }
 
-  /** Adds a fault, unless there are enough to see that the store is bad. */
-  void add(String fault) {
+  /**
+   * Adds a fault, unless there are enough to see that the store is bad. An argument that is a key,
+   * a {@link Position} or a {@link Name} is printed as the name of what it refers to.
+   */
+  void add(String format, Object... arguments) {
     if (!isFull()) {
-      faults.add(fault);
+      List<Object> values =
+          Stream.of(arguments)
+              .map(each -> each instanceof Position at ? Keys.entry(at) : each)
+              .toList();
+      faults.add(new Fault(format, values));
+      for (Object value : values) {
+        if (value instanceof byte[] key) {
+          namedKeys.add(Bytes.wrap(key));
+        }
+      }
     }
+  }
+
+  void addAll(CheckFindings other) {
+    other.faults.stream().limit(MAX_FAULTS - faults.size()).forEach(faults::add);
+  }
+
+  /** Whether a fault names the record under {@code key}. */
+  boolean isNamed(byte[] key) {
+    return namedKeys.contains(Bytes.wrap(key));
+  }
+
+  static Name destinationName(int id) {
+    return names -> names.destination(id);
+  }
+
+  static Name laneName(int id, int lane) {
+    return names -> names.lane(id, lane);
+  }
+
+  static Name topicName(int id) {
+    return names -> names.logTopic(id);
+  }
+
+  static Name collectionName(int id) {
+    return names -> names.collection(id);
+  }
+
+  static Name subscriptionName(int topicId, int id) {
+    return names -> names.subscription(topicId, id);
+  }
+
+  /** For an intact record, whose id would look like that of a damaged message. */
+  static Name keyWithoutId(byte[] key) {
+    return names -> names.locate(key);
   }
 
   /** Notes that records of {@code family} are damaged or lost. */
@@ -63,7 +125,23 @@ final class CheckFindings {
     return faults.size() >= MAX_FAULTS;
   }
 
-  List<String> faults() {
-    return List.copyOf(faults);
+  /** Returns the faults as sentences. Names are looked up only now, in one pass over the store. */
+  List<String> describe(RecordNames names) {
+    names.prefetch(namedKeys.stream().map(Bytes::toArray).toList());
+    return faults.stream()
+        .map(
+            fault ->
+                String.format(
+                    Locale.ROOT,
+                    fault.format(),
+                    fault.arguments().stream().map(each -> text(each, names)).toArray()))
+        .toList();
+  }
+
+  private static Object text(Object argument, RecordNames names) {
+    if (argument instanceof byte[] key) {
+      return names.describe(key);
+    }
+    return argument instanceof Name name ? name.in(names) : argument;
   }
 }

@@ -1,10 +1,11 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.collectionName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.CollectionRecord;
 import io.levee.leveldb.key.ItemRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,7 +53,7 @@ final class CollectionCheck {
     }
     Checked owner = collections.get(Keys.idOf(key));
     if (owner == null) {
-      findings.add("%s belongs to no collection".formatted(KeyText.key(key)));
+      findings.add("%s belongs to no collection", key);
     } else {
       owner.count++;
       owner.bytes += ItemRecord.countedBytes(key, value);
@@ -64,7 +65,7 @@ final class CollectionCheck {
   private boolean checkFence(byte[] key) {
     int collection = Keys.idOf(key) - 1;
     if (collection != 0 && !collections.containsKey(collection)) {
-      findings.add("%s is a fence that belongs to no collection".formatted(KeyText.key(key)));
+      findings.add("%s is a fence that belongs to no collection", key);
     }
     return !findings.isFull();
   }
@@ -72,13 +73,13 @@ final class CollectionCheck {
   private void compare(int id, Checked each) {
     CollectionRecord record = each.record;
     if (records.isMissing(Keys.itemFence(id)) || records.isMissing(Keys.itemFence(0))) {
-      findings.add("collection %d has no fence".formatted(id));
+      findings.add("%s has no fence", collectionName(id));
     }
     boolean differs = record.count() != each.count || record.bytes() != each.bytes;
     if (!record.removed() && differs && !findings.isDamaged(KeyFamily.ITEM)) {
       findings.add(
-          "collection %d records %d items (%d bytes) but contains %d (%d bytes)"
-              .formatted(id, record.count(), record.bytes(), each.count, each.bytes));
+          "%s records %d items (%d bytes) but contains %d (%d bytes)",
+          collectionName(id), record.count(), record.bytes(), each.count, each.bytes);
     }
   }
 }

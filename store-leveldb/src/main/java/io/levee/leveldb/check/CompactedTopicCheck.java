@@ -1,8 +1,9 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.topicName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.TopicRecord;
 import io.levee.store.Bytes;
@@ -76,7 +77,7 @@ final class CompactedTopicCheck {
         && indexed.differ(Fingerprints.hash(id, position))
         && records.isMissing(Keys.topicKey(id, key.get(), position))) {
       counted.get(id).known--;
-      findings.add("position %d of topic %d is missing from the key index".formatted(position, id));
+      findings.add("position %d of %s is missing from the key index", position, topicName(id));
     }
   }
 
@@ -90,7 +91,7 @@ final class CompactedTopicCheck {
     counted.forEach(
         (id, of) -> {
           if (of.known != 0) {
-            findings.add("topic %d has key index entries that point to no message".formatted(id));
+            findings.add("%s has key index entries that point to no message", topicName(id));
           }
         });
     records.scan(Keys.family(KeyFamily.REMOVAL), this::checkRemoval);
@@ -101,8 +102,8 @@ final class CompactedTopicCheck {
     boolean exact = of.messages == topic.count() && of.bytes == topic.bytes();
     if (topic.isCompacted() && !exact) {
       findings.add(
-          "topic %d records %d messages (%d bytes) but contains %d (%d bytes)"
-              .formatted(id, topic.count(), topic.bytes(), of.messages, of.bytes));
+          "%s records %d messages (%d bytes) but contains %d (%d bytes)",
+          topicName(id), topic.count(), topic.bytes(), of.messages, of.bytes);
     }
   }
 
@@ -110,7 +111,7 @@ final class CompactedTopicCheck {
     int id = Keys.idOf(key);
     Counted of = counted.get(id);
     if (of == null) {
-      findings.add("%s points to no message".formatted(KeyText.key(key)));
+      findings.add("%s points to no message", key);
     } else {
       of.known--;
       long position = Keys.positionOfTopicKey(key);
@@ -128,7 +129,7 @@ final class CompactedTopicCheck {
     if (position >= topic.first() && position <= topic.compacted().through()) {
       Bytes messageKey = Bytes.copyOf(key, 0, key.length - Long.BYTES);
       if (messageKey.equals(passedKey)) {
-        findings.add("%s duplicates a key in the compacted range".formatted(KeyText.key(key)));
+        findings.add("%s duplicates a key in the compacted range", key);
       }
       passedKey = messageKey;
     }
@@ -136,7 +137,7 @@ final class CompactedTopicCheck {
 
   private boolean checkRemoval(byte[] key, byte[] value) {
     if (!topics.containsKey(Keys.idOf(key))) {
-      findings.add("%s belongs to no topic".formatted(KeyText.key(key)));
+      findings.add("%s belongs to no topic", key);
     }
     return !findings.isFull();
   }

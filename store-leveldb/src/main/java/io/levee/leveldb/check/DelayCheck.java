@@ -1,10 +1,11 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.topicName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.DelayedIdentityRecord;
 import io.levee.leveldb.key.DelayedRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.key.TopicRecord;
@@ -35,8 +36,8 @@ final class DelayCheck {
     found.forEach(
         (id, uncounted) ->
             findings.add(
-                "topic %d has delayed messages but no schedule record; found %s"
-                    .formatted(id, uncounted)));
+                "%s has delayed messages but no schedule record; found %s",
+                topicName(id), uncounted));
   }
 
   private boolean checkMessage(byte[] key, byte[] value) {
@@ -44,7 +45,7 @@ final class DelayCheck {
     TopicRecord topic = topics.get(id);
     TopicMessage message = DelayedRecord.fromBytes(key, value).message();
     if (topic == null) {
-      findings.add("%s belongs to no topic".formatted(KeyText.key(key)));
+      findings.add("%s belongs to no topic", key);
     } else if (!topic.removed()) {
       ScheduleRecord before = found.getOrDefault(id, ScheduleRecord.NONE);
       found.put(id, before.with(Keys.dueOf(key), message.size()));
@@ -62,8 +63,7 @@ final class DelayCheck {
             .filter(Keys.dueOf(key)::equals)
             .isPresent();
     if (!known) {
-      findings.add(
-          "%s is missing from the identity index (identity %s)".formatted(KeyText.key(key), name));
+      findings.add("%s is missing from the identity index (identity %s)", key, name);
     }
   }
 
@@ -76,9 +76,7 @@ final class DelayCheck {
             && stored.bytes() == schedule.bytes()
             && stored.from().compareTo(schedule.from()) >= 0;
     if (!right) {
-      findings.add(
-          "%s records %s but the delayed messages add up to %s"
-              .formatted(KeyText.key(key), schedule, stored));
+      findings.add("%s records %s but the delayed messages add up to %s", key, schedule, stored);
     }
     return !findings.isFull();
   }

@@ -1,11 +1,13 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.destinationName;
+import static io.levee.leveldb.check.CheckFindings.laneName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.DestinationRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,27 +61,27 @@ final class DestinationCheck {
   private void checkDestination(byte[] key, DestinationRecord record, HeadRecord head) {
     destinations.put(record.id(), record);
     if (!counters.containsKey(record.id())) {
-      findings.add("%s has no counters".formatted(KeyText.key(key)));
+      findings.add("%s has no counters", key);
     }
     if (record.id() >= head.nextDestinationId()) {
-      findings.add("%s has an ID that has not been allocated".formatted(KeyText.key(key)));
+      findings.add("%s has an ID that has not been allocated", key);
     }
   }
 
   private void checkCounters(int id, CountersRecord record) {
     if (record.removed() == destinations.containsKey(id)) {
       findings.add(
-          "the counters of destination %d have removed=%s, which contradicts the dictionary"
-              .formatted(id, record.removed()));
+          "the counters of %s have removed=%s, which contradicts the dictionary",
+          destinationName(id), record.removed());
     }
     if (isRetainedOtherwise(id, record)) {
       findings.add(
-          "the counters of destination %d have retained=%s; expected %s"
-              .formatted(id, record.retained(), !record.retained()));
+          "the counters of %s have retained=%s; expected %s",
+          destinationName(id), record.retained(), !record.retained());
     }
     for (int lane = 0; lane < record.lanes().size(); lane++) {
       if (records.isMissing(Keys.entryFence(id, lane))) {
-        findings.add("the fence of lane %d/%d is missing".formatted(id, lane));
+        findings.add("the fence of %s is missing", laneName(id, lane));
       }
     }
   }

@@ -1,10 +1,11 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.laneName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Position;
 import java.util.HashMap;
@@ -72,7 +73,7 @@ final class EntryCheck {
     Position position = Keys.positionOf(key);
     Optional<CountersRecord.Lane> lane = lane(position);
     if (lane.isEmpty()) {
-      findings.add("%s belongs to no known destination or lane".formatted(KeyText.key(key)));
+      findings.add("%s belongs to no known destination or lane", key);
       return;
     }
     stored.visit(position, entry);
@@ -95,14 +96,13 @@ final class EntryCheck {
   private void requireErasing(Position position, CountersRecord.Lane lane) {
     if (lane.eraseFrom() == 0 || position.sequence() < lane.eraseFrom()) {
       findings.add(
-          "%s is below the low watermark %d but is not marked for erasing"
-              .formatted(position, lane.low()));
+          "%s is below the low watermark %d but is not marked for erasing", position, lane.low());
     }
   }
 
   private void count(Position position, EntryRecord entry, CountersRecord.Lane lane) {
     if (position.sequence() > lane.tail()) {
-      findings.add("%s is above the tail %d".formatted(position, lane.tail()));
+      findings.add("%s is above the tail %d", position, lane.tail());
     }
     Tally tally =
         tallies.computeIfAbsent(
@@ -117,11 +117,11 @@ final class EntryCheck {
       Tally tally = tallies.getOrDefault(List.of(id, number), new Tally());
       if (tally.count != lane.count() || tally.bytes != lane.bytes()) {
         findings.add(
-            "lane %d/%d records %d messages (%d bytes) but contains %d (%d bytes)"
-                .formatted(id, number, lane.count(), lane.bytes(), tally.count, tally.bytes));
+            "%s records %d messages (%d bytes) but contains %d (%d bytes)",
+            laneName(id, number), lane.count(), lane.bytes(), tally.count, tally.bytes);
       }
       if (lane.low() > lane.tail() + 1 || lane.tail() > record.lastSequence()) {
-        findings.add("lane %d/%d has watermarks out of order: %s".formatted(id, number, lane));
+        findings.add("%s has watermarks out of order: %s", laneName(id, number), lane);
       }
     }
   }

@@ -1,12 +1,13 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.destinationName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.DestinationRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.DestinationOptions.Expiry;
 import io.levee.store.Position;
@@ -85,16 +86,15 @@ final class IndexCheck {
         .map(identity -> Keys.identity(identity, position.destinationId()))
         .filter(identityKey -> leadsElsewhere(identityKey, position))
         .ifPresent(
-            missing ->
-                findings.add("the identity index does not point back to %s".formatted(position)));
+            missing -> findings.add("the identity index does not point back to %s", position));
     if (isExpiryIndexed(position, entry)
         && records.isMissing(Keys.expiry(entry.expiresAtMillis(), position))) {
-      findings.add("%s is missing from the expiry index".formatted(position));
+      findings.add("%s is missing from the expiry index", position);
     }
     if (entry.originId() != 0 && records.isMissing(letterKey(position, entry))) {
       findings.add(
-          "%s is missing from the dead-letter index of destination %d"
-              .formatted(position, entry.originId()));
+          "%s is missing from the dead-letter index of %s",
+          position, destinationName(entry.originId()));
     }
   }
 
@@ -158,14 +158,15 @@ final class IndexCheck {
     IdentityRecord place = IdentityRecord.fromBytes(key, value);
     byte[] entryKey = Keys.entry(Keys.destinationOfIdentity(key), place.lane(), place.sequence());
     if (records.isMissing(entryKey)) {
-      findings.add(
-          "%s points to %s, which is missing".formatted(KeyText.key(key), KeyText.key(entryKey)));
+      findings.add("%s is in the identity index but its record is missing", entryKey);
+    } else if (!findings.isNamed(entryKey) && records.find(entryKey).isEmpty()) {
+      findings.add("%s is unreadable", entryKey);
     }
   }
 
   private void checkExpiry(byte[] key) {
     if (records.isMissing(Keys.entry(Keys.positionOfExpiry(key)))) {
-      findings.add("%s points to a missing message".formatted(KeyText.key(key)));
+      findings.add("%s has an expiry but its record is missing", Keys.positionOfExpiry(key));
     }
   }
 
@@ -181,8 +182,8 @@ final class IndexCheck {
           long found = redelivered.getOrDefault(id, 0L);
           if (record.redelivered() != found) {
             findings.add(
-                "destination %d records %d redelivered messages but contains %d"
-                    .formatted(id, record.redelivered(), found));
+                "%s records %d redelivered messages but contains %d",
+                destinationName(id), record.redelivered(), found);
           }
         });
   }
@@ -190,7 +191,7 @@ final class IndexCheck {
   private void checkRedelivery(byte[] key) {
     Position position = Keys.positionOf(key);
     if (records.isMissing(Keys.entry(position))) {
-      findings.add("%s counts redeliveries of a missing message".formatted(KeyText.key(key)));
+      findings.add("%s has a redelivery count but its record is missing", position);
     }
     destinations
         .counters(position.destinationId())
@@ -201,7 +202,7 @@ final class IndexCheck {
   private void checkDeadLetter(byte[] key) {
     byte[] entryKey = Keys.entry(Keys.channelOfDeadLetter(key), 0, Keys.sequenceOfDeadLetter(key));
     if (records.isMissing(entryKey)) {
-      findings.add("%s points to a missing dead letter".formatted(KeyText.key(key)));
+      findings.add("%s is in the dead-letter index but its record is missing", entryKey);
     }
   }
 }

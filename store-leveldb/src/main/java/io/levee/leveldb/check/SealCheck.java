@@ -1,7 +1,10 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.keyWithoutId;
+
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.damage.SurvivingRecords;
+import io.levee.leveldb.damage.SurvivingRecords.GapListener;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
@@ -12,7 +15,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /** Whether every record can be read, is of a known family and has a whole seal. */
-final class SealCheck {
+final class SealCheck implements GapListener {
 
   /** Receives the intact records, in key order. */
   interface Visitor {
@@ -21,8 +24,12 @@ final class SealCheck {
 
   static final KeyRange EVERYTHING = KeyRange.closedOpen(new byte[] {0}, new byte[] {(byte) 0xFF});
 
+  /** The rest of a longer run is one finding, so that a lost segment does not hide other damage. */
+  private static final int MAX_NAMED_IN_A_ROW = 10;
+
   private final SurvivingRecords records;
   private final CheckFindings findings;
+  private int unreadableInARow;
 
   SealCheck(SurvivingRecords records, CheckFindings findings) {
     this.records = records;
@@ -36,7 +43,7 @@ final class SealCheck {
     if (headless && hasAnything()) {
       findings.add("the format or the head record is missing");
     }
-    records.scanAll(EVERYTHING, (key, value) -> checkSeal(key, value, intact), this::noteGap);
+    records.scanAll(EVERYTHING, (key, value) -> checkSeal(key, value, intact), this);
   }
 
   /** A process that dies while it makes a store may leave one without a record. */
@@ -53,11 +60,12 @@ final class SealCheck {
   }
 
   private boolean checkSeal(byte[] key, byte[] value, Visitor intact) {
+    unreadableInARow = 0;
     Optional<KeyFamily> family = KeyFamily.of(key);
     if (family.isEmpty()) {
-      findings.add("%s belongs to an unknown key family".formatted(KeyText.key(key)));
+      findings.add("%s belongs to an unknown key family", KeyText.key(key));
     } else if (!Seal.isIntact(key, value)) {
-      findings.add("the checksum of %s does not match".formatted(KeyText.key(key)));
+      findings.add("the checksum of %s does not match", key);
       findings.noteDamaged(family.get());
     } else {
       intact.visit(family.get(), key, value);
@@ -65,13 +73,23 @@ final class SealCheck {
     return !findings.isFull();
   }
 
-  private void noteGap(byte[] before, byte[] behind, String reason) {
+  @Override
+  public boolean unreadableValue(byte[] key, String reason) {
+    if (++unreadableInARow > MAX_NAMED_IN_A_ROW) {
+      return false;
+    }
+    findings.add("%s is unreadable: %s", key, reason);
+    KeyFamily.of(key).ifPresent(findings::noteDamaged);
+    return true;
+  }
+
+  @Override
+  public void gap(byte[] before, byte[] behind, String reason) {
     findings.add(
-        "the records between %s and %s are unreadable: %s"
-            .formatted(
-                before == null ? "the beginning" : KeyText.key(before),
-                behind == null ? "the end" : KeyText.key(behind),
-                reason));
+        "the records between %s and %s are unreadable: %s",
+        before == null ? "the beginning" : keyWithoutId(before),
+        behind == null ? "the end" : keyWithoutId(behind),
+        reason);
     Arrays.stream(KeyFamily.values())
         .filter(family -> mayHold(before, behind, family))
         .forEach(findings::noteDamaged);

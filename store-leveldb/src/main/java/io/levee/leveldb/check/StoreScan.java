@@ -1,6 +1,7 @@
 package io.levee.leveldb.check;
 
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.damage.RecordNames;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
@@ -46,9 +47,9 @@ public final class StoreScan {
               comparison.ifPresent(each -> each.note(family, key, value));
             });
     if (comparison.isPresent() && damage.canCompare() && !damage.isFull()) {
-      comparison.get().finish().forEach(damage::add);
+      damage.addAll(comparison.get().finish());
     }
-    return damage.faults();
+    return damage.describe(RecordNames.offline(records));
   }
 
   private void report(byte[] key, byte[] value) {
@@ -89,7 +90,7 @@ public final class StoreScan {
       }
     }
 
-    List<String> finish() {
+    CheckFindings finish() {
       progress.progress("Comparing indexes", 0, 0);
       entries.checkTotals();
       subscriptions.checkTotals(destinations);
@@ -99,7 +100,7 @@ public final class StoreScan {
       new CollectionCheck(records, findings).run();
       progress.progress("Checking log topics", 0, 0);
       new TopicCheck(records, findings).run();
-      return findings.faults();
+      return findings;
     }
   }
 }

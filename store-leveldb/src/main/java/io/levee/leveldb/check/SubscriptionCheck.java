@@ -1,10 +1,11 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.subscriptionName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.SettledRecord;
 import io.levee.leveldb.key.SubscriptionRecord;
@@ -74,7 +75,7 @@ final class SubscriptionCheck {
     List<CheckedSubscription> owners =
         of(Keys.idOf(key)).stream().filter(each -> each.id == Keys.subscriptionOf(key)).toList();
     if (owners.isEmpty()) {
-      findings.add("%s belongs to no subscription".formatted(KeyText.key(key)));
+      findings.add("%s belongs to no subscription", key);
     }
     owners.forEach(owner -> owner.ranges.put(Keys.firstOfSettled(key), last));
   }
@@ -105,7 +106,7 @@ final class SubscriptionCheck {
                             record -> checkTotals(topic, each, record),
                             () ->
                                 findings.add(
-                                    "subscription %d belongs to no topic".formatted(each.id)))));
+                                    "%s belongs to no topic", subscriptionName(topic, each.id)))));
   }
 
   private void checkTotals(int topic, CheckedSubscription each, CountersRecord record) {
@@ -113,8 +114,8 @@ final class SubscriptionCheck {
     long bytes = record.addedBytes() - each.record.settledBytes();
     if (waiting != each.waitingCount || bytes != each.waitingBytes) {
       findings.add(
-          "subscription %d/%d records %d pending messages (%d bytes) but has %d (%d bytes)"
-              .formatted(topic, each.id, waiting, bytes, each.waitingCount, each.waitingBytes));
+          "%s records %d pending messages (%d bytes) but has %d (%d bytes)",
+          subscriptionName(topic, each.id), waiting, bytes, each.waitingCount, each.waitingBytes);
     }
   }
 }

@@ -1,9 +1,10 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.topicName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.PositionRecord;
@@ -74,14 +75,14 @@ final class TopicCheck {
     int id = Keys.idOf(key);
     if (Keys.lastOfPack(key) == Keys.FENCE) {
       if (id != 0 && !topics.containsKey(id)) {
-        findings.add("%s is a fence that belongs to no topic".formatted(KeyText.key(key)));
+        findings.add("%s is a fence that belongs to no topic", key);
       }
       return !findings.isFull();
     }
     TopicRecord topic = topics.get(id);
     MessagePack pack = MessagePack.fromBytes(key, value);
     if (topic == null) {
-      findings.add("%s belongs to no topic".formatted(KeyText.key(key)));
+      findings.add("%s belongs to no topic", key);
     } else {
       checkFollows(id, topic, pack);
       pack.read(
@@ -106,22 +107,22 @@ final class TopicCheck {
     boolean follows = pack.first() == expected && !first;
     if (!follows
         && (pack.first() < expected || pack.first() > topic.compacted().sparseThrough() + 1)) {
-      findings.add("topic %d has a gap or overlap before position %d".formatted(id, pack.first()));
+      findings.add("%s has a gap or overlap before position %d", topicName(id), pack.first());
     } else if (follows && before != null && pack.bytesBefore() != before.bytesThrough()) {
       findings.add(
-          "topic %d records %d bytes before position %d but %d were appended"
-              .formatted(id, pack.bytesBefore(), pack.first(), before.bytesThrough()));
+          "%s records %d bytes before position %d but %d were appended",
+          topicName(id), pack.bytesBefore(), pack.first(), before.bytesThrough());
     }
     boolean begins = topic.first() >= pack.first() && topic.first() <= pack.last();
     boolean exact = topic.isCompacted() || !begins;
     if (!exact && pack.bytesBefore(topic.first()) != topic.bytesGone()) {
-      findings.add("topic %d has a wrong byte count for its removed messages".formatted(id));
+      findings.add("%s has a wrong byte count for its removed messages", topicName(id));
     }
   }
 
   private void checkEnd(int id, TopicRecord topic) {
     if (records.isMissing(Keys.packFence(id)) || records.isMissing(Keys.packFence(0))) {
-      findings.add("topic %d has no fence".formatted(id));
+      findings.add("%s has no fence", topicName(id));
     }
     MessagePack last = lastPacks.get(id);
     boolean ends =
@@ -130,8 +131,8 @@ final class TopicCheck {
             : last.last() == topic.last() && last.bytesThrough() == topic.bytesEver();
     if (!ends && topic.last() > topic.compacted().sparseThrough()) {
       findings.add(
-          "topic %d records last position %d and %d appended bytes, which its messages do not match"
-              .formatted(id, topic.last(), topic.bytesEver()));
+          "%s records last position %d and %d appended bytes, which its messages do not match",
+          topicName(id), topic.last(), topic.bytesEver());
     }
   }
 
@@ -139,9 +140,7 @@ final class TopicCheck {
     TopicRecord topic = topics.get(Keys.idOf(key));
     long position = RepetitionRecord.fromBytes(key, value).position();
     if (topic == null || position > topic.last()) {
-      findings.add(
-          "%s points to position %d, which its topic does not have"
-              .formatted(KeyText.key(key), position));
+      findings.add("%s points to position %d, which its topic does not have", key, position);
     }
     return !findings.isFull();
   }
@@ -167,9 +166,7 @@ final class TopicCheck {
     GroupRecord group = GroupRecord.fromBytes(key, value);
     TopicRecord topic = topics.get(Keys.idOf(key));
     if (topic == null || topic.removed() || group.position() > topic.last()) {
-      findings.add(
-          "%s is at position %d, which its topic does not have"
-              .formatted(KeyText.key(key), group.position()));
+      findings.add("%s is at position %d, which its topic does not have", key, group.position());
     }
     groups.put(List.of(Keys.idOf(key), group.id()), group);
     return !findings.isFull();
@@ -179,7 +176,7 @@ final class TopicCheck {
     GroupRecord group = groups.get(List.of(Keys.idOf(key), Keys.groupOf(key)));
     boolean fence = Arrays.equals(key, Keys.inFlightFence());
     if (!fence && (group == null || Keys.positionOfFlight(key) > group.position())) {
-      findings.add("%s is in flight but no group delivered it".formatted(KeyText.key(key)));
+      findings.add("%s is in flight but no group delivered it", key);
     }
     return !findings.isFull();
   }
@@ -189,9 +186,7 @@ final class TopicCheck {
     TopicRecord topic = topics.get(Keys.idOf(key));
     long position = producer.position(producer.lastSequence());
     if (topic == null || topic.removed() || position > topic.last()) {
-      findings.add(
-          "%s has appended position %d, which its topic does not have"
-              .formatted(KeyText.key(key), position));
+      findings.add("%s has appended position %d, which its topic does not have", key, position);
     }
     return !findings.isFull();
   }
@@ -200,9 +195,7 @@ final class TopicCheck {
     TopicRecord topic = topics.get(Keys.idOf(key));
     long position = PositionRecord.fromBytes(key, value).position();
     if (topic == null || topic.removed() || position > topic.last()) {
-      findings.add(
-          "%s is at position %d, which its topic does not have"
-              .formatted(KeyText.key(key), position));
+      findings.add("%s is at position %d, which its topic does not have", key, position);
     }
     return !findings.isFull();
   }

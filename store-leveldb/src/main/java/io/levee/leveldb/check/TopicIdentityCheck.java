@@ -1,9 +1,10 @@
 package io.levee.leveldb.check;
 
+import static io.levee.leveldb.check.CheckFindings.topicName;
+
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.DelayedIdentityRecord;
 import io.levee.leveldb.key.KeyFamily;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PositionRecord;
 import io.levee.leveldb.key.TopicRecord;
@@ -84,16 +85,15 @@ final class TopicIdentityCheck {
 
   private void reportDangling(byte[] key, long position) {
     findings.add(
-        "%s points to position %d, which has no message with that identity"
-            .formatted(KeyText.key(key), position));
+        "%s points to position %d, which has no message with that identity", key, position);
   }
 
   /** A message that retention has removed may have lost its identity to a later one. */
   private void checkUnindexed(Named left) {
     if (left.position() >= topics.get(left.topicId()).first()) {
       findings.add(
-          "position %d of topic %d is missing from the identity index (identity %s)"
-              .formatted(left.position(), left.topicId(), left.name()));
+          "position %d of %s is missing from the identity index (identity %s)",
+          left.position(), topicName(left.topicId()), left.name());
     }
   }
 }

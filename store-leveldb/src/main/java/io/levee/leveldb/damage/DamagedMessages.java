@@ -2,6 +2,7 @@ package io.levee.leveldb.damage;
 
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.plan.Damage;
+import io.levee.store.Bytes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -20,7 +21,7 @@ public final class DamagedMessages {
   private static final int MAX_REMEMBERED = 10_000;
 
   private final boolean skipped;
-  private final Set<Object> told = ConcurrentHashMap.newKeySet();
+  private final Set<Bytes> told = ConcurrentHashMap.newKeySet();
 
   public DamagedMessages(boolean skipped) {
     this.skipped = skipped;
@@ -35,13 +36,14 @@ public final class DamagedMessages {
     return Damage.isToldBy(failure);
   }
 
-  /** Tells that what lies at {@code place}, or from there on, was passed over. */
-  public void tell(Object place, RuntimeException failure) {
+  /** Logs what a scan skips, after it has read everything before {@code from}. */
+  public void tell(byte[] from, RuntimeException failure, DamageErrors errors) {
+    Bytes place = Bytes.wrap(DamageErrors.keyOf(failure).orElse(from));
     if (told.size() < MAX_REMEMBERED && told.add(place)) {
       log.error(
-          "Skipping unreadable data at {}. It remains in the store. {}",
-          place,
-          failure.getMessage());
+          "Skipping unreadable data at {}. It remains in the store. Cause: {}",
+          errors.place(failure, from),
+          DamageErrors.reason(failure));
     }
   }
 }

@@ -168,7 +168,8 @@ public final class RecordNames {
     return switch (KeyFamily.of(key).orElseThrow()) {
       case STORE, UNFINISHED, PRODUCER -> raw;
       case DESTINATION -> "the record of " + Keys.destinationOf(key);
-      case COUNTERS, DEAD_LETTER -> raw + " of " + destination(Keys.idOf(key));
+      case COUNTERS -> "the counters of " + destination(Keys.idOf(key));
+      case DEAD_LETTER -> deadLetter(key, search);
       case RETAINED -> "the retained message of " + destination(Keys.idOf(key));
       case ENTRY -> message(key, search);
       case CHUNK -> search ? chunk(key) : raw;
@@ -208,6 +209,14 @@ public final class RecordNames {
     String name = destination(id);
     String position = (isOnlyLane(id, lane) ? "" : lane + "/") + sequence;
     return "message " + position + " of " + name + (search ? id(lookups.messageId(key)) : "");
+  }
+
+  private String deadLetter(byte[] key, boolean search) {
+    int channel = Keys.channelOfDeadLetter(key);
+    long sequence = Keys.sequenceOfDeadLetter(key);
+    return sequence == Keys.FENCE
+        ? KeyText.key(key) + " of " + destination(channel)
+        : "the dead-letter record of " + message(Keys.entry(channel, 0, sequence), search);
   }
 
   private String chunk(byte[] key) {

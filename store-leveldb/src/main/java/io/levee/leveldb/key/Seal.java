@@ -1,5 +1,6 @@
 package io.levee.leveldb.key;
 
+import io.levee.engine.EngineException;
 import io.levee.store.StoreException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -60,11 +61,12 @@ public final class Seal {
     }
   }
 
-  /** The error for a damaged value. */
+  /** The error for a damaged value. Its cause carries the key, so that a reader can name it. */
   public static StoreException corrupt(byte[] key, String what) {
     return new StoreException(
         StoreException.Code.CORRUPT,
-        "The value of " + KeyText.key(key) + " is damaged: " + what + ". Nothing was changed.");
+        "The value of " + KeyText.key(key) + " is damaged: " + what + ". Nothing was changed.",
+        EngineException.unreadableValue(key, what, null));
   }
 
   static int checksum(byte[] key, byte[] value, int length) {

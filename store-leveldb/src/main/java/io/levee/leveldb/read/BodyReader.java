@@ -39,16 +39,29 @@ public final class BodyReader {
     }
     int chunkBytes = entry.get().chunkBytes();
     int ordinal = Math.toIntExact(offset / chunkBytes);
-    Optional<Bytes> chunk = chunk(entry.get().contentId(), ordinal);
+    Optional<Bytes> chunk = chunk(position, entry.get().contentId(), ordinal);
     if (chunk.isEmpty() && messages.entry(position).isPresent()) {
-      throw Seal.corrupt(Keys.chunk(entry.get().contentId(), ordinal), "it is missing");
+      throw missingChunk(position, entry.get().contentId(), ordinal);
     }
     return chunk.map(bytes -> from(bytes, Math.toIntExact(offset % chunkBytes)));
   }
 
-  private Optional<Bytes> chunk(long contentId, int ordinal) {
+  private Optional<Bytes> chunk(Position position, long contentId, int ordinal) {
     byte[] key = Keys.chunk(contentId, ordinal);
-    return engine.get(key).map(stored -> ChunkRecord.fromBytes(key, stored).bytes());
+    try {
+      return engine.get(key).map(stored -> ChunkRecord.fromBytes(key, stored).bytes());
+    } catch (StoreException | EngineException e) {
+      throw named(e, position);
+    }
+  }
+
+  private RuntimeException missingChunk(Position position, long contentId, int ordinal) {
+    return named(
+        Seal.corrupt(Keys.chunk(contentId, ordinal), "a chunk of its body is missing"), position);
+  }
+
+  private RuntimeException named(RuntimeException failure, Position position) {
+    return messages.errors().of(failure, Keys.entry(position));
   }
 
   private static Bytes from(Bytes bytes, int offset) {
@@ -106,15 +119,15 @@ public final class BodyReader {
         nextOrdinal++; // after a failure the same chunk is asked for again
         return found;
       } catch (EngineException e) {
-        throw new IOException(Errors.of(e));
+        throw new IOException(named(Errors.of(e), position));
       } catch (StoreException e) {
-        throw new IOException(e);
+        throw new IOException(named(e, position));
       }
     }
 
     private IOException missing(int ordinal) {
       return messages.entry(position).isPresent()
-          ? new IOException(Seal.corrupt(Keys.chunk(entry.contentId(), ordinal), "it is missing"))
+          ? new IOException(missingChunk(position, entry.contentId(), ordinal))
           : new IOException(
               "The message at %s was removed before chunk %d of its body could be read."
                   .formatted(position, ordinal));

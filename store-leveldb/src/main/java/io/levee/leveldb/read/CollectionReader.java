@@ -1,8 +1,10 @@
 package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.key.ItemRecord;
 import io.levee.leveldb.key.Keys;
@@ -27,6 +29,7 @@ public final class CollectionReader implements Collections {
   private final Engine engine;
   private final VisibleCollections visible;
   private final DamagedMessages damaged;
+  private final DamageErrors errors;
 
   public CollectionReader(
       Access access, Engine engine, VisibleCollections visible, DamagedMessages damaged) {
@@ -34,6 +37,7 @@ public final class CollectionReader implements Collections {
     this.engine = engine;
     this.visible = visible;
     this.damaged = damaged;
+    this.errors = new DamageErrors(engine);
   }
 
   @Override
@@ -78,9 +82,13 @@ public final class CollectionReader implements Collections {
         collection,
         view -> {
           byte[] stored = Keys.item(view.id(), key);
-          return key.isEmpty()
-              ? Optional.empty()
-              : engine.get(stored).map(value -> ItemRecord.fromBytes(stored, value).value());
+          try {
+            return key.isEmpty()
+                ? Optional.empty()
+                : engine.get(stored).map(value -> ItemRecord.fromBytes(stored, value).value());
+          } catch (StoreException | EngineException e) {
+            throw errors.of(e, stored);
+          }
         });
   }
 
@@ -109,7 +117,7 @@ public final class CollectionReader implements Collections {
     if (empty) {
       return new Page<>(List.of(), false);
     }
-    ItemPage page = new ItemPage(request, damaged);
+    ItemPage page = new ItemPage(request, damaged, errors);
     return page.read(engine, Keys.items(view.id(), request.from(), request.until()));
   }
 

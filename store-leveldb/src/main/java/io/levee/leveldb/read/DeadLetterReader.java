@@ -1,6 +1,7 @@
 package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.Keys;
@@ -12,6 +13,7 @@ import io.levee.store.Destination;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
+import io.levee.store.StoreException;
 import io.levee.store.StoredMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,7 +56,11 @@ public final class DeadLetterReader implements DeadLetters {
 
   private Optional<DeadLetterRecord> record(int channelId, int originId, Position position) {
     byte[] key = Keys.deadLetter(channelId, originId, position.sequence());
-    return engine.get(key).map(stored -> DeadLetterRecord.fromBytes(key, stored));
+    try {
+      return engine.get(key).map(stored -> DeadLetterRecord.fromBytes(key, stored));
+    } catch (StoreException | EngineException e) {
+      throw messages.errors().of(e, key);
+    }
   }
 
   private static DeadLetter deadLetter(StoredMessage message, DeadLetterRecord record) {

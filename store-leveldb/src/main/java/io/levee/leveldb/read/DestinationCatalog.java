@@ -1,8 +1,10 @@
 package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RetainedRecord;
 import io.levee.leveldb.visible.Visible;
@@ -72,7 +74,11 @@ public final class DestinationCatalog {
 
   private Optional<Message> retained(DestinationView view) {
     byte[] key = Keys.retained(view.id());
-    return engine.get(key).map(stored -> RetainedRecord.fromBytes(key, stored).message());
+    try {
+      return engine.get(key).map(stored -> RetainedRecord.fromBytes(key, stored).message());
+    } catch (StoreException | EngineException e) {
+      throw new DamageErrors(engine).of(e, key);
+    }
   }
 
   public List<Destination> retainedDestinations() {

@@ -3,6 +3,7 @@ package io.levee.leveldb.read;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.damage.ReadableAgain;
 import io.levee.leveldb.key.EntryRecord;
@@ -38,6 +39,7 @@ final class EntryPage {
   private final long tail;
   private final LongUnaryOperator nextWanted;
   private final DamagedMessages damaged;
+  private final DamageErrors errors;
   private final List<Found> found = new ArrayList<>();
   private long hopTo;
   private long reached;
@@ -45,11 +47,16 @@ final class EntryPage {
   private boolean more;
 
   private EntryPage(
-      PageRequest request, long tail, LongUnaryOperator nextWanted, DamagedMessages damaged) {
+      PageRequest request,
+      long tail,
+      LongUnaryOperator nextWanted,
+      DamagedMessages damaged,
+      DamageErrors errors) {
     this.request = request;
     this.tail = tail;
     this.nextWanted = nextWanted;
     this.damaged = damaged;
+    this.errors = errors;
   }
 
   /**
@@ -67,8 +74,9 @@ final class EntryPage {
       long from,
       long tail,
       LongUnaryOperator nextWanted,
-      DamagedMessages damaged) {
-    EntryPage page = new EntryPage(request, tail, nextWanted, damaged);
+      DamagedMessages damaged,
+      DamageErrors errors) {
+    EntryPage page = new EntryPage(request, tail, nextWanted, damaged, errors);
     page.hopTo = nextWanted.applyAsLong(from);
     while (page.hopTo != 0 && page.hopTo <= tail) {
       long first = page.hopTo;
@@ -82,7 +90,7 @@ final class EntryPage {
           continue;
         }
         if (page.found.isEmpty() || !DamagedMessages.isDamage(e)) {
-          throw e;
+          throw errors.ofScan(e, Keys.entry(destinationId, request.lane(), page.reached + 1));
         }
         return new Page<>(page.found, true);
       }
@@ -93,7 +101,7 @@ final class EntryPage {
   /** Where reading can go on behind a part of a table that cannot be read; 0 for nowhere. */
   private long skipBlock(Engine engine, int destinationId, RuntimeException damage) {
     long first = reached + 1;
-    damaged.tell(new Position(destinationId, request.lane(), first), damage);
+    damaged.tell(Keys.entry(destinationId, request.lane(), first), damage, errors);
     more = false;
     KeyRange rest = Keys.entries(destinationId, request.lane(), first, tail);
     byte[] readable = ReadableAgain.firstFrom(engine, rest);
@@ -120,7 +128,7 @@ final class EntryPage {
       if (!damaged.skips(e)) {
         throw e;
       }
-      damaged.tell(Keys.positionOf(key), e);
+      damaged.tell(key, e, errors);
       more = false;
       return sequence < tail;
     }

@@ -3,10 +3,10 @@ package io.levee.leveldb.read;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.damage.ReadableAgain;
 import io.levee.leveldb.key.ItemRecord;
-import io.levee.leveldb.key.KeyText;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Item;
 import io.levee.store.ItemRequest;
@@ -26,13 +26,15 @@ final class ItemPage {
 
   private final ItemRequest request;
   private final DamagedMessages damaged;
+  private final DamageErrors errors;
   private final List<Item> items = new ArrayList<>();
   private byte[] from;
   private long bytes;
 
-  ItemPage(ItemRequest request, DamagedMessages damaged) {
+  ItemPage(ItemRequest request, DamagedMessages damaged, DamageErrors errors) {
     this.request = request;
     this.damaged = damaged;
+    this.errors = errors;
   }
 
   Page<Item> read(Engine engine, KeyRange range) {
@@ -44,10 +46,10 @@ final class ItemPage {
         return new Page<>(items, !exhausted);
       } catch (StoreException | EngineException e) {
         if (damaged.skips(e)) {
-          damaged.tell(KeyText.key(from), e);
+          damaged.tell(from, e, errors);
           from = ReadableAgain.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
         } else if (items.isEmpty() || !DamagedMessages.isDamage(e)) {
-          throw e;
+          throw errors.ofScan(e, from);
         } else {
           return new Page<>(items, true);
         }
@@ -69,7 +71,7 @@ final class ItemPage {
       if (!damaged.skips(e)) {
         throw e;
       }
-      damaged.tell(KeyText.key(key), e);
+      damaged.tell(key, e, errors);
       return true;
     }
     bytes += size;

@@ -1,7 +1,9 @@
 package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.change.EntryOutlines;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.key.ChunkRecord;
 import io.levee.leveldb.key.CountersRecord;
@@ -37,6 +39,7 @@ public final class MessageReader {
   private final int inlineBytes;
   private final DamagedMessages damaged;
   private final EntryOutlines outlines;
+  private final DamageErrors errors;
 
   public MessageReader(
       Engine engine,
@@ -49,6 +52,11 @@ public final class MessageReader {
     this.inlineBytes = inlineBytes;
     this.damaged = damaged;
     this.outlines = outlines;
+    this.errors = new DamageErrors(engine);
+  }
+
+  DamageErrors errors() {
+    return errors;
   }
 
   /** A page of a lane. */
@@ -90,7 +98,7 @@ public final class MessageReader {
     LongUnaryOperator nextShown =
         sequence -> nextShown(sequence, nextWanted, view.id(), request.lane());
     Page<EntryPage.Found> page =
-        EntryPage.read(engine, view.id(), request, from, lane.tail(), nextShown, damaged);
+        EntryPage.read(engine, view.id(), request, from, lane.tail(), nextShown, damaged, errors);
     page.items().forEach(found -> outlines.read(found.position(), found.entry(), seen));
     return holds.version() == version ? page : withoutWhatWasTaken(page);
   }
@@ -121,11 +129,15 @@ public final class MessageReader {
     Position first = found.get(0).position();
     long last = found.get(found.size() - 1).position().sequence();
     Map<Position, Integer> counts = new HashMap<>();
-    engine.scan(
-        Keys.redeliveries(first.destinationId(), first.lane(), first.sequence(), last),
-        (key, value) ->
-            counts.put(Keys.positionOf(key), RedeliveryRecord.fromBytes(key, value).count())
-                == null);
+    try {
+      engine.scan(
+          Keys.redeliveries(first.destinationId(), first.lane(), first.sequence(), last),
+          (key, value) ->
+              counts.put(Keys.positionOf(key), RedeliveryRecord.fromBytes(key, value).count())
+                  == null);
+    } catch (StoreException | EngineException e) {
+      throw errors.ofScan(e, Keys.redelivery(first));
+    }
     return found.stream()
         .map(message -> withRedeliveries(message, counts.getOrDefault(message.position(), 0)))
         .toList();
@@ -155,10 +167,14 @@ public final class MessageReader {
       return message;
     }
     byte[] key = Keys.chunk(entry.contentId(), 0);
-    return engine
-        .get(key)
-        .map(stored -> message.withBody(ChunkRecord.fromBytes(key, stored).bytes()))
-        .orElse(message);
+    try {
+      return engine
+          .get(key)
+          .map(stored -> message.withBody(ChunkRecord.fromBytes(key, stored).bytes()))
+          .orElse(message);
+    } catch (StoreException | EngineException e) {
+      throw errors.of(e, Keys.entry(position));
+    }
   }
 
   private int redeliveries(Position position) {
@@ -168,7 +184,13 @@ public final class MessageReader {
             .filter(view -> view.counters().redelivered() > 0)
             .isPresent();
     byte[] key = Keys.redelivery(position);
-    return any ? engine.get(key).map(v -> RedeliveryRecord.fromBytes(key, v).count()).orElse(0) : 0;
+    try {
+      return any
+          ? engine.get(key).map(v -> RedeliveryRecord.fromBytes(key, v).count()).orElse(0)
+          : 0;
+    } catch (StoreException | EngineException e) {
+      throw errors.of(e, key);
+    }
   }
 
   /** The record of the message at a position. */
@@ -177,7 +199,11 @@ public final class MessageReader {
       return Optional.empty();
     }
     byte[] key = Keys.entry(position);
-    return engine.get(key).map(stored -> EntryRecord.fromBytes(key, stored));
+    try {
+      return engine.get(key).map(stored -> EntryRecord.fromBytes(key, stored));
+    } catch (StoreException | EngineException e) {
+      throw errors.of(e, key);
+    }
   }
 
   private boolean isLive(Position position) {

@@ -54,8 +54,8 @@ final class LogTopicLosses {
   }
 
   private void intact(byte[] key, MessagePack pack, byte[] stored) {
-    if (layout.accepts(key, pack)) {
-      gapThrough(pack.first() - 1, layout.isCurrent());
+    if (layout.accepts(key, pack) && pack.last() >= layout.first()) {
+      gapThrough(Math.max(pack.first(), layout.first()) - 1, layout.isCurrent());
       next = Math.max(next, pack.last() + 1);
     }
   }

@@ -1,5 +1,6 @@
 package io.levee.leveldb.topic;
 
+import io.levee.engine.EngineException;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
@@ -288,9 +289,11 @@ public final class StoredTopics implements Topics {
               if (now.id() == view.id()
                   && now.record().first() == view.record().first()
                   && now.record().isCompacted() == view.record().isCompacted()) {
-                throw e.asDamage();
+                throw pages.errors().of(e.asDamage(), "log://" + name);
               }
               view = now;
+            } catch (StoreException | EngineException e) {
+              throw pages.errors().of(e, "log://" + name);
             }
           }
         });

@@ -2,6 +2,7 @@ package io.levee.leveldb.topic;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.key.Beginning;
 import io.levee.leveldb.key.DelayedIdentityRecord;
@@ -47,11 +48,17 @@ public final class TopicPages {
   private final Engine engine;
   private final VisibleTopics topics;
   private final InstantSource clock;
+  private final DamageErrors errors;
 
   public TopicPages(Engine engine, VisibleTopics topics, InstantSource clock) {
     this.engine = engine;
     this.topics = topics;
     this.clock = clock;
+    this.errors = new DamageErrors(engine);
+  }
+
+  DamageErrors errors() {
+    return errors;
   }
 
   /** A page that takes messages until it is full. */
@@ -200,7 +207,7 @@ public final class TopicPages {
                     return page.hasRoom() && pack.last() < last;
                   });
     } catch (StoreException | EngineException e) {
-      endBefore(e, page);
+      endBefore(e, page, Keys.pack(view.id(), begin));
     }
     // Without gaps what is missing was erased since the view was taken, or is lost.
     if (gaps ? !page.beginsAt(begin) && isErased(view, from) : page.messages.isEmpty()) {
@@ -214,9 +221,9 @@ public final class TopicPages {
     return topics.find(view.id()).filter(now -> now.record().first() <= from).isEmpty();
   }
 
-  private static void endBefore(RuntimeException damage, Gathered page) {
+  private void endBefore(RuntimeException damage, Gathered page, byte[] from) {
     if (page.messages.isEmpty() || !DamagedMessages.isDamage(damage)) {
-      throw damage;
+      throw errors.ofScan(damage, from);
     }
   }
 
@@ -247,7 +254,7 @@ public final class TopicPages {
         position = takePack(view, first, position, page);
       }
     } catch (StoreException | EngineException e) {
-      endBefore(e, page);
+      endBefore(e, page, Keys.pack(view.id(), Math.max(position, 1)));
     }
     return new TopicPage(page.messages, 0, Seek.after(page.lastOr(Math.max(first, 1)) - 1));
   }

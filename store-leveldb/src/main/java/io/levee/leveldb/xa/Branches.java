@@ -1,12 +1,14 @@
 package io.levee.leveldb.xa;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.change.BranchImage;
 import io.levee.leveldb.change.BranchImage.Held;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.PromisedAppend;
 import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.commit.Commit;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HoldRecord;
 import io.levee.leveldb.key.Keys;
@@ -25,6 +27,7 @@ import io.levee.store.DtxStore;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Receipt;
+import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -193,9 +196,13 @@ public final class Branches implements DtxStore {
           .map(stored -> promising(ordinal, PromiseRecord.fromBytes(promise, stored)));
     }
     byte[] key = Keys.prepared(branch.number(), ordinal);
-    return branch.prepared().contains(ordinal)
-        ? engine.get(key).map(stored -> storing(ordinal, PreparedRecord.fromBytes(key, stored)))
-        : Optional.empty();
+    try {
+      return branch.prepared().contains(ordinal)
+          ? engine.get(key).map(stored -> storing(ordinal, PreparedRecord.fromBytes(key, stored)))
+          : Optional.empty();
+    } catch (StoreException | EngineException e) {
+      throw new DamageErrors(engine).of(e, key);
+    }
   }
 
   private BranchOperation storing(int ordinal, PreparedRecord message) {

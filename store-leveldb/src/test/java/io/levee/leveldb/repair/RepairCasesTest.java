@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.levee.engine.KeyRange;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.KeyFamily;
@@ -15,7 +16,9 @@ import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
+import io.levee.store.LostMessage;
 import io.levee.store.Message;
+import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
@@ -109,6 +112,51 @@ class RepairCasesTest {
             "Lost: queue://orders at 4: its body is damaged.",
             "The full list is levee.lost.jsonl in the repaired store (2 lines).",
             "Messages in total: 3 saved, 2 lost");
+  }
+
+  @Test
+  void lostKeysAreListedSinglyIfTheCountProvesThemLostAndOtherwiseAsARange() {
+    given(store -> send(store, ORDERS, 9, 10));
+    KeyRange block = Keys.entries(1, 0, 3, 6);
+    assertThat(new Damage(original).drop(block).repair().lost())
+        .allMatch(LostMessage::certain)
+        .extracting(loss -> loss.sequence().orElseThrow())
+        .containsExactly(3L, 4L, 5L, 6L);
+
+    given(store -> commit(store, tx -> tx.acknowledge(new Position(1, 0, 4))));
+    assertThat(new Damage(original).drop(block).repair().report().lines())
+        .contains(
+            "Possibly lost: queue://orders in lane 0 from 3 to 6: the records in this range are missing.");
+    assertThat(
+            new Damage(original)
+                .drop(Keys.entries(1, 0, 8, 9))
+                .drop(Keys.counters(1))
+                .repair()
+                .lost())
+        .singleElement()
+        .satisfies(
+            loss ->
+                assertThat(loss.fields())
+                    .containsEntry("sequence", 8L)
+                    .containsEntry("lastSequence", null));
+  }
+
+  @Test
+  void theIdentityIndexNamesMessagesWhoseKeysAreLost() {
+    given(
+        store -> {
+          store.declare(ORDERS, DestinationOptions.DEFAULT);
+          for (int i = 1; i <= 6; i++) {
+            Message message = message(10).withIdentity(MessageIdentity.of("till", 40 + i));
+            commit(store, tx -> tx.enqueue(ORDERS, message));
+          }
+          commit(store, tx -> tx.acknowledge(new Position(1, 0, 3)));
+        });
+
+    assertThat(new Damage(original).drop(Keys.entries(1, 0, 2, 4)).repair().lost())
+        .allMatch(LostMessage::certain)
+        .extracting(loss -> loss.messageId().orElseThrow())
+        .containsExactly("till:42", "till:44");
   }
 
   @Test
