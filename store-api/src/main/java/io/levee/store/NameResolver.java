@@ -48,19 +48,6 @@ public interface NameResolver {
   }
 
   /**
-   * The id of an item of a collection.
-   *
-   * @param key the item's key
-   * @param id the id of the message in it
-   */
-  record ItemId(Bytes key, String id) {
-    public ItemId {
-      Objects.requireNonNull(key, "key");
-      Objects.requireNonNull(id, "id");
-    }
-  }
-
-  /**
    * Returns the destination of a message. A repair asks about several messages and takes the most
    * frequent answer.
    *
@@ -103,11 +90,6 @@ public interface NameResolver {
 
   /** Returns the position of an item that holds a message. Without one, reports show its key. */
   default Optional<String> positionOf(String collection, Bytes key) {
-    return Optional.empty();
-  }
-
-  /** If {@code item} is an index entry for another item, returns the key and id of that one. */
-  default Optional<ItemId> itemIdIn(String collection, Item item) {
     return Optional.empty();
   }
 }

@@ -38,13 +38,18 @@ final class LostBodiesTest {
     loseBodies();
     assertThat(faults())
         .satisfiesExactly(
-            gap ->
-                assertThat(gap)
+            first ->
+                assertThat(first)
+                    .startsWith("chunk 0 of message 1 of queue://orders is unreadable"),
+            second ->
+                assertThat(second)
+                    .startsWith("chunk 1 of message 1 of queue://orders is unreadable")
                     .contains(
                         "segment-0000000001 is missing; run 'levee repair' or restore a backup"),
             message ->
                 assertThat(message)
-                    .isEqualTo("the chunks of 1/0/1 total 0 bytes; expected 300000"));
+                    .isEqualTo(
+                        "the chunks of message 1 of queue://orders total 0 bytes; expected 300000"));
 
     Position kept;
     try (MessageStore store = open()) {

@@ -134,8 +134,8 @@ class StoreCheckTest {
     replace(keyOf("COLLECTION 1"), null);
     assertThat(faults())
         .contains(
-            "ITEM 1/746561 belongs to no collection",
-            "ITEM 1/fence is a fence that belongs to no collection");
+            "item 746561 of collection 1 belongs to no collection",
+            "the fence of collection 1 belongs to no collection");
   }
 
   @Test

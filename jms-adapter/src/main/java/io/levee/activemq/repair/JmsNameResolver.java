@@ -106,19 +106,6 @@ public final class JmsNameResolver implements NameResolver {
         : Optional.empty();
   }
 
-  /** The broker uses the id of a scheduled message as the id of its job. */
-  @Override
-  public Optional<ItemId> itemIdIn(String collection, Item item) {
-    byte[] key = item.key().toArray();
-    if (!collection.startsWith(SCHEDULERS) || key[0] != 'I' || !isOfScheduler(item)) {
-      return Optional.empty();
-    }
-    ByteBuffer job = ByteBuffer.allocate(17).put((byte) 'D').put(item.value().asBuffer());
-    job.put(key, key.length - Long.BYTES, Long.BYTES);
-    String id = Bytes.copyOf(key, 1, key.length - 2 - Long.BYTES).toUtf8();
-    return Optional.of(new ItemId(Bytes.wrap(job.array()), id));
-  }
-
   /** The keys are those of {@code JobKey}. */
   private static boolean isOfScheduler(Item item) {
     byte[] key = item.key().toArray();

@@ -199,11 +199,13 @@ final class JmsNameResolverTest {
     assertThat(String.join("\n", faults))
         .contains(
             "message 1/2 of queue://orders (id " + ids.get(1) + ")",
-            "message 1/3 of queue://orders (id " + ids.get(2) + ")",
-            "of collection activemq.scheduler.JMS (id " + ids.get(3) + ")");
+            "message 1/3 of queue://orders (id " + ids.get(2) + ")")
+        .containsPattern("item \\d{13}/\\d+ of collection activemq.scheduler.JMS does not");
+    // A job's id looks like the id of another message of its producer, so it is not given.
     assertThat(report.firstLost())
-        .extracting(loss -> loss.messageId().orElseThrow())
-        .containsExactlyInAnyOrderElementsOf(ids.subList(1, 4));
+        .extracting(loss -> loss.messageId().orElse(""))
+        .containsExactly("", ids.get(1), ids.get(2));
+    assertThat(report.firstLost().get(0).position().orElseThrow()).matches("\\d{13}/\\d+");
   }
 
   @Test

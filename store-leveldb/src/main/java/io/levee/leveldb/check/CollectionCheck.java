@@ -65,7 +65,7 @@ final class CollectionCheck {
   private boolean checkFence(byte[] key) {
     int collection = Keys.idOf(key) - 1;
     if (collection != 0 && !collections.containsKey(collection)) {
-      findings.add("%s is a fence that belongs to no collection", key);
+      findings.add("%s belongs to no collection", key);
     }
     return !findings.isFull();
   }

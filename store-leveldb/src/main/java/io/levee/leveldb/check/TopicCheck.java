@@ -75,7 +75,7 @@ final class TopicCheck {
     int id = Keys.idOf(key);
     if (Keys.lastOfPack(key) == Keys.FENCE) {
       if (id != 0 && !topics.containsKey(id)) {
-        findings.add("%s is a fence that belongs to no topic", key);
+        findings.add("%s belongs to no topic", key);
       }
       return !findings.isFull();
     }

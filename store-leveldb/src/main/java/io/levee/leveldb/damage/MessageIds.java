@@ -8,16 +8,19 @@ import io.levee.store.Bytes;
 import io.levee.store.MessageIdentity;
 import io.levee.store.NameResolver;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Derives the ids of messages from records that pass their checksum. Not thread-safe. */
 public final class MessageIds {
 
+  private static final int MAX_CACHED_PRODUCERS = 1_000;
+
   private final SurvivingRecords records;
   private final NameResolver resolver;
   private final long maxLookups;
-  private byte[] producerKey;
-  private Optional<Bytes> producer = Optional.empty();
+  private final Map<Bytes, Optional<Bytes>> producers = new HashMap<>();
 
   /** {@code maxLookups} limits how many messages are read to find the name of one producer. */
   public MessageIds(SurvivingRecords records, NameResolver resolver, long maxLookups) {
@@ -36,11 +39,13 @@ public final class MessageIds {
    * producer's name, so the name must come from another message of that producer.
    */
   public Optional<String> ofIdentity(byte[] key) {
-    if (!Arrays.equals(producerKey, KeyShapes.producerOfIdentity(key))) {
-      producer = findProducer(key);
-      producerKey = KeyShapes.producerOfIdentity(key);
+    Bytes hash = Bytes.wrap(KeyShapes.producerOfIdentity(key));
+    if (producers.size() == MAX_CACHED_PRODUCERS && !producers.containsKey(hash)) {
+      producers.clear();
     }
-    return producer.map(name -> text(new MessageIdentity(name, KeyShapes.sequenceOfIdentity(key))));
+    return producers
+        .computeIfAbsent(hash, unknown -> findProducer(key))
+        .map(name -> text(new MessageIdentity(name, KeyShapes.sequenceOfIdentity(key))));
   }
 
   private Optional<Bytes> findProducer(byte[] identityKey) {

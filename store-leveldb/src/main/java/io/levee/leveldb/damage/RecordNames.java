@@ -194,7 +194,7 @@ public final class RecordNames {
           raw + " of " + logTopic(Keys.idOf(key));
       case BRANCH -> branch(Keys.branchOf(key));
       case PREPARED, HOLD, PROMISE -> operation(key);
-      case ITEM -> item(key, search);
+      case ITEM -> item(key);
       case COLLECTION -> "the record of " + collection(Keys.idOf(key));
     };
   }
@@ -294,17 +294,15 @@ public final class RecordNames {
         .orElse(operation);
   }
 
-  private String item(byte[] key, boolean search) {
+  private String item(byte[] key) {
     int id = Keys.idOf(key);
     Bytes userKey = Keys.userKeyOf(key);
     if (userKey.isEmpty()) {
       return "the fence of " + collection(id - 1);
     }
-    Optional<String> name = collectionName(id);
-    Optional<String> position = name.flatMap(known -> resolver.positionOf(known, userKey));
-    Optional<String> messageId =
-        search && position.isPresent() ? lookups.itemId(name.get(), key) : Optional.empty();
-    return "item " + position.orElse(userKey.toHex()) + " of " + collection(id) + id(messageId);
+    Optional<String> position =
+        collectionName(id).flatMap(name -> resolver.positionOf(name, userKey));
+    return "item " + position.orElse(userKey.toHex()) + " of " + collection(id);
   }
 
   private static String id(Optional<String> id) {

@@ -5,14 +5,12 @@ import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.key.DelayedIdentityRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
-import io.levee.leveldb.key.ItemRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PositionRecord;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.store.Bytes;
-import io.levee.store.Item;
 import io.levee.store.NameResolver;
 import java.util.Collection;
 import java.util.HashMap;
@@ -40,7 +38,7 @@ final class ReverseLookups {
   final MessageIds ids;
 
   private final SurvivingRecords records;
-  private final NameResolver resolver;
+
   private final long searchBytes;
 
   /** The result of the last search: {@code IDENTITY} keys by {@code ENTRY} key. */
@@ -51,7 +49,7 @@ final class ReverseLookups {
 
   ReverseLookups(SurvivingRecords records, NameResolver resolver, long searchBytes) {
     this.records = records;
-    this.resolver = resolver;
+
     this.searchBytes = searchBytes;
     this.ids = new MessageIds(records, resolver, searchBytes / LOOKUP_BYTES);
   }
@@ -157,18 +155,6 @@ final class ReverseLookups {
                         DelayedIdentityRecord.fromBytes(key, value)
                             .due()
                             .equals(Keys.dueOf(delayedKey))));
-  }
-
-  Optional<String> itemId(String collection, byte[] itemKey) {
-    return first(
-        Keys.items(Keys.idOf(itemKey), Bytes.EMPTY, Bytes.EMPTY),
-        (key, value) ->
-            resolver
-                .itemIdIn(
-                    collection,
-                    new Item(Keys.userKeyOf(key), ItemRecord.fromBytes(key, value).value()))
-                .filter(indexed -> indexed.key().equals(Keys.userKeyOf(itemKey)))
-                .map(NameResolver.ItemId::id));
   }
 
   private Optional<String> first(KeyRange range, BiFunction<byte[], byte[], Optional<String>> id) {

@@ -108,19 +108,6 @@ final class CollectionRebuilder {
                 () -> losses.withoutCount(!source.isUncertain(items), Kind.COLLECTION, name));
     rebuild.report().add(outcome);
     if (LossListing.isNeeded(outcome)) {
-      rebuild.target().flush();
-      source.scan(
-          items,
-          ItemRecord::fromBytes,
-          (key, item, stored) ->
-              rebuild
-                  .names()
-                  .itemIdIn(name, new Item(Keys.userKeyOf(key), item.value()))
-                  .ifPresent(
-                      indexed ->
-                          rebuild
-                              .ledger()
-                              .identify(Keys.item(id, indexed.key()), indexed.id(), key)));
       new LossListing(rebuild, outcome, OptionalInt.empty())
           .withPositions(
               key ->

@@ -71,9 +71,10 @@ class UnreadableBlockTest {
     List<String> faults = check();
 
     assertThat(faults.get(0))
-        .matches("the records between ENTRY 1/0/\\d+ and ENTRY 1/0/\\d+ are unreadable: .*")
+        .matches(
+            "the records between (message \\d+ of queue://orders( and )?){2} are unreadable: .*")
         .contains(table + " cannot be read: Corruption");
-    assertThat(faults.get(1)).matches("lane 1/0 records 60 messages .* but contains 5\\d .*");
+    assertThat(faults.get(1)).matches("queue://orders records 60 messages .* but contains 5\\d .*");
     assertThat(faults).hasSize(2);
   }
 
@@ -84,8 +85,11 @@ class UnreadableBlockTest {
     assertThat(check())
         .filteredOn(fault -> fault.contains(" are unreadable: " + table))
         .satisfiesExactly(
-            first -> assertThat(first).startsWith("the records between ENTRY 1/0/"),
-            second -> assertThat(second).startsWith("the records between ENTRY 2/0/"));
+            first ->
+                assertThat(first).matches("the records between message \\d+ of queue://orders .*"),
+            second ->
+                assertThat(second)
+                    .matches("the records between message \\d+ of queue://invoices .*"));
   }
 
   @Test
