@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -115,10 +116,9 @@ final class RetainedFiles {
 
   /** The files named {@code name} in {@code store}, and the retained ones that it no longer has. */
   static SortedMap<Long, Path> with(Path store, Pattern name) throws IOException {
-    SortedMap<Long, Path> files = NumberedFiles.in(store, name);
-    if (exist(store)) {
-      NumberedFiles.in(store.resolve(DIRECTORY), name).forEach(files::putIfAbsent);
-    }
+    SortedMap<Long, Path> files =
+        exist(store) ? NumberedFiles.in(store.resolve(DIRECTORY), name) : new TreeMap<>();
+    files.putAll(NumberedFiles.in(store, name));
     return files;
   }
 
