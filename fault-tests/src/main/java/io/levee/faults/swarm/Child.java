@@ -106,6 +106,6 @@ final class Child {
 
   private void note(String text) {
     String shortened = text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARS));
-    transcript.add(process.handle().pid() + " " + shortened);
+    transcript.add(System.currentTimeMillis() + " " + process.handle().pid() + " " + shortened);
   }
 }

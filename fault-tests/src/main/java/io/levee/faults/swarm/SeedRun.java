@@ -190,8 +190,8 @@ final class SeedRun implements Campaign.Series {
     RunningStore store = new RunningStore(seed, seed.own(pool.startWith(fault, trace)));
     boolean opened = store.open(home, skipDamaged).isDone();
     boolean failed = !opened;
-    for (int batch = 0; batch < 10 && !failed; batch++) {
-      failed = store.tryCommit(batch()).isPresent();
+    for (int i = 0; i < 10 * BATCH && !failed; i++) {
+      failed = store.tryCommit(workload.mixed(1, seed.oracle().backlog())).isPresent();
     }
     Reply closed = opened ? store.child().call("close") : null;
     if (!store.child().process().isAlive() || (opened && closed.status() == Child.Status.DIED)) {
