@@ -102,6 +102,18 @@ final class Census {
     return !deletions.stream().allMatch(damage::touches);
   }
 
+  /** Returns whether any entry of the destination, or a pointer to one, is {@code usable}. */
+  boolean hasEntries(int destination, Predicate<Copy> usable) {
+    String prefix = ENTRY + HEX.toHexDigits(destination);
+    return byKey.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(
+            copy ->
+                copy.key().startsWith(prefix)
+                    && copy.type() != Copy.Type.DELETION
+                    && usable.test(copy));
+  }
+
   Optional<Position> position(int id) {
     return Optional.ofNullable(keys.get(id))
         .map(parts -> ByteBuffer.wrap(HEX.parseHex(parts.get(0))))

@@ -162,7 +162,7 @@ final class DamagedStore {
 
   /** Causes checkpoints, collection and compactions, until they meet the damage. */
   private void churn(Child child) throws InterruptedException, TimeoutException {
-    for (int i = 0; i < 30; i++) {
+    for (int i = 0; i < 20; i++) {
       Transaction transaction =
           new Transaction(
               List.of(

@@ -51,6 +51,13 @@ final class LostList {
         .anyMatch(named -> named.isEmpty() || jmsId.isEmpty() || named.equals(jmsId));
   }
 
+  /** Returns whether a line says that whole destinations may be lost without a trace. */
+  boolean coversUnknownQueues() {
+    return lines.stream()
+        .anyMatch(
+            line -> "DESTINATION".equals(line.get("kind")) && "".equals(line.get("destination")));
+  }
+
   private static boolean isDestination(String named, String queue, Census.Position position) {
     String name = named.replaceFirst("^queue://", "");
     return name.equals(queue) || name.equals(Oracle.LOST_AND_FOUND + position.destination());

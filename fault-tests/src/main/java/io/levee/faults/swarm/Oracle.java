@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,7 +23,11 @@ final class Oracle {
   record Exposure(Census census, FileDamage damage) {
 
     boolean isIntact(int id) {
-      return census.isComplete(id, copy -> !damage.touches(copy));
+      return census.isComplete(id, this::isIntact);
+    }
+
+    boolean isIntact(Copy copy) {
+      return !damage.touches(copy);
     }
   }
 
@@ -158,17 +163,21 @@ final class Oracle {
     return intact;
   }
 
-  /** A position is enough only if the message has no JMS id, or its header is damaged. */
+  /**
+   * A position is enough only if the message has no JMS id, or its header is damaged. A general
+   * warning is enough only if nothing is left of its queue.
+   */
   private boolean isNamed(int id, Exposure exposure, LostList list) {
     Message message = messages.get(id);
     Census census = exposure.census();
-    boolean needsId =
-        !message.jmsId.isEmpty() && census.hasHeader(id, copy -> !exposure.damage().touches(copy));
-    return (!needsId || list.hasMessageId(message.jmsId))
-        && census
-            .position(id)
-            .filter(at -> list.covers(message.queue, at, message.jmsId))
-            .isPresent();
+    Optional<Census.Position> position = census.position(id);
+    boolean needsId = !message.jmsId.isEmpty() && census.hasHeader(id, exposure::isIntact);
+    if (position.isEmpty() || (needsId && !list.hasMessageId(message.jmsId))) {
+      return false;
+    }
+    return list.covers(message.queue, position.get(), message.jmsId)
+        || (list.coversUnknownQueues()
+            && !census.hasEntries(position.get().destination(), exposure::isIntact));
   }
 
   /** Returns the consumed messages that are back. */

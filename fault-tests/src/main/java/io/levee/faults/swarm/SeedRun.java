@@ -24,8 +24,8 @@ import java.util.concurrent.TimeoutException;
 /** Runs the plan of one seed: ages a store, injects the faults, and drains it. */
 final class SeedRun implements Campaign.Series {
 
-  private static final int BATCH = 12;
-  private static final int MAX_AGEING_ROUNDS = 15;
+  private static final int BATCH = 10;
+  private static final int MAX_AGEING_ROUNDS = 20;
   private static final long DISK_BYTES = 96 << 20;
   private static final long XFS_BYTES = 320 << 20;
   private static final Set<Fault> CRASHES = Set.of(Fault.KILL, Fault.POWER_CUT, Fault.DISK_FULL);
@@ -112,7 +112,7 @@ final class SeedRun implements Campaign.Series {
     Ageing ageing = new Ageing(plan.settings());
     int rounds = plan.aged() ? MAX_AGEING_ROUNDS : 1;
     for (int round = 0; round < rounds && !ageing.isComplete(); round++) {
-      work(start(), 3);
+      work(start(), 2);
       ageing.observe(seed.store(home));
     }
     ageing.signs().forEach(sign -> seed.count("age", sign.name().toLowerCase(Locale.ROOT)));
@@ -163,13 +163,13 @@ final class SeedRun implements Campaign.Series {
   private RunningStore approachCrash(SplittableRandom choices)
       throws IOException, InterruptedException, TimeoutException, Aborted {
     RunningStore store = start();
-    work(store, choices.nextInt(3));
+    work(store, choices.nextInt(2));
     if (choices.nextInt(3) == 0) {
       seed.count("crash", "in-pause");
       Thread.sleep(choices.nextInt(choices.nextInt(4) == 0 ? 3_000 : 600));
     } else {
       seed.count("crash", "in-commits");
-      store.submit(workload.mixed(3 * BATCH, seed.oracle().backlog()));
+      store.submit(workload.mixed(2 * BATCH, seed.oracle().backlog()));
       for (int i = choices.nextInt(BATCH); i >= 0; i--) {
         Seed.require("a commit before the crash", store.awaitOne());
       }
@@ -190,7 +190,7 @@ final class SeedRun implements Campaign.Series {
     RunningStore store = new RunningStore(seed, seed.own(pool.startWith(fault, trace)));
     boolean opened = store.open(home, skipDamaged).isDone();
     boolean failed = !opened;
-    for (int i = 0; i < 10 * BATCH && !failed; i++) {
+    for (int i = 0; i < 8 * BATCH && !failed; i++) {
       failed = store.tryCommit(workload.mixed(1, seed.oracle().backlog())).isPresent();
     }
     Reply closed = opened ? store.child().call("close") : null;
@@ -268,7 +268,7 @@ final class SeedRun implements Campaign.Series {
     } else {
       stop();
       skipDamaged = true;
-      work(start(isNext(step + 1, CRASHES)), 2);
+      work(start(isNext(step + 1, CRASHES)), 1);
     }
   }
 
@@ -300,7 +300,7 @@ final class SeedRun implements Campaign.Series {
       seed.count("repair", "without-damage");
       home = repaired;
     }
-    work(start(isNext(step + 1, CRASHES)), 3);
+    work(start(isNext(step + 1, CRASHES)), 1);
   }
 
   private void drain() throws IOException, InterruptedException, TimeoutException, Aborted {

@@ -111,6 +111,17 @@ class OracleTest {
   }
 
   @Test
+  void aGeneralWarningCoversOnlyAQueueThatLeftNoTrace() {
+    String line = "{\"kind\":\"DESTINATION\",\"destination\":null,\"sequence\":0}";
+    Report report = new Report(false, 0, false, 0, new LostList(List.of(line)));
+    FileDamage deletion = new FileDamage(FileDamage.Operation.DELETE, SEGMENT, 0, 500);
+    oracle.checkRepair("repair", seen(), new Exposure(new Census(copies), deletion), report);
+    assertThat(findings.kinds()).isEmpty();
+    oracle.checkRepair("repair", seen(1), damage(SEGMENT, 250), report);
+    assertThat(findings.kinds()).containsExactly(Kind.UNNAMED_LOSS);
+  }
+
+  @Test
   void findsALossThatIsCalledLossless() {
     oracle.checkRepair("repair", seen(1), damage(SEGMENT, 250), LOSSLESS);
     assertThat(findings.kinds()).containsExactly(Kind.UNREPORTED_LOSS, Kind.UNNAMED_LOSS);
