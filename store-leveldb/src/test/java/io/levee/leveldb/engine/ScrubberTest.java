@@ -33,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,17 +42,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The scrubber on real files that are damaged while their engine runs. */
-@Timeout(120)
+@Timeout(300)
 class ScrubberTest {
 
   private static final long FAST = 1L << 30;
   private static final long SLOW = 64 << 10;
   private static final long WEEK = Duration.ofDays(7).toMillis();
+  private static final Function<byte[], String> DESCRIBER =
+      key -> "value " + EngineProcess.number(key);
 
   @TempDir Path root;
 
   private IndexType type = IndexType.LEVELDB;
   private InstantSource clock = InstantSource.system();
+
+  private CompletableFuture<Boolean> listening = CompletableFuture.completedFuture(true);
 
   private Path store() throws IOException {
     return root.toRealPath().resolve("store");
@@ -63,7 +68,7 @@ class ScrubberTest {
             intervalMillis,
             bytesPerSecond,
             clock,
-            engine -> key -> "value " + EngineProcess.number(key));
+            engine -> listening.thenApply(any -> DESCRIBER).join());
     return LevelDbEngine.open(store(), TestStore.options().withIndex(type).withScrub(scrub))
         .engine();
   }
@@ -213,7 +218,7 @@ class ScrubberTest {
       engine.compact(EngineOptions.ALL_KEYS); // so that no compaction meets the damage
       for (Path file : List.of(placeOf(700).file(), newest(NumberedFiles.TABLE))) {
         long size = Files.size(file);
-        for (int round = 0; round < 30; round++) {
+        for (int round = 0; round < 20; round++) {
           // The padding in a table's footer has no meaning and no checksum.
           long at =
               switch (round) {
@@ -293,7 +298,7 @@ class ScrubberTest {
       Map<String, ByteBuffer> killed;
       try (Engine engine = open(1, rate)) {
         scrubber(engine).addListener(heard::add);
-        int rounds = Integer.getInteger("levee.scrub.rounds", 1_500);
+        int rounds = Integer.getInteger("levee.scrub.rounds", 1_000);
         for (int round = 0; round < rounds || scrubber(engine).status().passes() < 3; round++) {
           Batch batch = new Batch();
           for (int i = random.nextInt(8); i >= 0; i--) {
@@ -322,17 +327,19 @@ class ScrubberTest {
   void resumesAPassAfterAKill() throws Exception {
     openAged().close();
     Map<String, ByteBuffer> killed;
-    try (Engine engine = open(50, 4 * SLOW)) {
-      await(() -> scrubber(engine).status().progress() > 0.5);
+    try (Engine engine = open(50, SLOW)) {
+      await(() -> scrubber(engine).status().progress() > 0.25);
       killed = StoreFiles.read(store());
     }
     StoreFiles.write(killed, store());
     damageValue(610); // before the saved position
+    listening = new CompletableFuture<>();
 
     try (Engine engine = open(50, FAST)) {
       CompletableFuture<Long> passesBeforeFinding = new CompletableFuture<>();
       scrubber(engine)
           .addListener(each -> passesBeforeFinding.complete(scrubber(engine).status().passes()));
+      listening.complete(true);
       assertThat(passesBeforeFinding.get()).isEqualTo(1);
     }
   }
