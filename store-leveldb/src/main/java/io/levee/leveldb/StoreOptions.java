@@ -86,10 +86,6 @@ public record StoreOptions(
 
   private static final long CHUNK_KEY_BYTES = 16;
 
-  /** A constant, so that equal options give equal engine options. */
-  private static final Function<Engine, Function<byte[], String>> KEY_DESCRIBER =
-      engine -> RecordNames.online(engine)::describe;
-
   /** What fits most: 1 KiB messages by the million, large ones now and then. */
   public static final StoreOptions DEFAULT =
       new StoreOptions(
@@ -321,8 +317,14 @@ public record StoreOptions(
         .withMaxOpenFiles(maxOpenFiles)
         .withDiskReserve(engineFloorBytes, Math.min(16L * MIB, engineFloorBytes / 2))
         .withFiledValues(EngineOptions.defaults().filedKeys(), logValueBytes)
-        .withScrub(new ScrubOptions(scrubIntervalMillis, scrubBytesPerSecond, clock, KEY_DESCRIBER))
+        .withScrub(
+            new ScrubOptions(
+                scrubIntervalMillis, scrubBytesPerSecond, clock, StoreOptions::keyDescriber))
         .withToleratesDamage(skipDamagedMessages);
+  }
+
+  private static Function<byte[], String> keyDescriber(Engine engine) {
+    return RecordNames.online(engine)::describe;
   }
 
   CommitSettings commitSettings() {

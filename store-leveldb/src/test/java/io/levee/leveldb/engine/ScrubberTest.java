@@ -33,7 +33,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,8 +47,6 @@ class ScrubberTest {
   private static final long FAST = 1L << 30;
   private static final long SLOW = 64 << 10;
   private static final long WEEK = Duration.ofDays(7).toMillis();
-  private static final Function<byte[], String> DESCRIBER =
-      key -> "value " + EngineProcess.number(key);
 
   @TempDir Path root;
 
@@ -68,7 +65,8 @@ class ScrubberTest {
             intervalMillis,
             bytesPerSecond,
             clock,
-            engine -> listening.thenApply(any -> DESCRIBER).join());
+            engine ->
+                key -> listening.thenApply(any -> "value " + EngineProcess.number(key)).join());
     return LevelDbEngine.open(store(), TestStore.options().withIndex(type).withScrub(scrub))
         .engine();
   }
