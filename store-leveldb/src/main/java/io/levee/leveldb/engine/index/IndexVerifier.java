@@ -87,19 +87,23 @@ public final class IndexVerifier {
       return tables;
     }
     for (Map.Entry<Long, Path> table : onDisk.entrySet()) {
-      try {
-        // In this order, because a table gets its final length last.
-        if (TableFile.fingerprint(table.getValue()) >= 0) {
-          tables.put(table.getKey(), new Table(table.getValue(), Files.size(table.getValue())));
-        }
-      } catch (NoSuchFileException e) {
-        continue; // compacted away
-      } catch (IOException e) {
-        // Its verification reports the error.
-        tables.put(table.getKey(), new Table(table.getValue(), table.getValue().toFile().length()));
+      Path file = table.getValue();
+      // In this order, because a table gets its final length last.
+      if (isFinished(file)) {
+        tables.put(table.getKey(), new Table(file, file.toFile().length()));
       }
     }
     return tables;
+  }
+
+  private static boolean isFinished(Path table) {
+    try {
+      return TableFile.fingerprint(table) >= 0;
+    } catch (NoSuchFileException e) {
+      return false; // compacted away
+    } catch (IOException e) {
+      return true; // its verification reports the error
+    }
   }
 
   /** Whether the index needs a file of this name, which need not exist. */
