@@ -109,7 +109,7 @@ final class BackgroundScrubber implements Scrubber {
     throttle.exclusively(this::write);
     // Asynchronously, because a caller's continuation must not run inside the engine's close.
     waiting.forEach(
-        each -> CompletableFuture.runAsync(() -> each.completeExceptionally(closedError())));
+        each -> each.defaultExecutor().execute(() -> each.completeExceptionally(closedError())));
     if (!thread.equals(Thread.currentThread())) {
       try {
         thread.join(STOP_WAIT_MILLIS);
