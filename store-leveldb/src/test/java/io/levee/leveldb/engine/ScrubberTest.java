@@ -222,7 +222,7 @@ class ScrubberTest {
               switch (round) {
                 case 0 -> 0;
                 case 1 -> size - 1;
-                case 2, 3, 4, 5 -> size - 54 - 20 * (round - 2);
+                case 2, 3, 4, 5 -> size - 54 - 20L * (round - 2);
                 default -> random.nextLong(size - 53);
               };
           flip(file, at);
