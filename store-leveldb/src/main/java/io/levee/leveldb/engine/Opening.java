@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -171,15 +172,18 @@ record Opening(
     options.index().filter(asked -> asked != type).ifPresent(asked -> warnOfIndex(type, asked));
 
     // Files are changed by this epoch's names only, so an opening that was overtaken reaches none.
+    List<String> damage =
+        new ArrayList<>(
+            validation.keepOriginals(store.path(), epoch.door(), state, options.toleratesDamage()));
     ballast(store, held.space()).refill();
     validation.prepare(epoch);
     StoreDirectory.markFormat(epoch.door(), type);
     LevelDbEngine engine =
         start(held, NativeIndex.open(type, store.path(), epoch, settings, false), state);
     try {
-      List<String> unmoved = engine.moveFormat1Values();
+      damage.addAll(engine.moveFormat1Values());
       return new OpenedEngine(
-          new GuardedEngine(engine), validation.report(state, released, true, unmoved));
+          new GuardedEngine(engine), validation.report(state, released, true, damage));
     } catch (IOException | RuntimeException | Error e) {
       closeAfter(e, engine::close);
       throw e;

@@ -19,7 +19,7 @@ import java.util.Optional;
  * overlay. Reading it changes no file.
  *
  * <p>An index that lost its newest writes has an older checkpoint. Replay then either restores
- * everything, or misses a segment that was freed since and refuses.
+ * everything, or misses a segment that was freed since and refuses, even if it tolerates damage.
  *
  * @param damage the missing or shortened segments that were tolerated
  */
@@ -30,6 +30,10 @@ record RecoveredState(
       throws IOException {
     Overlay overlay = new Overlay();
     Optional<Checkpoint> stored = Checkpoint.read(index, directory);
+    Optional<String> lostWrites = LostIndexWrites.find(directory, stored);
+    if (lostWrites.isPresent()) {
+      throw new EngineException(Code.CORRUPT, lostWrites.get());
+    }
     LogRecovery log =
         stored.isPresent()
             ? LogRecovery.after(directory, stored.get().storeId(), stored.get().position(), overlay)

@@ -1,16 +1,23 @@
 package io.levee.leveldb.engine;
 
 import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.log.KeptFiles;
 import io.levee.leveldb.engine.migration.Format1Logs;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** LevelDB's files of an existing store of either format, validated and not yet changed. */
 record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
+
+  /** The newest tables hold the entries of which freed segments are most likely to have copies. */
+  private static final long VERIFIED_TABLE_BYTES = 16 << 20;
 
   static StoreValidation of(StoreDirectory store) throws IOException {
     if (store.isFormat1()) {
@@ -18,6 +25,43 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
       return new StoreValidation(logs.files(), Optional.of(logs));
     }
     return new StoreValidation(IndexFiles.validateWithOptionalLog(store.path()), Optional.empty());
+  }
+
+  /**
+   * Keeps what the opening would cut off or delete although it may be the only copy of a commit.
+   * Returns a warning for each reason.
+   */
+  List<String> keepOriginals(
+      Path directory, Path door, RecoveredState state, boolean toleratesDamage) throws IOException {
+    KeptFiles kept = new KeptFiles(door);
+    Path place = directory.resolve(KeptFiles.DIRECTORY);
+    List<String> warnings = new ArrayList<>();
+    Optional<String> damage =
+        files.findDamagedBlock(toleratesDamage ? Long.MAX_VALUE : VERIFIED_TABLE_BYTES);
+    if (damage.isPresent() && format1.isEmpty()) {
+      kept.addCommitLog();
+      files.obsoleteFiles(directory).forEach(kept::add);
+      warnings.add(
+          ("The index is damaged: %s. The commit log is kept in %s, because it may have copies of"
+                  + " the lost entries. Stop the store and run 'levee repair'.")
+              .formatted(damage.get(), place));
+    }
+    OptionalLong segment = state.log().segmentWithDroppedCommits();
+    segment.ifPresent(kept::addDropped);
+    boolean cutsFormat1 =
+        format1.isPresent()
+            && (files.droppedTailBytes() > 0 || !format1.get().warnings().isEmpty());
+    if (cutsFormat1) {
+      NumberedFiles.in(door, NumberedFiles.LOG).values().forEach(kept::add);
+      NumberedFiles.in(door, NumberedFiles.MIRROR).values().forEach(kept::add);
+    }
+    if (segment.isPresent() || cutsFormat1) {
+      warnings.add(
+          "The log that recovery cut short is kept in %s. Delete it if no commit is missing."
+              .formatted(place));
+    }
+    kept.keep();
+    return warnings;
   }
 
   /** Changes the files so that LevelDB opens exactly what was validated. */

@@ -4,6 +4,7 @@ import static io.levee.leveldb.engine.SalvageSample.key;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.SalvageSample.Outcome;
 import io.levee.leveldb.engine.index.IndexAssumptions;
@@ -31,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Damages one place of a store whose collector has moved values and whose segment files were
  * reused. Nothing may be lost of which the files hold an intact copy, and nothing may be back whose
- * deletion is intact. {@code -Dlevee.salvage.seeds} runs more seeds.
+ * deletion is intact. Opening the store first must not cost more. {@code -Dlevee.salvage.seeds}
+ * runs more seeds.
  */
 class AgedSalvageTest {
   private static final int TRIALS = 14;
@@ -104,6 +106,23 @@ class AgedSalvageTest {
           assertThat(deletes(key, texts, damage)).as("%s back, %s", key, what).isEmpty();
         }
       }
+      Path store = work.resolve("damaged");
+      if (!damage.file().matches(SEGMENT) && opens(store, options.withToleratesDamage(true))) {
+        assertThat(sample.salvage(store, work).lost())
+            .as("lost after an opening, %s", what)
+            .filteredOn(AgedSalvageTest::isMessage)
+            .allMatch(outcome.lost()::contains);
+      }
+    }
+  }
+
+  private static boolean opens(Path store, EngineOptions options) {
+    try {
+      LevelDbEngine.openExisting(store, options).engine().close();
+      return true;
+    } catch (EngineException e) {
+      assertThat(e.code()).as("%s", e).isEqualTo(EngineException.Code.CORRUPT);
+      return false;
     }
   }
 

@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The files of a small store with sealed values, and a model of what it holds. */
 final class SalvageSample {
@@ -51,13 +52,15 @@ final class SalvageSample {
       Path directory, EngineOptions options, boolean closed, Consumer<SalvageSample> workload)
       throws IOException {
     SalvageSample sample = new SalvageSample();
-    try (Engine engine = LevelDbEngine.open(directory, options).engine()) {
-      sample.engine = engine;
+    sample.engine = LevelDbEngine.open(directory, options).engine();
+    try {
       sample.put(FIRST_KEY, 10);
       sample.commit();
       workload.accept(sample);
-      engine.write(new Batch(), Durability.SYNC);
+      sample.engine.write(new Batch(), Durability.SYNC);
       sample.files = StoreFiles.read(directory);
+    } finally {
+      sample.engine.close();
     }
     if (closed) {
       sample.files = StoreFiles.read(directory);
@@ -91,6 +94,16 @@ final class SalvageSample {
 
   void checkpoint() {
     TestStore.checkpoint(engine);
+  }
+
+  void reopen(Supplier<Engine> opening) {
+    engine.close();
+    engine = opening.get();
+  }
+
+  void reclaimSpace() {
+    checkpoint();
+    engine.reclaimSpace();
   }
 
   void compact() {
@@ -152,6 +165,16 @@ final class SalvageSample {
   /** Salvages {@code damaged}. Fails if that invents a value, hides a loss or changes a file. */
   Outcome salvage(Map<String, ByteBuffer> damaged, Path work) throws IOException {
     Path store = StoreFiles.write(damaged, work.resolve("damaged"));
+    Outcome outcome = salvage(store, work);
+    try (var names = Files.list(store)) {
+      require(names.count() == damaged.size(), "a file was added");
+    }
+    require(StoreFiles.read(store).equals(damaged), "the source was changed");
+    return outcome;
+  }
+
+  /** Salvages the files in {@code store}. Fails if that invents a value or hides a loss. */
+  Outcome salvage(Path store, Path work) throws IOException {
     Path scratch = StoreFiles.write(Map.of(), work.resolve("scratch"));
     Map<String, ByteBuffer> found = new HashMap<>();
     Findings findings;
@@ -165,10 +188,6 @@ final class SalvageSample {
               (key, value) -> found.put(new String(key, US_ASCII), ByteBuffer.wrap(value)) == null);
       findings = salvage.findings();
     }
-    try (var names = Files.list(store)) {
-      require(names.count() == damaged.size(), "a file was added");
-    }
-    require(StoreFiles.read(store).equals(damaged), "the source was changed");
     return compare(found, findings);
   }
 

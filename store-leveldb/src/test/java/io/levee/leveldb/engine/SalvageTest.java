@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.SalvageSample.Outcome;
 import io.levee.leveldb.engine.salvage.Salvage;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -125,6 +127,72 @@ class SalvageTest {
       reported += outcome.lost().size(); // their keys are there, with unreadable values
     }
     assertThat(reported).isPositive();
+  }
+
+  @Test
+  void aHalfCollectedSegmentReplacesTheValuesThatWereMovedOutOfIt() throws IOException {
+    Path directory = work.resolve("store");
+    EngineOptions options = TestStore.options().withWriteBufferBytes(16 << 20);
+    ScriptedIndex index = new ScriptedIndex();
+    AtomicInteger moves = new AtomicInteger();
+    index.beforeWrite =
+        batch -> {
+          if (batch.sizeBytes() > 100_000 && moves.incrementAndGet() > 1) {
+            throw new EngineException(Code.FAILED, "interrupted");
+          }
+        };
+    SalvageSample sample =
+        SalvageSample.of(
+            directory,
+            options,
+            true,
+            store -> {
+              IntStream.range(0, 1500).forEach(n -> store.put(key("q", n), 4000));
+              store.commit();
+              store.reopen(() -> LevelDbEngine.open(directory, options).engine());
+              IntStream.range(0, 750).forEach(n -> store.delete(key("q", 2 * n)));
+              store.commit();
+              store.reopen(() -> index.open(directory, options, WatchedIndex.STALL_TIME));
+              store.reclaimSpace();
+              await().atMost(Duration.ofMinutes(2)).until(() -> moves.get() > 1);
+              store.reopen(() -> LevelDbEngine.open(directory, options).engine());
+              store.compact();
+            });
+
+    Outcome outcome = salvage(sample, sample.zeroed(largest(sample, TABLES), 25 * BLOCK, BLOCK));
+
+    assertThat(outcome.findings().uncertainRanges()).isNotEmpty();
+    assertThat(outcome.lost()).isEmpty();
+  }
+
+  @Test
+  void damageThatLooksLikeOneWrongByteIsNotCorrected() throws IOException {
+    SalvageSample sample =
+        sample(
+            false,
+            store -> {
+              store.put("hit", 2000);
+              store.put("beside", SMALL);
+              store.delete("first");
+              store.commit();
+            });
+    String segment = largest(sample, SEGMENTS);
+    // The generator polynomial of CRC-32C without its first byte: "correcting" that byte would
+    // complete a pattern that no CRC-32C detects.
+    byte[] pattern = {0x76, (byte) 0xEC, 0x05, 0x01};
+    Map<String, ByteBuffer> files = sample.flipped(segment, 1000, 0);
+    for (int i = 0; i < pattern.length; i++) {
+      files.get(segment).array()[1000 + i] ^= pattern[i];
+    }
+
+    Outcome outcome = salvage(sample, files);
+    assertThat(outcome.lost()).containsExactly("hit");
+    // As if no checkpoint had been written yet: the rest of the commit is still verified.
+    sample.names(".*\\.log").forEach(log -> files.put(log, ByteBuffer.allocate(0)));
+    outcome = salvage(sample, files);
+    assertThat(outcome.lost()).containsExactly("hit");
+    assertThat(outcome.back()).isEmpty();
+    assertThat(outcome.findings().commitsLost()).isFalse();
   }
 
   @Test

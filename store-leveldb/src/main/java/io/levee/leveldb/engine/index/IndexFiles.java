@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The files of an index of either type, validated before the native library sees them.
@@ -88,6 +89,33 @@ public final class IndexFiles {
     }
     Map<Long, Path> onDisk = NumberedFiles.in(directory, NumberedFiles.TABLE);
     Manifest manifest = written.withoutUnwrittenEdits(onDisk.keySet());
+    boolean repaired = manifest.edits().size() < written.edits().size();
+    try {
+      return validate(directory, marker, manifest, repaired, onDisk, afterCrash);
+    } catch (EngineException e) {
+      if (e.code() != Code.CORRUPT
+          || marker.isBelieved()
+          || !manifest.hasLostEdits(
+              onDisk.keySet(), NumberedFiles.in(directory, NumberedFiles.LOG).keySet())) {
+        throw e;
+      }
+      throw new EngineException(
+          Code.CORRUPT,
+          ("%s is damaged or truncated at byte %d, so it lists files that were replaced since. If you"
+                  + " moved files of the store away, put them back")
+              .formatted(manifest.file(), manifest.bytes()),
+          e);
+    }
+  }
+
+  private static IndexFiles validate(
+      Path directory,
+      CloseMarker marker,
+      Manifest manifest,
+      boolean repaired,
+      Map<Long, Path> onDisk,
+      LogSelector afterCrash)
+      throws IOException {
     List<ReadOnlyIndex.Table> tables = verifyTables(directory, manifest, onDisk);
 
     SortedMap<Long, LogPrefix> logs =
@@ -97,7 +125,6 @@ public final class IndexFiles {
     }
     LogScan.Result scan = LogScan.scan(manifest, logs);
     marker.requireWhole(scan);
-    boolean repaired = manifest.edits().size() < written.edits().size();
     return new IndexFiles(marker, manifest, repaired, false, tables, scan);
   }
 
@@ -183,6 +210,57 @@ public final class IndexFiles {
   /** The bytes of torn records at the end of the logs, which are left out. */
   public long droppedTailBytes() {
     return scan.droppedTailBytes();
+  }
+
+  /** What suggests that the last writes are lost. A crash leaves the same signs, without a loss. */
+  public Optional<String> signOfLostWrites(Path directory) throws IOException {
+    if (manifest.isTorn()
+        || manifest.hasLostEdits(
+            NumberedFiles.in(directory, NumberedFiles.TABLE).keySet(),
+            NumberedFiles.in(directory, NumberedFiles.LOG).keySet())) {
+      return Optional.of(manifest.file() + " is damaged or truncated at byte " + manifest.bytes());
+    }
+    for (LogPrefix log : scan.logs().values()) {
+      if (!wasClosed() && !Files.exists(log.file())) {
+        return Optional.of(log.file() + " is missing");
+      }
+    }
+    return Optional.of(scan)
+        .filter(found -> found.droppedTailBytes() > 0 || (wasClosed() && found.hasTails()))
+        .map(found -> found.logs().get(found.logs().lastKey()))
+        .map(log -> log.file() + " is damaged or truncated at byte " + log.end());
+  }
+
+  /** The file that holds the last writes. */
+  public Path newestLog() {
+    return scan.logs().isEmpty() ? manifest.file() : scan.logs().get(scan.logs().lastKey()).file();
+  }
+
+  /** Verifies the data blocks of the newest tables, about {@code maxBytes}. Returns the damage. */
+  public Optional<String> findDamagedBlock(long maxBytes) throws IOException {
+    long bytes = 0;
+    for (int i = tables.size() - 1; i >= 0 && bytes < maxBytes; i--) {
+      ReadOnlyIndex.Table table = tables.get(i);
+      bytes += table.bytes();
+      try {
+        TableFile.verifyData(table.path(), table.bytes());
+      } catch (EngineException e) {
+        if (e.code() != Code.CORRUPT) {
+          throw e;
+        }
+        return Optional.of(e.detail());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The tables and logs that the manifest does not need, which an opening deletes. */
+  public List<Path> obsoleteFiles(Path directory) throws IOException {
+    SortedMap<Long, Path> unlisted = NumberedFiles.in(directory, NumberedFiles.TABLE);
+    unlisted.keySet().removeAll(manifest.tables().keySet());
+    SortedMap<Long, Path> logs = NumberedFiles.in(directory, NumberedFiles.LOG);
+    logs.keySet().removeIf(manifest::needsLog);
+    return Stream.concat(unlisted.values().stream(), logs.values().stream()).toList();
   }
 
   /** Operations that the manifest has counted and that are in no log. */

@@ -12,13 +12,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /**
  * Chooses the tables and logs of a damaged index. If the manifest matches the directory, it
@@ -35,7 +38,8 @@ public final class IndexInventory {
   private final List<KeyRange> lostRanges = new ArrayList<>();
   private final SortedSet<Long> logs = new TreeSet<>();
   private final List<Table> obsoleteTables = new ArrayList<>();
-  private final SortedSet<Long> obsoleteLogs = new TreeSet<>();
+  private final List<Path> obsoleteLogs = new ArrayList<>();
+  private final SortedMap<Long, Path> logFiles = new TreeMap<>();
   private boolean closed;
   private boolean shortened;
   private boolean listed;
@@ -60,13 +64,18 @@ public final class IndexInventory {
     return tables;
   }
 
-  /** The tables that the manifest does not list: replaced by a compaction, or its output. */
+  /** Tables that are not part of the index: replaced, not yet installed, or retained copies. */
   public List<Table> obsoleteTables() {
     return obsoleteTables;
   }
 
-  /** The numbers of the logs whose contents are already in tables. */
-  public SortedSet<Long> obsoleteLogs() {
+  /** The file of the log {@code number}; null if there is none. */
+  public Path logFile(long number) {
+    return logFiles.get(number);
+  }
+
+  /** Logs whose contents are already in tables, and retained copies. */
+  public List<Path> obsoleteLogs() {
     return obsoleteLogs;
   }
 
@@ -172,7 +181,8 @@ public final class IndexInventory {
 
   private void choose(Optional<Manifest> found, KeyRange allKeys) throws IOException {
     SortedMap<Long, Path> onDisk = NumberedFiles.in(directory, NumberedFiles.TABLE);
-    logs.addAll(NumberedFiles.in(directory, NumberedFiles.LOG).keySet());
+    logFiles.putAll(NumberedFiles.in(directory, NumberedFiles.LOG));
+    logs.addAll(logFiles.keySet());
     logs.addAll(NumberedFiles.in(directory, NumberedFiles.MIRROR).keySet());
     Optional<Manifest> written = found.map(all -> all.withoutUnwrittenEdits(onDisk.keySet()));
     if (written.isPresent() && !closed && written.get().hasLostEdits(onDisk.keySet(), logs)) {
@@ -182,9 +192,13 @@ public final class IndexInventory {
     boolean complete = false;
     if (written.isPresent()) {
       Manifest manifest = written.get();
-      manifest.tables().forEach((number, span) -> addListed(number, span, onDisk.remove(number)));
-      logs.stream().filter(number -> !manifest.needsLog(number)).forEach(obsoleteLogs::add);
-      logs.removeAll(obsoleteLogs);
+      SortedMap<Long, Path> retained = RetainedFiles.with(directory, NumberedFiles.TABLE);
+      manifest.tables().forEach((number, span) -> addListed(number, span, retained.get(number)));
+      onDisk.keySet().removeAll(manifest.tables().keySet());
+      logFiles.putAll(RetainedFiles.with(directory, NumberedFiles.LOG));
+      logs.addAll(logFiles.keySet());
+      logs.removeIf(number -> !manifest.needsLog(number));
+      logFiles.keySet().retainAll(logs);
       lastSequence = manifest.lastSequenceBeforeLog();
       boolean hasLog = manifest.logNumber() == 0 || logs.contains(manifest.logNumber());
       if (!hasLog && !closed) {
@@ -195,9 +209,34 @@ public final class IndexInventory {
       complete = lostRanges.isEmpty() && (hasLog || closed);
     }
     listed = complete || (written.isPresent() && onDisk.isEmpty());
-    for (Path file : onDisk.values()) {
-      (complete ? obsoleteTables : tables).add(new Table(file, Files.size(file), allKeys));
+    if (!complete) {
+      for (Path file : onDisk.values()) {
+        tables.add(new Table(file, Files.size(file), allKeys));
+      }
     }
+    Map<Path, Path> chosen = new HashMap<>();
+    tables.forEach(table -> chosen.put(table.path().getFileName(), table.path()));
+    logFiles.values().forEach(log -> chosen.put(log.getFileName(), log));
+    for (Path file : others(NumberedFiles.TABLE, chosen)) {
+      obsoleteTables.add(new Table(file, Files.size(file), allKeys));
+    }
+    obsoleteLogs.addAll(others(NumberedFiles.LOG, chosen));
+  }
+
+  /** The files of one kind that are neither {@code chosen} nor links to those. */
+  private List<Path> others(Pattern kind, Map<Path, Path> chosen) throws IOException {
+    List<Path> files = new ArrayList<>(NumberedFiles.in(directory, kind).values());
+    if (RetainedFiles.exist(directory)) {
+      files.addAll(NumberedFiles.in(directory.resolve(RetainedFiles.DIRECTORY), kind).values());
+    }
+    List<Path> others = new ArrayList<>();
+    for (Path file : files) {
+      Path same = chosen.get(file.getFileName());
+      if (same == null || !Files.isSameFile(same, file)) {
+        others.add(file);
+      }
+    }
+    return others;
   }
 
   private void addListed(long number, TableSpan span, Path file) {

@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -69,7 +71,7 @@ public final class CommitLogSalvage {
     this.notes = notes;
     this.segments = new TreeMap<>(NumberedFiles.in(directory, NumberedFiles.SEGMENT));
     for (Map.Entry<Long, Path> segment : segments.entrySet()) {
-      SegmentHeader.decode(readStart(segment.getValue(), SegmentHeader.BYTES))
+      readHeader(segment.getValue())
           .filter(header -> header.number() == segment.getKey())
           .ifPresentOrElse(
               header -> headers.put(header.number(), header),
@@ -174,7 +176,7 @@ public final class CommitLogSalvage {
       return Optional.of(value);
     }
     if (path == null) {
-      notes.add(path(pointer.segment()), "is missing");
+      notes.addIfFirst(path(pointer.segment()), "is missing");
     } else {
       notes.add(
           path,
@@ -221,6 +223,18 @@ public final class CommitLogSalvage {
     return SegmentFiles.path(directory, segment);
   }
 
+  /** The segments that were certainly freed, because a spare or a reused file has their records. */
+  public static Set<Long> freedSegments(Path directory) throws IOException {
+    CommitLogSalvage log =
+        new CommitLogSalvage(
+            directory, OptionalLong.empty(), (key, value) -> false, new DamageNotes());
+    log.findRemains((key, value) -> {});
+    Set<Long> freed = new HashSet<>(log.spares.keySet());
+    freed.removeIf(segment -> !log.segments.get(segment).getParent().equals(directory));
+    freed.addAll(log.remains.keySet());
+    return freed;
+  }
+
   /** The file that holds a segment or its remains. */
   Optional<Path> file(long segment) {
     return Optional.ofNullable(remains.get(segment))
@@ -239,8 +253,13 @@ public final class CommitLogSalvage {
   /** A freed segment keeps its contents until it is reused, and can close a gap in the log. */
   private void addSpares() throws IOException {
     long newest = newestSegment();
-    for (Path spare : NumberedFiles.in(directory, NumberedFiles.SPARE).values()) {
-      SegmentHeader.decode(readStart(spare, SegmentHeader.BYTES))
+    List<Path> files = new ArrayList<>(NumberedFiles.in(directory, NumberedFiles.SPARE).values());
+    Path kept = directory.resolve(KeptFiles.DIRECTORY);
+    if (Files.isDirectory(kept)) {
+      files.addAll(NumberedFiles.in(kept, NumberedFiles.SEGMENT).values());
+    }
+    for (Path spare : files) {
+      readHeader(spare)
           .filter(header -> header.storeId() == storeId && header.number() < newest)
           .filter(header -> segments.putIfAbsent(header.number(), spare) == null)
           .ifPresent(header -> spares.put(header.number(), header));
@@ -285,6 +304,10 @@ public final class CommitLogSalvage {
 
   private static LogPosition start(SegmentHeader header) {
     return new LogPosition(header.number(), SegmentHeader.BYTES, header.firstRecord());
+  }
+
+  static Optional<SegmentHeader> readHeader(Path file) throws IOException {
+    return SegmentHeader.decode(readStart(file, SegmentHeader.BYTES));
   }
 
   private static ByteBuffer readStart(Path path, int bytes) throws IOException {

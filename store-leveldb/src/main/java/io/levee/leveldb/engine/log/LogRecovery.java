@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -44,6 +45,7 @@ public final class LogRecovery {
   private long droppedBytes;
   private long missingRecords;
   private boolean tailIgnored;
+  private boolean dropsLaterRecords;
 
   /** Reads the tail before any segment, so that a former owner cannot move it past them. */
   private LogRecovery(Path directory) throws IOException {
@@ -155,6 +157,7 @@ public final class LogRecovery {
                 .formatted(end.offset(), later.get().offset()));
       }
       droppedBytes = later.get().end() - end.offset();
+      dropsLaterRecords |= later.get().offset() > end.offset();
     }
   }
 
@@ -242,6 +245,13 @@ public final class LogRecovery {
   /** The bytes at the end that were incomplete and are left out. */
   public long droppedBytes() {
     return droppedBytes;
+  }
+
+  /** The newest segment, if more is left out of it than one write that was never finished. */
+  public OptionalLong segmentWithDroppedCommits() {
+    return dropsLaterRecords || (droppedBytes > 0 && (missingRecords > 0 || tailIgnored))
+        ? OptionalLong.of(end.segment())
+        : OptionalLong.empty();
   }
 
   /** How many unsynced records are known to be lost. */

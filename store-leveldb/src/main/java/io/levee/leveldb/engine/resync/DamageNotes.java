@@ -25,6 +25,13 @@ public final class DamageNotes {
     }
   }
 
+  /** As {@link #add}, unless the file has a note already. */
+  public synchronized void addIfFirst(Path file, String predicate) {
+    if (!byFile.containsKey(file.getFileName().toString())) {
+      add(file, predicate);
+    }
+  }
+
   /** The sentences, ordered by file name. */
   public synchronized List<String> sentences() {
     List<String> all = new ArrayList<>();

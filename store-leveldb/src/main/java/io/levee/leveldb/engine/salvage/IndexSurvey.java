@@ -37,6 +37,7 @@ final class IndexSurvey {
   private final IndexInventory inventory;
 
   private final List<SortedRun> tables = new ArrayList<>();
+  private final List<Path> incompleteLogs = new ArrayList<>();
   private final KeyRanges lostRanges = new KeyRanges();
   private final CheckpointHistory checkpoints = new CheckpointHistory();
   private final Map<Long, Long> newestPointers = new HashMap<>();
@@ -77,6 +78,9 @@ final class IndexSurvey {
       Result result = readLog(number, sequence, sink);
       sequence = Math.max(sequence, result.lastSequence());
       firstLostSequence = Math.min(firstLostSequence, result.firstLost());
+      if (result.firstLost() != NO_LOSS) {
+        incompleteLogs.add(directory.resolve(NumberedFiles.logName(number)));
+      }
     }
     if (!lostRanges.isEmpty() || firstLostSequence != NO_LOSS) {
       readObsoleteFiles(sink);
@@ -119,10 +123,8 @@ final class IndexSurvey {
         }
       }
     }
-    for (Map.Entry<Long, Path> log : NumberedFiles.in(directory, NumberedFiles.LOG).entrySet()) {
-      if (inventory.obsoleteLogs().contains(log.getKey())) {
-        new IndexLogSalvage(log.getValue(), this::judge, ignored, lost).read(0, 0, Tail.DROP);
-      }
+    for (Path log : inventory.obsoleteLogs()) {
+      new IndexLogSalvage(log, this::judge, ignored, lost).read(0, 0, Tail.DROP);
     }
   }
 
@@ -148,7 +150,7 @@ final class IndexSurvey {
     Tail tail = inventory.wasClosed() ? Tail.DAMAGE : format1 ? Tail.DROP : Tail.SCAVENGE;
     List<Path> copies =
         Stream.of(
-                NumberedFiles.in(directory, NumberedFiles.LOG).get(number),
+                inventory.logFile(number),
                 NumberedFiles.in(directory, NumberedFiles.MIRROR).get(number))
             .filter(Objects::nonNull)
             .toList();
@@ -227,6 +229,16 @@ final class IndexSurvey {
   /** From this sequence number on, entries with any key may be lost; {@code NO_LOSS} if none. */
   long firstLostSequence() {
     return firstLostSequence;
+  }
+
+  /** The logs that lack a write, which may be only the torn last one. */
+  List<Path> incompleteLogs() {
+    return incompleteLogs;
+  }
+
+  /** Whether a log is missing or incomplete. */
+  boolean hasIncompleteLog() {
+    return inventory.isLogMissing() || !incompleteLogs.isEmpty();
   }
 
   /** Whether a version of {@code key} may be lost. */

@@ -11,6 +11,7 @@ import io.levee.leveldb.engine.log.LogPosition;
 import io.levee.leveldb.engine.log.ValuePointer;
 import io.levee.leveldb.engine.migration.ValueSalvage;
 import io.levee.leveldb.engine.resync.DamageNotes;
+import io.levee.leveldb.engine.salvage.VersionResolver.Live;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,6 +29,9 @@ final class Reconstruction {
   private static final String MERGING = "Merging index and log";
   private static final String COMPARING = "Comparing index and log";
 
+  /** The collector writes no smaller batch, except the last one of a segment. */
+  private static final int LEAST_MOVED_BYTES = 1 << 20;
+
   private static final byte[] UNREADABLE = {};
 
   private final IndexSurvey survey;
@@ -44,6 +48,7 @@ final class Reconstruction {
   private final boolean listsFreedSegments;
   private final Set<Long> unfreedSegments;
 
+  private final Set<Long> missing = new HashSet<>();
   private List<KeyRange> uncertainRanges = List.of();
   private boolean commitsLost;
 
@@ -142,8 +147,19 @@ final class Reconstruction {
       needed.add(segment);
     }
     needed.removeAll(log.segments().keySet());
-    needed.forEach(segment -> notes.add(log.path(segment), "is missing"));
+    needed.forEach(this::noteMissing);
+    survey
+        .incompleteLogs()
+        .forEach(file -> notes.addIfFirst(file, "lacks a write, or part of one"));
     return extractor;
+  }
+
+  private void noteMissing(long segment) {
+    notes.add(
+        log.path(segment),
+        survey.hasIncompleteLog()
+            ? "was freed by a lost index write, or is missing"
+            : "is missing");
   }
 
   private void merge(LogExtractor extracted, LogPosition checkpoint, ScratchTable table)
@@ -153,7 +169,7 @@ final class Reconstruction {
     long entries = survey.entries() + extracted.operations();
     Predicate<ValuePointer> isDead = pointer -> false;
     if (knowsSegments && !uncertainRanges.isEmpty()) {
-      Map<Long, Long> found =
+      Map<Long, Live> found =
           resolver.certainLiveBytes(runs(), new Progress(listener, COMPARING, entries));
       isDead = pointer -> isAccountedFor(pointer, found);
     }
@@ -181,9 +197,15 @@ final class Reconstruction {
    * freed segment proves nothing: its values were deleted or moved, and the move may be what is
    * lost.
    */
-  private boolean isAccountedFor(ValuePointer pointer, Map<Long, Long> found) {
-    return pointer.offset() < checkpoints.length(pointer.segment()).orElse(0)
-        && addsUp(found, pointer.segment());
+  private boolean isAccountedFor(ValuePointer pointer, Map<Long, Live> found) {
+    long length = checkpoints.length(pointer.segment()).orElse(0);
+    Live live = found.getOrDefault(pointer.segment(), Live.NONE);
+    // A collection that was interrupted has moved the first values of its segment.
+    boolean mayBeMoved =
+        pointer.offset() < live.firstOffset()
+            && live.bytes() > 0
+            && live.firstOffset() >= LEAST_MOVED_BYTES;
+    return pointer.offset() < length && addsUp(found, pointer.segment()) && !mayBeMoved;
   }
 
   /**
@@ -197,6 +219,9 @@ final class Reconstruction {
     boolean mayBeMoved = inline != null && StoredValues.value(inline).length == pointer.length();
     boolean freed = isFreed(pointer.segment(), checkpoint);
     if (!mayBeMoved && !freed) {
+      if (!log.segments().containsKey(pointer.segment()) && missing.add(pointer.segment())) {
+        noteMissing(pointer.segment());
+      }
       return stored;
     }
     if (freed && !survey.mayHaveLost(key)) {
@@ -235,15 +260,16 @@ final class Reconstruction {
     if (!knowsSegments || listsFreedSegments) {
       return false;
     }
-    Map<Long, Long> found =
+    Map<Long, Live> found =
         new VersionResolver(survey, 0, 0)
             .certainLiveBytes(runs(), new Progress(listener, COMPARING, survey.entries()));
     return found.keySet().stream().allMatch(segment -> addsUp(found, segment))
         && checkpoints.listedSegments().stream().allMatch(segment -> addsUp(found, segment));
   }
 
-  private boolean addsUp(Map<Long, Long> found, long segment) {
-    return found.getOrDefault(segment, 0L) == checkpoints.liveBytes(segment).orElse(0);
+  private boolean addsUp(Map<Long, Live> found, long segment) {
+    return found.getOrDefault(segment, Live.NONE).bytes()
+        == checkpoints.liveBytes(segment).orElse(0);
   }
 
   private List<SortedRun> runs() throws IOException {

@@ -5,6 +5,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.GuardedEngine;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.LostIndexWrites;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.log.CommitLogSalvage;
 import io.levee.leveldb.engine.resync.DamageNotes;
@@ -77,7 +78,8 @@ public final class Salvage implements AutoCloseable {
     DamageNotes notes = new DamageNotes();
     new IndexSurvey(directory.path(), directory.isFormat1(), isSealed, notes)
         .run(entry -> {}, ProgressListener.NONE);
-    return !notes.sentences().isEmpty();
+    return !notes.sentences().isEmpty()
+        || (!directory.isFormat1() && LostIndexWrites.existIn(directory.path()));
   }
 
   private static Salvage read(

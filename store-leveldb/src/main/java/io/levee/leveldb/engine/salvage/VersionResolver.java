@@ -26,6 +26,15 @@ final class VersionResolver {
     void accept(byte[] key, byte[] stored, byte[] inline) throws IOException;
   }
 
+  /** The live values of one segment: their size, and the offset of the first. */
+  record Live(long bytes, long firstOffset) {
+    static final Live NONE = new Live(0, Long.MAX_VALUE);
+
+    Live plus(Live other) {
+      return new Live(bytes + other.bytes, Math.min(firstOffset, other.firstOffset));
+    }
+  }
+
   private static final int PROGRESS_ENTRIES = 1 << 14;
 
   private final IndexSurvey survey;
@@ -51,8 +60,8 @@ final class VersionResolver {
   }
 
   /** By segment, the bytes that were live at the checkpoint, without any that may be dead. */
-  Map<Long, Long> certainLiveBytes(List<SortedRun> runs, Progress progress) throws IOException {
-    Map<Long, Long> bytes = new HashMap<>();
+  Map<Long, Live> certainLiveBytes(List<SortedRun> runs, Progress progress) throws IOException {
+    Map<Long, Live> bytes = new HashMap<>();
     forEachKey(
         runs,
         progress,
@@ -60,7 +69,10 @@ final class VersionResolver {
           byte[] stored = atCheckpoint(versions, pointer -> true);
           if (StoredValues.isPointer(stored)) {
             ValuePointer pointer = StoredValues.pointer(stored);
-            bytes.merge(pointer.segment(), CheckpointHistory.liveBytes(key, pointer), Long::sum);
+            bytes.merge(
+                pointer.segment(),
+                new Live(CheckpointHistory.liveBytes(key, pointer), pointer.offset()),
+                Live::plus);
           }
         });
     return bytes;

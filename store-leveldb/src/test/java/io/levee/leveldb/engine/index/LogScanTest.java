@@ -345,7 +345,7 @@ final class LogScanTest {
     Path manifest = newest(NumberedFiles.MANIFEST);
     resize(manifest, Files.size(manifest) - 5);
 
-    assertRefused("belongs to the store and is missing");
+    assertRefused("so it lists files that were replaced since");
   }
 
   @Test

@@ -1,0 +1,75 @@
+package io.levee.leveldb.engine.log;
+
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.NumberedFiles;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Keeps files that an opening has found reason not to lose, in {@value #DIRECTORY}. A hard link is
+ * enough, because no file of an earlier opening is overwritten. Only the operator deletes them.
+ */
+public final class KeptFiles {
+  /** The subdirectory of the store. A repair reads the segments in it. */
+  public static final String DIRECTORY = "levee.kept";
+
+  private final Path door;
+  private final Map<String, Path> byName = new TreeMap<>();
+
+  /** For the store behind {@code door}. Changes nothing before {@link #keep}. */
+  public KeptFiles(Path door) {
+    this.door = door;
+  }
+
+  /** Adds a file of the store under its own name. */
+  public void add(Path file) {
+    byName.put(file.getFileName().toString(), door.resolve(file.getFileName()));
+  }
+
+  /** Adds all segments, and the freed ones that are still spares. */
+  public void addCommitLog() throws IOException {
+    for (Path spare : NumberedFiles.in(door, NumberedFiles.SPARE).values()) {
+      Optional<SegmentHeader> header = CommitLogSalvage.readHeader(spare);
+      header.ifPresent(found -> byName.put(NumberedFiles.segmentName(found.number()), spare));
+    }
+    NumberedFiles.in(door, NumberedFiles.SEGMENT).values().forEach(this::add);
+  }
+
+  /** Adds a segment under a name that a repair ignores: its last record numbers are used again. */
+  public void addDropped(long segment) {
+    byName.put("dropped-" + NumberedFiles.segmentName(segment), SegmentFiles.path(door, segment));
+  }
+
+  /** Durably keeps the files. One that an earlier opening has kept is left as it is. */
+  public void keep() throws IOException {
+    if (byName.isEmpty()) {
+      return;
+    }
+    Path directory = Files.createDirectories(door.resolve(DIRECTORY));
+    for (Map.Entry<String, Path> file : byName.entrySet()) {
+      Path kept = directory.resolve(file.getKey());
+      if (!Files.exists(kept)) {
+        linkOrCopy(file.getValue(), kept);
+      }
+    }
+    DurableFiles.force(directory);
+    DurableFiles.force(door);
+  }
+
+  private static void linkOrCopy(Path file, Path kept) throws IOException {
+    try {
+      Files.createLink(kept, file);
+    } catch (UnsupportedOperationException | FileSystemException noHardLinks) {
+      Path unfinished = kept.resolveSibling("unfinished");
+      Files.copy(file, unfinished, StandardCopyOption.REPLACE_EXISTING);
+      DurableFiles.force(unfinished);
+      Files.move(unfinished, kept, StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+}

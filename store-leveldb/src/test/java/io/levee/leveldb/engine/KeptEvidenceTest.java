@@ -1,0 +1,140 @@
+package io.levee.leveldb.engine;
+
+import static io.levee.leveldb.engine.SalvageSample.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.salvage.Salvage;
+import io.levee.leveldb.key.Seal;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** An opening neither cuts off nor deletes what a repair could use, and blames the right file. */
+class KeptEvidenceTest {
+  private static final EngineOptions TOLERANT = TestStore.options().withToleratesDamage(true);
+  private static final String FIRST_SEGMENT = "segment-0000000001";
+
+  @TempDir Path work;
+
+  @Test
+  void anIndexLogThatLostTheMoveOfValuesIsRefusedEvenIfDamageIsTolerated() throws IOException {
+    SalvageSample sample = killedAfterAMove();
+    String log = last(sample.names("\\d+\\.log"));
+    Map<String, ByteBuffer> torn = sample.flipped(log, sample.usedBytes(log) - 2, 1);
+    Map<String, ByteBuffer> emptied = sample.zeroed(log, 0, Integer.MAX_VALUE);
+
+    for (Map<String, ByteBuffer> files : List.of(torn, emptied, sample.without(log))) {
+      Path store = StoreFiles.write(files, work.resolve("copy"));
+      TestStore.assertRefused(Code.CORRUPT, log, () -> LevelDbEngine.open(store, TOLERANT));
+      assertThat(StoreFiles.read(store)).containsAllEntriesOf(files);
+      assertThat(Salvage.isIndexDamaged(store, Seal::isIntact)).isTrue();
+      assertThat(sample.salvage(store, work).lost()).isEmpty();
+    }
+  }
+
+  @Test
+  void aManifestThatLostItsEndIsBlamedAndNotBelieved() throws IOException {
+    SalvageSample sample =
+        SalvageSample.of(
+            work.resolve("store"),
+            TestStore.options(),
+            false,
+            store -> {
+              for (int n = 0; n < 400; n++) {
+                store.put(key("q", n), 100);
+                store.delete(key("q", n - 50));
+                store.commit();
+                if (n % 100 == 99) {
+                  store.compact();
+                }
+              }
+            });
+    String manifest = last(sample.names("MANIFEST.*"));
+    Map<String, ByteBuffer> files =
+        sample.zeroed(manifest, sample.usedBytes(manifest) / 2, 1 << 20);
+
+    Path store = StoreFiles.write(files, work.resolve("copy"));
+    TestStore.assertRefused(Code.CORRUPT, manifest, () -> LevelDbEngine.open(store, TOLERANT));
+    SalvageSample.Outcome outcome = sample.salvage(store, work);
+    assertThat(outcome.isExact()).as("%s", outcome).isTrue();
+    assertThat(outcome.findings().uncertainRanges()).isEmpty();
+    assertThat(outcome.findings().damage()).singleElement().asString().startsWith(manifest);
+  }
+
+  @Test
+  void theCommitLogIsKeptIfATableIsDamaged() throws IOException {
+    SalvageSample sample =
+        SalvageSample.of(
+            work.resolve("store"),
+            TestStore.options(),
+            true,
+            store -> {
+              IntStream.range(0, 20).forEach(n -> store.put(key("large", n), 1000));
+              IntStream.range(0, 100).forEach(n -> store.put(key("small", n), 60));
+              store.commit();
+              store.compact();
+            });
+    String table = last(sample.names(".*\\.sst"));
+    Path store = StoreFiles.write(sample.zeroed(table, 6000, 500), work.resolve("copy"));
+
+    OpenedEngine opened = TestStore.open(store);
+    opened.engine().close();
+    Files.delete(store.resolve(FIRST_SEGMENT)); // as if it had been freed
+
+    assertThat(opened.report().damage()).singleElement().asString().contains(table, "levee.kept");
+    assertThat(sample.salvage(store, work).lost()).isEmpty();
+  }
+
+  @Test
+  void unsyncedCommitsThatRecoveryDropsAreKept() throws IOException {
+    Map<String, ByteBuffer> files;
+    try (Engine engine = TestStore.open(work.resolve("store")).engine()) {
+      TestStore.put(engine, 1, 1);
+      files = StoreFiles.read(work.resolve("store"));
+      TestStore.fill(engine, 2, 10);
+      files.put(FIRST_SEGMENT, StoreFiles.read(work.resolve("store")).get(FIRST_SEGMENT));
+    }
+    Path store = StoreFiles.write(files, work.resolve("copy"));
+    StoreFiles.flip(store.resolve(FIRST_SEGMENT), 2 * TestStore.VALUE_BYTES);
+    byte[] original = Files.readAllBytes(store.resolve(FIRST_SEGMENT));
+
+    OpenedEngine opened = TestStore.open(store);
+    try (Engine engine = opened.engine()) {
+      assertThat(TestStore.numbers(engine)).containsExactly(1);
+    }
+
+    assertThat(opened.report().damage()).singleElement().asString().contains("levee.kept");
+    assertThat(store.resolve("levee.kept/dropped-" + FIRST_SEGMENT)).hasBinaryContent(original);
+  }
+
+  private SalvageSample killedAfterAMove() throws IOException {
+    return SalvageSample.of(
+        work.resolve("store"),
+        TestStore.options().withWriteBufferBytes(1 << 20),
+        false,
+        store -> {
+          IntStream.range(0, 200).forEach(n -> store.put(key("q", n), 400));
+          store.commit();
+          store.checkpoint();
+          IntStream.range(20, 200).forEach(n -> store.delete(key("q", n)));
+          store.commit();
+          store.reclaimSpace();
+          Path first = work.resolve("store").resolve(FIRST_SEGMENT);
+          await().atMost(Duration.ofMinutes(2)).until(() -> Files.notExists(first));
+        });
+  }
+
+  private static String last(List<String> names) {
+    return names.get(names.size() - 1);
+  }
+}
