@@ -3,7 +3,6 @@ package io.levee.leveldb.engine.directory;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -58,7 +57,10 @@ public record FileDamage(String name, long offset, String problem, boolean incom
       if (String.valueOf(failed.getReason()).contains("Too many open files")) {
         throw error;
       }
-      Files.newDirectoryStream(file.getParent()).close(); // the same test for other locales
+      // In other locales, the sign is that the directory cannot be opened either.
+      if (file.getParent().toFile().list() == null) {
+        throw error;
+      }
     }
   }
 }
