@@ -1,5 +1,6 @@
 package io.levee.faults.cluster.exactlyonce;
 
+import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.cluster.exactlyonce.FinalState.DeadLetter;
 import io.levee.faults.cluster.exactlyonce.database.Booking;
 import io.levee.faults.cluster.exactlyonce.database.Bookings;

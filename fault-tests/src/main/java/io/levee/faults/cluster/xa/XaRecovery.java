@@ -2,10 +2,10 @@ package io.levee.faults.cluster.xa;
 
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
 import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.xa.Coordinator;
 import io.levee.faults.xa.Database;
 import io.levee.faults.xa.Decisions;
-import jakarta.jms.XAConnection;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.apache.activemq.ActiveMQXAConnectionFactory;
 
 /** Narayana's recovery over the database and the cluster. */
 final class XaRecovery {
@@ -69,23 +68,13 @@ final class XaRecovery {
   /** Describes the prepared branches of both resources, and the entries in Narayana's log. */
   private List<String> inDoubt() throws Exception {
     List<String> left = new ArrayList<>();
-    for (Xid branch : preparedOnBroker()) {
+    for (Xid branch : new BrokerInspector(cluster).prepared()) {
       left.add("in doubt on the broker: " + branch);
     }
     database.inDoubt().forEach(name -> left.add("in doubt in the database: " + name));
     Decisions.in(log).forEach(name -> left.add(IN_LOG + name));
     left.removeAll(known);
     return left;
-  }
-
-  Xid[] preparedOnBroker() throws Exception {
-    try (XAConnection connection =
-        new ActiveMQXAConnectionFactory(cluster.awaitActive().url()).createXAConnection()) {
-      return connection
-          .createXASession()
-          .getXAResource()
-          .recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
-    }
   }
 
   void terminate() {

@@ -1,10 +1,19 @@
 package io.levee.faults.cluster.xa;
 
 import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.BrokerInspector;
 import io.levee.faults.cluster.BrokerProcess;
 import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.xa.Body;
 import io.levee.faults.xa.Database;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.Session;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import org.apache.activemq.ActiveMQConnectionFactory;
 
 /** One kill of the leader with a client in every {@link Role}. */
 final class XaRound {
@@ -49,9 +58,7 @@ final class XaRound {
   List<String> run(SplittableRandom random) throws Exception {
     cluster.awaitCaughtUp();
     BrokerProcess leader = cluster.awaitActive();
-    try (Queues queues = new Queues(cluster)) {
-      queues.offer(roles);
-    }
+    offerOrders(leader);
     work(new CyclicBarrier(roles.size(), () -> kill(leader)), random);
     List<String> faults = new ArrayList<>(recover(new CyclicBarrier(1, () -> kill(leader))));
     leader.start();
@@ -101,7 +108,7 @@ final class XaRound {
     if (!point.ending().inRecovery()) {
       return recovery.run(point.recoveryClient(), tripwire);
     }
-    int prepared = recovery.preparedOnBroker().length;
+    int prepared = new BrokerInspector(cluster).prepared().size();
     if (prepared != roles.size()) {
       throw new CampaignFailure(
           "Expected %d prepared branches before recovery, found %d"
@@ -119,28 +126,42 @@ final class XaRound {
     List<String> faults = new ArrayList<>();
     List<Body> rows =
         database.rows().stream().map(row -> new Body(row.order(), row.bytes())).toList();
-    try (Queues queues = new Queues(cluster)) {
-      Map<String, List<Body>> left =
-          queues.drain(
-              roles.stream()
-                  .flatMap(role -> Stream.of(role.orderQueue(), role.bookingQueue()))
-                  .toList());
-      for (Role role : roles) {
-        new XaVerdict(
-                role.work(),
-                role.offeredOrders(),
-                attempts.get(role),
-                rows.stream().filter(row -> role.owns(row.order())).toList(),
-                left.get(role.orderQueue()).stream().map(Body::order).toList(),
-                left.get(role.bookingQueue()))
-            .faults()
-            .forEach(fault -> faults.add(role + ": " + fault));
-      }
-      queues
-          .drain(List.of(DEAD_LETTERS))
-          .get(DEAD_LETTERS)
-          .forEach(body -> faults.add("dead-lettered: " + body));
+    for (Role role : roles) {
+      new XaVerdict(
+              role.work(),
+              role.offeredOrders(),
+              attempts.get(role),
+              rows.stream().filter(row -> role.owns(row.order())).toList(),
+              drain(role.orderQueue()).stream().map(Body::order).toList(),
+              drain(role.bookingQueue()))
+          .faults()
+          .forEach(fault -> faults.add(role + ": " + fault));
     }
+    drain(DEAD_LETTERS).forEach(body -> faults.add("dead-lettered: " + body));
     return faults;
+  }
+
+  private void offerOrders(BrokerProcess leader) throws JMSException {
+    try (Connection connection = new ActiveMQConnectionFactory(leader.url()).createConnection()) {
+      Session session = connection.createSession(Session.SESSION_TRANSACTED);
+      MessageProducer producer = session.createProducer(null);
+      for (Role role : roles) {
+        for (long order : role.offeredOrders()) {
+          BytesMessage message = session.createBytesMessage();
+          message.writeLong(order);
+          producer.send(session.createQueue(role.orderQueue()), message);
+        }
+      }
+      session.commit();
+    }
+  }
+
+  private List<Body> drain(String queue) throws JMSException, IOException, InterruptedException {
+    List<Body> bodies = new ArrayList<>();
+    for (Message message : new BrokerInspector(cluster).drain(queue)) {
+      byte[] bytes = message.getBody(byte[].class);
+      bodies.add(Body.read(new ByteArrayInputStream(bytes), bytes.length));
+    }
+    return bodies;
   }
 }

@@ -1,7 +1,5 @@
-package io.levee.faults.cluster.exactlyonce;
+package io.levee.faults.cluster;
 
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.CampaignFailure;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -18,7 +16,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 
 /** Reads the active broker's queues and prepared branches, while no fault is injected. */
-record BrokerInspector(BrokerCluster brokers) {
+public record BrokerInspector(BrokerCluster brokers) {
 
   /** The client's duplicate filter and redelivery limit would hide messages. */
   private static final String UNFILTERED =
@@ -26,7 +24,8 @@ record BrokerInspector(BrokerCluster brokers) {
 
   private static final int MESSAGES_PER_COMMIT = 500;
 
-  List<Xid> prepared() throws JMSException, XAException, InterruptedException {
+  /** Returns the branches that are in doubt. */
+  public List<Xid> prepared() throws JMSException, XAException, InterruptedException {
     try (XAConnection connection =
         new ActiveMQXAConnectionFactory(brokers.awaitActive().url()).createXAConnection()) {
       XAResource resource = connection.createXASession().getXAResource();
@@ -35,7 +34,7 @@ record BrokerInspector(BrokerCluster brokers) {
   }
 
   /** Consumes all messages of {@code queue}. A text message marks the end. */
-  List<Message> drain(String queue) throws JMSException, InterruptedException {
+  public List<Message> drain(String queue) throws JMSException, InterruptedException {
     String url = brokers.awaitActive().url() + UNFILTERED;
     try (Connection connection = new ActiveMQConnectionFactory(url).createConnection()) {
       connection.start();
