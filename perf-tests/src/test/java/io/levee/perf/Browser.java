@@ -3,15 +3,16 @@ package io.levee.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -85,24 +86,18 @@ final class Browser {
   Opened open(Path page) throws IOException, InterruptedException {
     Path dom = Files.createTempFile(directory, "page", ".html");
     Path log = Files.createTempFile(directory, "browser", ".log");
-    List<String> command = new ArrayList<>(List.of(program));
-    command.addAll(FLAGS);
+    Launcher browser = Launcher.of(program).arguments(FLAGS).outputTo(dom).errorsTo(log);
     if (System.getProperty("user.name").equals("root")) {
-      command.add("--no-sandbox"); // it does not start otherwise
+      browser.arguments("--no-sandbox"); // it does not start otherwise
     }
-    command.add("--user-data-dir=" + Files.createTempDirectory(directory, "profile"));
-    command.add(page.toUri().toString());
-    Process process =
-        new ProcessBuilder(command)
-            .redirectOutput(dom.toFile())
-            .redirectError(log.toFile())
-            .start();
-    try {
-      assertThat(process.waitFor(ENDS_WITHIN_MINUTES, TimeUnit.MINUTES)).as("it ends").isTrue();
-    } finally {
-      process.destroyForcibly();
+    browser.arguments("--user-data-dir=" + Files.createTempDirectory(directory, "profile"));
+    browser.arguments(page.toUri().toString());
+    try (ChildProcess process = browser.start()) {
+      assertThat(process.endsWithin(Duration.ofMinutes(ENDS_WITHIN_MINUTES)))
+          .as("it ends")
+          .isTrue();
+      assertThat(process.waitFor()).as(Files.readString(log)).isZero();
     }
-    assertThat(process.exitValue()).as(Files.readString(log)).isZero();
     try (Stream<String> lines = Files.lines(log)) {
       return new Opened(
           Files.readString(dom), lines.filter(line -> line.contains("CONSOLE")).toList());

@@ -17,12 +17,13 @@ import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.StoreTransaction;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -53,15 +54,17 @@ final class InterruptedMoveTest {
   void leavesEachMessageInOnePlaceAndTheStoreWithItsOwner(boolean kill) throws Exception {
     fill();
     Set<File> before = Set.of(directory.toFile().listFiles());
-    Process move = startMove();
-    try {
+    try (ChildProcess move = startMove()) {
       await()
           .pollInterval(Duration.ofMillis(2))
           .atMost(Duration.ofMinutes(2))
           .until(() -> newLogBytes(before) > SOME_BATCHES_BYTES);
-      (kill ? move.destroyForcibly() : terminate(move)).waitFor();
-    } finally {
-      move.destroyForcibly();
+      if (kill) {
+        move.kill();
+      } else {
+        move.handle().destroy();
+        move.waitFor();
+      }
     }
     if (!kill) {
       assertOneOwner();
@@ -73,11 +76,6 @@ final class InterruptedMoveTest {
     Levee.run("move", directory, "orders", "--to", "parked", "--all", "--yes");
     assertThat(sequences(PARKED)).isEqualTo(all());
     assertOneOwner();
-  }
-
-  private static Process terminate(Process process) {
-    process.destroy();
-    return process;
   }
 
   private static List<Long> all() {
@@ -102,16 +100,11 @@ final class InterruptedMoveTest {
     }
   }
 
-  private Process startMove() throws IOException {
-    List<String> command = new ArrayList<>(List.of("sh", "-c", "umask 077; exec \"$@\"", "sh"));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(Main.class.getName(), "move", directory.toString(), "orders"));
-    command.addAll(List.of("--to", "parked", "--all", "--yes"));
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+  private ChildProcess startMove() throws IOException {
+    return Launcher.java(List.of("-XX:TieredStopAtLevel=1"), Main.class)
+        .arguments("move", directory.toString(), "orders", "--to", "parked", "--all", "--yes")
+        .wrapper(List.of("sh", "-c", "umask 077; exec \"$@\"", "sh"))
+        .outputTo(Path.of("/dev/null"))
         .start();
   }
 
