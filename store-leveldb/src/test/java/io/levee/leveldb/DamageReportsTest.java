@@ -199,6 +199,22 @@ class DamageReportsTest {
   }
 
   @Test
+  void aRepairInPlaceKeepsTheEarlierListBesideItsOwn() throws IOException {
+    InPlaceRepair repair = new InPlaceRepair(source);
+    for (String name : List.of("order1", "order2")) {
+      damage(source, name);
+      repair.writeCopy(OPTIONS, NameResolver.NONE, ProgressListener.NONE);
+      repair.install();
+    }
+
+    assertThat(source.resolve("levee.lost.1.jsonl"))
+        .content()
+        .hasLineCount(1)
+        .contains("order:101");
+    assertThat(source.resolve("levee.lost.jsonl")).content().hasLineCount(1).contains("order:102");
+  }
+
+  @Test
   void theFileHasAllLossesAndOutlivesLaterRepairs() throws IOException {
     damage(
         source,
