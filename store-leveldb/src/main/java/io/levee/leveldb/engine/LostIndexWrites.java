@@ -10,9 +10,9 @@ import io.levee.leveldb.engine.log.SegmentFiles;
 import io.levee.store.Internal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
@@ -46,7 +46,7 @@ public final class LostIndexWrites {
     if (segments.isEmpty()) {
       return Optional.empty();
     }
-    SortedSet<Long> missing = new TreeSet<>();
+    NavigableSet<Long> missing = new TreeSet<>();
     // The newest segment is never freed.
     checkpoint.ifPresent(
         found -> missing.addAll(found.segments().headMap(segments.lastKey()).keySet()));
