@@ -357,6 +357,19 @@ class ScrubberTest {
   }
 
   @Test
+  void aLargeRecordCountsOnceAgainstTheRate() throws Exception {
+    try (Engine engine = open(0, FAST)) {
+      Batch batch = new Batch();
+      TestStore.range(1, 2_000).forEach(n -> batch.put(EngineProcess.key(n), value(n)));
+      engine.write(batch, Durability.BUFFERED);
+
+      long read = scrubber(engine).startPass().get().bytesRead();
+
+      assertThat(read).isBetween(2_000L * TestStore.VALUE_BYTES, 1_500_000L);
+    }
+  }
+
+  @Test
   void closeEndsASlowPass() throws Exception {
     openAged().close();
     CompletableFuture<ScrubStatus> pass;

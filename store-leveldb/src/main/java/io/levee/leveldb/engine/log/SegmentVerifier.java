@@ -34,6 +34,7 @@ public final class SegmentVerifier {
   private final long segment;
   private final LongConsumer throttle;
   private long readOffset;
+  private long countedEnd;
 
   /** {@code throttle} is told the size of each read beforehand, and may wait or throw. */
   public SegmentVerifier(Path directory, long storeId, long segment, LongConsumer throttle) {
@@ -84,7 +85,10 @@ public final class SegmentVerifier {
   }
 
   private boolean read(ByteBuffer bytes, long offset) throws IOException {
-    throttle.accept(bytes.remaining());
+    // A large record is read twice, the second time from the page cache.
+    long end = Math.max(countedEnd, offset + bytes.remaining());
+    throttle.accept(end - Math.max(countedEnd, offset));
+    countedEnd = end;
     try (PositionalFile file = PositionalFile.open(path, READ)) {
       return file.read(bytes, offset);
     } finally {
