@@ -13,7 +13,7 @@ final class StoreCommand implements CampaignCommand {
       "Usage: fault-campaign [--seed N] [--jobs N] [--index NAME] [--baseline DIR] [--keep DIR]"
           + " [--checkout DIR] [--round N] [--from N]"
           + " (all | kill | worker-kill | power-cut | io-error | damage | repair"
-          + " | disk-full | backup | swarm)[=ROUNDS]...";
+          + " | disk-full | space | backup | swarm)[=ROUNDS]...";
 
   private Arguments arguments;
 
