@@ -91,7 +91,8 @@ class AgedSalvageTest {
         assertThat(outcome.findings().damage()).as(what).anyMatch(note -> note.contains("footer"));
       }
       Map<String, String> texts = new HashMap<>();
-      files.forEach((name, bytes) -> texts.put(name, new String(bytes.array(), ISO_8859_1)));
+      files.forEach(
+          (name, bytes) -> texts.put(name, ISO_8859_1.decode(bytes.duplicate()).toString()));
       for (String key : outcome.lost()) {
         if (isMessage(key)) {
           assertThat(copies(sample.value(key), texts, damage))
