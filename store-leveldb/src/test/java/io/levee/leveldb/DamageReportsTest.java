@@ -156,6 +156,9 @@ class DamageReportsTest {
       assertThatThrownBy(() -> store.collections().get("stock", Bytes.utf8("tea")))
           .hasMessageContaining(item);
       assertThatThrownBy(() -> topic.read(Seek.after(1), 9)).hasMessageContaining(clicks);
+      StoreTransaction ack = store.begin();
+      ack.acknowledge(new Position(1, 1, 5));
+      assertThatThrownBy(ack::commit).hasMessageContaining(order);
       assertThatThrownBy(() -> topic.delayed(9)).hasMessageContaining(delayed);
     }
 

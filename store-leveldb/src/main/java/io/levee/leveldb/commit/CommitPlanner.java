@@ -3,6 +3,7 @@ package io.levee.leveldb.commit;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Image;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.plan.Draft;
 import io.levee.leveldb.plan.Limits;
 import io.levee.leveldb.plan.PendingView;
@@ -18,6 +19,9 @@ import java.util.List;
  */
 final class CommitPlanner {
 
+  private static final String DATA = "the records that the transaction changes";
+
+  private final DamageErrors errors;
   private final Engine engine;
   private final Image image;
   private final PendingView pending;
@@ -28,6 +32,7 @@ final class CommitPlanner {
   CommitPlanner(
       Engine engine, Image image, PendingView pending, CommitSettings settings, boolean readOnly) {
     this.engine = engine;
+    this.errors = new DamageErrors(engine);
     this.image = image;
     this.pending = pending;
     this.limits = settings.limits();
@@ -60,9 +65,9 @@ final class CommitPlanner {
       if (e.code() != EngineException.Code.CORRUPT) {
         throw e;
       }
-      return new PlannedCommit(commit, List.of(), Errors.of(e));
+      return new PlannedCommit(commit, List.of(), errors.of(e, DATA));
     } catch (StoreException e) {
-      throw e;
+      throw errors.of(e, DATA);
     } catch (RuntimeException e) {
       return new PlannedCommit(commit, List.of(), e);
     }

@@ -5,15 +5,19 @@ import io.levee.engine.KeyRange;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.DueMessage;
+import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.damage.ReadableAgain;
 import io.levee.leveldb.key.DelayedRecord;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.ScheduleRecord;
+import io.levee.leveldb.measure.StoreLog;
 import io.levee.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the delayed messages that topics have from now on. Each search begins where the last one
@@ -21,15 +25,21 @@ import java.util.List;
  */
 final class DueMessages {
 
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
+
+  private static final String SKIPPED =
+      "A delayed message stays in the store and is not appended. {}";
   private static final int MAX_MESSAGES = 10_000;
   private static final long MAX_BYTES = 1 << 20;
 
   private final Engine engine;
   private final Image image;
+  private final DamageErrors errors;
 
   DueMessages(Engine engine, Image image) {
     this.engine = engine;
     this.image = image;
+    this.errors = new DamageErrors(engine);
   }
 
   /** Whether there is anything to append. */
@@ -82,6 +92,7 @@ final class DueMessages {
             throw e;
           }
           KeyRange unread = Keys.delayedFrom(topicId, next); // what was taken is not taken again
+          log.warn(SKIPPED, errors.ofScan(e, unread.first()).getMessage());
           byte[] readable = ReadableAgain.firstFrom(engine, unread);
           more = unread.contains(readable);
           next = more ? Keys.firstDueFrom(readable) : Due.NEVER;
@@ -105,6 +116,7 @@ final class DueMessages {
         if (e.code() != StoreException.Code.CORRUPT) {
           throw e;
         }
+        log.warn(SKIPPED, errors.of(e, key).getMessage());
       }
       return messages.size() < count;
     }
