@@ -18,11 +18,11 @@ final class Bodies {
 
   private Bodies() {}
 
-  /** Every fifth body is compressible, so that tables have compressed blocks too. */
+  /** Every fifth small body is compressible, so that tables have compressed blocks too. */
   static byte[] body(int id, int size) {
     byte[] body = new byte[size];
     new SplittableRandom(id).nextBytes(body);
-    for (int i = 24; id % 5 == 0 && i < size; i++) {
+    for (int i = 24; id % 5 == 0 && size < 100_000 && i < size; i++) {
       body[i] = body[i - 24];
     }
     return body;

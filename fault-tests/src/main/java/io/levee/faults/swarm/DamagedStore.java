@@ -37,7 +37,7 @@ final class DamagedStore {
   private Map<String, byte[]> files;
 
   /** Damages the stopped store in {@code home}. Copies of it go into {@code evidence}. */
-  DamagedStore(Seed seed, Path home, Path evidence, SplittableRandom random)
+  DamagedStore(Seed seed, Path home, Path evidence, boolean afterCrash, SplittableRandom random)
       throws IOException, InterruptedException, TimeoutException, Aborted {
     this.seed = seed;
     this.random = random;
@@ -45,7 +45,7 @@ final class DamagedStore {
     this.store = seed.store(home);
     this.repaired = seed.newPath("repaired");
     Directories.copy(store, evidence.resolve("before-damage"));
-    this.exposure = damage();
+    this.exposure = damage(afterCrash);
     Path damaged = evidence.resolve("after-damage");
     Directories.copy(store, damaged);
     this.files = RawFiles.read(store);
@@ -70,7 +70,7 @@ final class DamagedStore {
     }
   }
 
-  private Exposure damage() throws IOException {
+  private Exposure damage(boolean afterCrash) throws IOException {
     RawFiles raw = RawFiles.parse(store);
     Census census = new Census(raw.copies());
     List<Integer> stored = seed.oracle().stored();
@@ -80,7 +80,10 @@ final class DamagedStore {
             "the files before the damage",
             stored.stream().filter(id -> !census.isComplete(id, copy -> true)).toList());
     List<Copy> targets = stored.stream().flatMap(id -> census.copiesOf(id).stream()).toList();
-    FileDamage damage = FileDamage.choose(raw, targets, random);
+    FileDamage damage =
+        afterCrash && random.nextInt(3) == 0
+            ? FileDamage.inNewestIndexWrites(raw, random)
+            : FileDamage.choose(raw, targets, random);
     damage.applyTo(store, random);
     Exposure result = new Exposure(census, damage);
     seed.transcript().add("== " + damage);
@@ -148,6 +151,9 @@ final class DamagedStore {
     } else {
       seed.oracle().checkBodies(context(action), content);
       requireRefusal(action, read);
+      if (opened.isDone() && !read.text().contains("queue://")) {
+        seed.findings().add(Kind.UNNAMED_LOSS, context(action) + " names no queue: " + read.text());
+      }
     }
     seed.count(action, read.isDone() ? "read" : opened.isDone() ? "read-refused" : "refused");
     if (opened.isDone()) {

@@ -56,16 +56,31 @@ record FileDamage(Operation operation, String file, int start, int end) {
       }
       if (!store.files(kind).isEmpty()) {
         String file = oneOf(store.files(kind), random);
-        byte[] bytes = store.content(file);
-        int used = bytes.length;
-        while (used > 0 && bytes[used - 1] == 0) {
-          used--;
-        }
+        int used = used(store.content(file));
         if (used > 0) {
           return at(store, file, aim(used, random), random);
         }
       }
     }
+  }
+
+  /** Damages the newest writes of the index, which a start may take for a torn write. */
+  static FileDamage inNewestIndexWrites(RawFiles store, SplittableRandom random) {
+    List<String> logs = store.files(Kind.INDEX_LOG);
+    String file = logs.get(logs.size() - 1);
+    int used = used(store.content(file));
+    return used == 0
+        ? choose(store, List.of(), random)
+        : at(store, file, used - 1 - random.nextInt(Math.min(used, 1024)), random);
+  }
+
+  /** Files are preallocated with zeros. */
+  private static int used(byte[] bytes) {
+    int used = bytes.length;
+    while (used > 0 && bytes[used - 1] == 0) {
+      used--;
+    }
+    return used;
   }
 
   /** Headers, footers and the newest records are at the ends. */

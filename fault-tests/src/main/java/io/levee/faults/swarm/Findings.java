@@ -33,7 +33,7 @@ final class Findings {
     /** An operation failed that no fault excuses. */
     FAILED,
     HANG,
-    /** A lost message is not in the list of lost messages. */
+    /** A lost message is not in the list of lost messages, or an error names no queue. */
     UNNAMED_LOSS
   }
 

@@ -256,7 +256,8 @@ final class SeedRun implements Campaign.Series {
   private void damage(SplittableRandom choices)
       throws IOException, InterruptedException, TimeoutException, Aborted {
     stop();
-    damaged = new DamagedStore(seed, home, directory.resolve("evidence"), choices);
+    boolean afterCrash = step > 0 && CRASHES.contains(plan.faults().get(step - 1));
+    damaged = new DamagedStore(seed, home, directory.resolve("evidence"), afterCrash, choices);
     if (choices.nextBoolean()) {
       damaged.start(false); // an operator usually learns of damage from a start
     }

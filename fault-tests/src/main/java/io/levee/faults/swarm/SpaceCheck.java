@@ -19,7 +19,7 @@ final class SpaceCheck {
   /** The promised 64 MB beyond twice the live bytes, scaled down like the write buffer. */
   private static final long ALLOWANCE_BYTES = 3 << 20;
 
-  private static final int BACKLOG_MESSAGES = 20;
+  private static final int BACKLOG_MESSAGES = 24;
   private static final int MESSAGE_BYTES = 240_000;
 
   private final Seed seed;
@@ -48,7 +48,8 @@ final class SpaceCheck {
     Seed.require("limit", running.child().call("limit", ALLOWANCE_BYTES));
     // The long pause leaves a housekeeping round without deletions between two messages.
     int interval = seed.settings().broker() ? 1_000 : Settings.HOUSEKEEPING_MILLIS;
-    int pause = random.nextInt(4) == 0 ? interval / 4 : 2 * interval + 200;
+    int pause = random.nextInt(4) == 0 ? interval / 4 : 2 * interval + 400;
+    Thread.sleep(3_000); // or the compactions that are still due would reclaim the backlog too
     for (String queue : queues) {
       Thread.sleep(pause);
       running.commit(List.of(Workload.receive(queue, 1)));
