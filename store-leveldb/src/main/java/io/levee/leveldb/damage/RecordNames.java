@@ -13,6 +13,7 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.SubscriptionRecord;
 import io.levee.leveldb.key.TopicRecord;
+import io.levee.leveldb.measure.StoreLog;
 import io.levee.store.Bytes;
 import io.levee.store.NameResolver;
 import io.levee.store.PlainText;
@@ -20,7 +21,10 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Describes a record, damaged or not, in an operator's terms, as in {@code message 1/137 of
@@ -30,6 +34,8 @@ import java.util.ServiceLoader;
  * <p>The first {@link NameResolver} that is registered as a service reads the ids in headers.
  */
 public final class RecordNames {
+
+  private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
 
   /** How much one search for an id may read while the store serves clients. */
   private static final long ONLINE_SEARCH_BYTES = 32L << 20;
@@ -44,10 +50,17 @@ public final class RecordNames {
   private final Map<Integer, Integer> lanes = new HashMap<>();
 
   private static final class Installed {
-    static final NameResolver RESOLVER =
-        ServiceLoader.load(NameResolver.class, RecordNames.class.getClassLoader())
-            .findFirst()
-            .orElse(NameResolver.NONE);
+    static final NameResolver RESOLVER = loadResolver(RecordNames.class.getClassLoader());
+  }
+
+  /** A resolver is optional. The adapter's does not load if ActiveMQ is not on the class path. */
+  static NameResolver loadResolver(ClassLoader loader) {
+    try {
+      return ServiceLoader.load(NameResolver.class, loader).findFirst().orElse(NameResolver.NONE);
+    } catch (ServiceConfigurationError | LinkageError e) {
+      log.warn("Cannot load a NameResolver, so reports of damage may lack message ids.", e);
+      return NameResolver.NONE;
+    }
   }
 
   private RecordNames(SurvivingRecords records, long searchBytes) {
