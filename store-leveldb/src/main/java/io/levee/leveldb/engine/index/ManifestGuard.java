@@ -23,6 +23,9 @@ final class ManifestGuard {
 
   private static final long POLL_NANOS = 200_000_000L;
 
+  /** After this many failures in a row, replaced files no longer wait for the new links. */
+  private static final int MAX_LINK_FAILURES = 10;
+
   private final Epoch epoch;
   private final RetainedFiles retained;
   private final Thread thread = new Thread(this::run, "levee-manifest-guard");
@@ -30,6 +33,7 @@ final class ManifestGuard {
   private volatile boolean closed;
   private boolean behind;
   private boolean warned;
+  private int linkFailures;
 
   /** Retains the files of a database that is about to be opened, which also writes a manifest. */
   ManifestGuard(Epoch epoch) throws IOException {
@@ -61,7 +65,7 @@ final class ManifestGuard {
     try {
       Set<String> listed = retained.listIndexFiles();
       // If a listing is not repeatable, it may have missed a compaction's inputs and its outputs.
-      if (retained.retain(listed)
+      if (retain(listed)
           && (retained.areExactly(listed) || listed.equals(retained.listIndexFiles()))) {
         live = listed;
       }
@@ -77,6 +81,19 @@ final class ManifestGuard {
       } catch (IOException e) {
         postpone(e);
       }
+    }
+  }
+
+  /** Returns whether to release replaced files. A lasting failure must not fill the disk. */
+  private boolean retain(Set<String> names) {
+    try {
+      boolean all = retained.retain(names);
+      linkFailures = 0;
+      return all;
+    } catch (IOException e) {
+      postpone(e);
+      linkFailures = Math.min(linkFailures + 1, MAX_LINK_FAILURES);
+      return linkFailures == MAX_LINK_FAILURES;
     }
   }
 

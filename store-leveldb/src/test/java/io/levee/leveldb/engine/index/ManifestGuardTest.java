@@ -56,6 +56,26 @@ final class ManifestGuardTest {
   }
 
   @Test
+  void replacedFilesAreReleasedEvenIfNewOnesCannotBeLinked() throws IOException {
+    try (NativeIndex index = database.open()) {
+      index.write(puts(100, 200));
+      String replaced = logs(retained).get(0);
+      for (int number = 1; number < 100; number++) {
+        Path taken = retained.resolve(NumberedFiles.logName(number));
+        if (!Files.exists(taken)) {
+          Files.createFile(taken);
+        }
+      }
+      index.compact(ALL);
+
+      assertThat(directory.resolve(replaced)).doesNotExist();
+      await()
+          .atMost(Duration.ofSeconds(20))
+          .untilAsserted(() -> assertThat(retained.resolve(replaced)).doesNotExist());
+    }
+  }
+
+  @Test
   void afterAFailedSyncWritesFailAndEveryShorterManifestOpensWhole(@TempDir Path copies)
       throws IOException {
     long syncedBytes;
