@@ -41,6 +41,9 @@ final class DiskUsage {
               NumberedFiles.MANIFEST.pattern(),
               "LOG(\\.old.*)?|OPTIONS-.*"));
 
+  /** A repair's lists of losses. No consumer can free them, so they must not block producers. */
+  private static final Pattern REPORTS = Pattern.compile("levee\\.lost\\..*");
+
   private final Path directory;
   private final LongSupplier aheadOfLog;
   private final LongSupplier writtenToLog;
@@ -107,7 +110,7 @@ final class DiskUsage {
       if (NumberedFiles.LOG.matcher(name).matches()) {
         return Math.max(0, length - FIRST_MAPPING_BYTES);
       }
-      return HELD_READY.matcher(name).matches() ? 0 : length;
+      return HELD_READY.matcher(name).matches() || REPORTS.matcher(name).matches() ? 0 : length;
     }
 
     /** LevelDB deletes files while they are listed. */

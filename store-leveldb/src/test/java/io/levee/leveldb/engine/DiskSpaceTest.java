@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.Ballast;
+import io.levee.store.RepairReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,6 +123,14 @@ final class DiskSpaceTest {
     Files.write(store.resolve(Ballast.FILE), new byte[1_000]);
 
     assertThat(new DiskUsage(store, () -> 3, () -> 0, System::nanoTime).bytes()).isEqualTo(7);
+  }
+
+  @Test
+  void theListsOfARepairDoNotCount() throws IOException {
+    Files.write(store.resolve(RepairReport.LOST_FILE), new byte[1_000]);
+    Files.write(store.resolve("levee.lost.1.jsonl"), new byte[1_000]);
+
+    assertThat(new DiskUsage(store, () -> 0, () -> 0, System::nanoTime).bytes()).isZero();
   }
 
   @Test
