@@ -87,11 +87,15 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
       }
       long damagedEnd = header.map(Header::end).orElse(next.map(Header::offset).orElse(written));
       if (header.isPresent()) {
-        if (scavenge(offset, HEADER_BYTES, damagedEnd) && damagedEnd <= limit) {
+        if (scavenge(offset, damagedEnd) && damagedEnd <= limit) {
           visitor.intactRecord(new LogPosition(segment, offset, header.get().number()));
         }
       } else if (!visitWithoutHeader(offset, damagedEnd)) {
-        scavenge(offset, isRemains ? 0 : HEADER_BYTES, damagedEnd);
+        if (isRemains) {
+          scavengeRemains(offset, damagedEnd);
+        } else {
+          scavenge(offset, damagedEnd);
+        }
       }
       offset = damagedEnd;
     }
@@ -199,12 +203,23 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
   }
 
   /** In an unsynced part, a second break may be the end of an old page, whose values are sealed. */
-  private boolean scavenge(long start, int headerBytes, long recordEnd) {
+  private boolean scavenge(long start, long recordEnd) {
     notes.add(path, "is damaged between offsets " + start + " and " + recordEnd);
     visitor.beginOperations(segment, start);
     long to = Math.min(recordEnd - CHECKSUM_BYTES, limit);
-    return new BatchScavenger(file, start + headerBytes, to, this)
+    return new BatchScavenger(file, start + HEADER_BYTES, to, this)
         .scavenge(recordEnd <= end.synced() ? Integer.MAX_VALUE : 1, this::report);
+  }
+
+  /** A partly overwritten record begins and ends anywhere, so only its verified puts count. */
+  private void scavengeRemains(long start, long to) {
+    visitor.beginOperations(segment, start);
+    BatchScavenger operations = new BatchScavenger(file, start, to, this);
+    for (long at = start; at < to; ) {
+      Optional<Operation> put = operations.verifiedPut(at);
+      put.ifPresent(this::report);
+      at = put.map(Operation::end).orElse(at + 1);
+    }
   }
 
   private void report(Operation operation) {

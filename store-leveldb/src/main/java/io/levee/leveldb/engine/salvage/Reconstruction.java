@@ -83,12 +83,7 @@ final class Reconstruction {
           (key, value) -> sorter.add(new IndexEntry(key, 0, StoredValues.inline(value))));
     }
     if (!lostRanges.isEmpty() || survey.firstLostSequence() != NO_LOSS || listsMissingSegment()) {
-      log.findRemains(
-          (key, value) -> {
-            if (lostRanges.contains(key)) {
-              sorter.add(new IndexEntry(key, LogExtractor.order(0, 0), StoredValues.inline(value)));
-            }
-          });
+      findRemains();
     }
     LogPosition checkpoint = checkpoint();
     LogPosition allKeysFrom = checkpoints.positionBefore(survey.firstLostSequence());
@@ -106,6 +101,25 @@ final class Reconstruction {
     // Format 1 has no commit log, so LevelDB's log held the only copy.
     commitsLost |= survey.firstLostSequence() != NO_LOSS && log.newestSegment() == 0;
     merge(extracted, checkpoint, table);
+  }
+
+  /**
+   * Small values of unknown age count as the oldest operations on their keys. If index writes are
+   * lost together with their segments, any of those keys may be lost.
+   */
+  private void findRemains() throws IOException {
+    boolean anyKey =
+        survey.hasIncompleteLog()
+            && isSegmentMissingFrom(checkpoints.positionBefore(survey.firstLostSequence()));
+    log.findRemains(
+        (key, value) -> {
+          if (anyKey) {
+            lostRanges.add(KeyRange.closed(key, key)); // so that the log is searched for a delete
+          }
+          if (lostRanges.contains(key)) {
+            sorter.add(new IndexEntry(key, LogExtractor.order(0, 0), StoredValues.inline(value)));
+          }
+        });
   }
 
   List<KeyRange> uncertainRanges() {
@@ -205,7 +219,11 @@ final class Reconstruction {
         pointer.offset() < live.firstOffset()
             && live.bytes() > 0
             && live.firstOffset() >= LEAST_MOVED_BYTES;
-    return pointer.offset() < length && addsUp(found, pointer.segment()) && !mayBeMoved;
+    // A value whose delete is lost can make up for a lost value of the same size.
+    return !live.doubtful()
+        && pointer.offset() < length
+        && addsUp(found, pointer.segment())
+        && !mayBeMoved;
   }
 
   /**
@@ -251,9 +269,12 @@ final class Reconstruction {
   /** Perhaps the index has lost the writes that freed it, and nothing else shows that. */
   private boolean listsMissingSegment() {
     return !log.segments().keySet().containsAll(checkpoints.listedSegments())
-        || LongStream.rangeClosed(
-                checkpoints.positionBefore(Long.MAX_VALUE).segment(), log.newestSegment())
-            .anyMatch(segment -> !log.segments().containsKey(segment));
+        || isSegmentMissingFrom(checkpoints.positionBefore(Long.MAX_VALUE));
+  }
+
+  private boolean isSegmentMissingFrom(LogPosition start) {
+    return LongStream.rangeClosed(start.segment(), log.newestSegment())
+        .anyMatch(segment -> !log.segments().containsKey(segment));
   }
 
   private boolean matchesSegmentTable() throws IOException {

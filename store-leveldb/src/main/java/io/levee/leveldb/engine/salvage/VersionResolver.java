@@ -26,12 +26,19 @@ final class VersionResolver {
     void accept(byte[] key, byte[] stored, byte[] inline) throws IOException;
   }
 
-  /** The live values of one segment: their size, and the offset of the first. */
-  record Live(long bytes, long firstOffset) {
-    static final Live NONE = new Live(0, Long.MAX_VALUE);
+  /**
+   * The live values of one segment.
+   *
+   * @param doubtful whether the delete of one of them may be lost
+   */
+  record Live(long bytes, long firstOffset, boolean doubtful) {
+    static final Live NONE = new Live(0, Long.MAX_VALUE, false);
 
     Live plus(Live other) {
-      return new Live(bytes + other.bytes, Math.min(firstOffset, other.firstOffset));
+      return new Live(
+          bytes + other.bytes,
+          Math.min(firstOffset, other.firstOffset),
+          doubtful || other.doubtful);
     }
   }
 
@@ -71,7 +78,10 @@ final class VersionResolver {
             ValuePointer pointer = StoredValues.pointer(stored);
             bytes.merge(
                 pointer.segment(),
-                new Live(CheckpointHistory.liveBytes(key, pointer), pointer.offset()),
+                new Live(
+                    CheckpointHistory.liveBytes(key, pointer),
+                    pointer.offset(),
+                    survey.mayHaveLost(key)),
                 Live::plus);
           }
         });
