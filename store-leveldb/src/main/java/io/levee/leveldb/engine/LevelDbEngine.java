@@ -231,6 +231,10 @@ public final class LevelDbEngine implements RawEngine {
     location.requireOwned(); // LevelDB would try forever to write a table
     maintenance.reclaimNow();
     writer.requireRoom(0);
+    if (range.contains(Checkpoint.PREFIX)) {
+      // LevelDB rewrites its lowest level only where a newer table overlaps it.
+      checkpointer.exclusively(() -> writer.commit(new Batch()));
+    }
     checkpointer.failOnError(() -> watched.compact(range));
     usage.forget();
   }

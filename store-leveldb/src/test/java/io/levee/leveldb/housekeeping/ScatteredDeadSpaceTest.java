@@ -104,6 +104,26 @@ final class ScatteredDeadSpaceTest {
     }
   }
 
+  /** LevelDB puts its first table into the lowest level, and rewrites it only for an overlap. */
+  @ParameterizedTest
+  @EnumSource(IndexType.class)
+  void deadKeysInTheFirstTableAreFreedWithoutAnotherCommit(IndexType index, @TempDir Path copy) {
+    try (LevelDbMessageStore store =
+        LevelDbMessageStore.open(directory, IN_INDEX.withIndex(index))) {
+      store.declare(QUEUE);
+      StoreTransaction transaction = store.begin();
+      for (int i = 0; i < 150; i++) {
+        transaction.enqueue(QUEUE, Message.of(Bytes.EMPTY, incompressible(4_000)));
+      }
+      transaction.commit();
+      store.checkpointTo(copy); // also moves the messages into the index's memory
+      consume(store, QUEUE, 150);
+
+      store.reclaimSpace();
+      awaitDiskBytesBelow(store, 100_000);
+    }
+  }
+
   @Test
   void aSmallAmountIsFreedNearTheDiskReserve() throws IOException {
     fill(IN_INDEX, List.of(QUEUE), 150, 4_000);
