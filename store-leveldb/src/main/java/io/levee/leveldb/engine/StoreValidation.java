@@ -5,6 +5,7 @@ import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.log.KeptFiles;
+import io.levee.leveldb.engine.log.SegmentFiles;
 import io.levee.leveldb.engine.migration.Format1Logs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,13 +48,13 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
               .formatted(damage.get(), place));
     }
     OptionalLong segment = state.log().segmentWithDroppedCommits();
-    segment.ifPresent(kept::addDropped);
+    segment.ifPresent(number -> kept.addDropped(SegmentFiles.path(door, number)));
     boolean cutsFormat1 =
         format1.isPresent()
             && (files.droppedTailBytes() > 0 || !format1.get().warnings().isEmpty());
     if (cutsFormat1) {
-      NumberedFiles.in(door, NumberedFiles.LOG).values().forEach(kept::add);
-      NumberedFiles.in(door, NumberedFiles.MIRROR).values().forEach(kept::add);
+      NumberedFiles.in(door, NumberedFiles.LOG).values().forEach(kept::addDropped);
+      NumberedFiles.in(door, NumberedFiles.MIRROR).values().forEach(kept::addDropped);
     }
     if (segment.isPresent() || cutsFormat1) {
       warnings.add(

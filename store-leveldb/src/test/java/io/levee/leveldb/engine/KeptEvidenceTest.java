@@ -96,6 +96,30 @@ class KeptEvidenceTest {
   }
 
   @Test
+  void anObsoleteTableIsKeptIfItsSuccessorIsDamaged() throws IOException {
+    SalvageSample sample =
+        SalvageSample.of(
+            work.resolve("store"),
+            TestStore.options(),
+            true,
+            store -> {
+              IntStream.range(0, 200).forEach(n -> store.put(key("small", n), 60));
+              store.commit();
+              store.compact();
+            });
+    String table = last(sample.names(".*\\.sst"));
+    Map<String, ByteBuffer> files = sample.zeroed(table, 6000, 500);
+    assertThat(sample.salvage(files, work).lost()).isNotEmpty();
+    files.put("000001.sst", sample.files().get(table));
+    Path store = StoreFiles.write(files, work.resolve("copy"));
+
+    TestStore.open(store).engine().close();
+
+    assertThat(store.resolve("000001.sst")).doesNotExist();
+    assertThat(sample.salvage(store, work).lost()).isEmpty();
+  }
+
+  @Test
   void unsyncedCommitsThatRecoveryDropsAreKept() throws IOException {
     Map<String, ByteBuffer> files;
     try (Engine engine = TestStore.open(work.resolve("store")).engine()) {

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * enough, because no file of an earlier opening is overwritten. Only the operator deletes them.
  */
 public final class KeptFiles {
-  /** The subdirectory of the store. A repair reads the segments in it. */
+  /** The subdirectory of the store. A repair reads the segments, tables and logs in it. */
   public static final String DIRECTORY = "levee.kept";
 
   private final Path door;
@@ -41,9 +41,9 @@ public final class KeptFiles {
     NumberedFiles.in(door, NumberedFiles.SEGMENT).values().forEach(this::add);
   }
 
-  /** Adds a segment under a name that a repair ignores: its last record numbers are used again. */
-  public void addDropped(long segment) {
-    byName.put("dropped-" + NumberedFiles.segmentName(segment), SegmentFiles.path(door, segment));
+  /** Adds a log under a name that a repair ignores: its last record numbers are used again. */
+  public void addDropped(Path log) {
+    byName.put("dropped-" + log.getFileName(), door.resolve(log.getFileName()));
   }
 
   /** Durably keeps the files. One that an earlier opening has kept is left as it is. */

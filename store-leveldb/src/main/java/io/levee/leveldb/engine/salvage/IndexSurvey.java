@@ -12,11 +12,13 @@ import io.levee.leveldb.engine.index.IndexLogSalvage;
 import io.levee.leveldb.engine.index.IndexLogSalvage.Result;
 import io.levee.leveldb.engine.index.IndexLogSalvage.Tail;
 import io.levee.leveldb.engine.index.TableSalvage;
+import io.levee.leveldb.engine.log.KeptFiles;
 import io.levee.leveldb.engine.migration.Format1Values;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.Verdict;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -116,14 +118,23 @@ final class IndexSurvey {
           }
         };
     DamageNotes ignored = new DamageNotes(); // an unfinished file is no damage
-    for (Table table : inventory.obsoleteTables()) {
+    List<Table> obsoleteTables = new ArrayList<>(inventory.obsoleteTables());
+    List<Path> obsoleteLogs = new ArrayList<>(inventory.obsoleteLogs());
+    Path kept = directory.resolve(KeptFiles.DIRECTORY);
+    if (Files.isDirectory(kept)) {
+      for (Path table : NumberedFiles.in(kept, NumberedFiles.TABLE).values()) {
+        obsoleteTables.add(new Table(table, Files.size(table), KeyRanges.ALL));
+      }
+      obsoleteLogs.addAll(NumberedFiles.in(kept, NumberedFiles.LOG).values());
+    }
+    for (Table table : obsoleteTables) {
       try (TableSalvage salvage = new TableSalvage(table, this::judge, ignored)) {
         for (IndexEntry entry = salvage.next(); entry != null; entry = salvage.next()) {
           lost.accept(entry);
         }
       }
     }
-    for (Path log : inventory.obsoleteLogs()) {
+    for (Path log : obsoleteLogs) {
       new IndexLogSalvage(log, this::judge, ignored, lost).read(0, 0, Tail.DROP);
     }
   }
