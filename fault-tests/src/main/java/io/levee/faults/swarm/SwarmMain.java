@@ -132,7 +132,7 @@ final class SwarmMain {
     List<String> causes = new ArrayList<>();
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       causes.add(cause.toString());
-      if (cause instanceof StoreException refusal) {
+      if (code.equals("OTHER") && cause instanceof StoreException refusal) {
         code = refusal.code().name();
       }
     }
