@@ -41,7 +41,7 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
         files.findDamagedBlock(toleratesDamage ? Long.MAX_VALUE : VERIFIED_TABLE_BYTES);
     if (damage.isPresent() && format1.isEmpty()) {
       kept.addCommitLog();
-      files.obsoleteFiles(directory).forEach(kept::add);
+      files.obsoleteFiles(door).forEach(kept::add);
       warnings.add(
           ("The index is damaged: %s. The commit log is kept in %s, because it may have copies of"
                   + " the lost entries. Stop the store and run 'levee repair'.")

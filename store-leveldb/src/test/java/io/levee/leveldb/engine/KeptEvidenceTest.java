@@ -18,6 +18,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An opening neither cuts off nor deletes what a repair could use, and blames the right file. */
 class KeptEvidenceTest {
@@ -95,8 +97,9 @@ class KeptEvidenceTest {
     assertThat(sample.salvage(store, work).lost()).isEmpty();
   }
 
-  @Test
-  void anObsoleteTableIsKeptIfItsSuccessorIsDamaged() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"000001.sst", "levee.retained/000001.sst"})
+  void anObsoleteTableIsKeptIfItsSuccessorIsDamaged(String obsolete) throws IOException {
     SalvageSample sample =
         SalvageSample.of(
             work.resolve("store"),
@@ -110,12 +113,14 @@ class KeptEvidenceTest {
     String table = last(sample.names(".*\\.sst"));
     Map<String, ByteBuffer> files = sample.zeroed(table, 6000, 500);
     assertThat(sample.salvage(files, work).lost()).isNotEmpty();
-    files.put("000001.sst", sample.files().get(table));
     Path store = StoreFiles.write(files, work.resolve("copy"));
+    Files.createDirectories(store.resolve(obsolete).getParent());
+    Files.write(store.resolve(obsolete), sample.files().get(table).array());
+    assertThat(sample.salvage(store, work).lost()).isEmpty();
 
     TestStore.open(store).engine().close();
 
-    assertThat(store.resolve("000001.sst")).doesNotExist();
+    assertThat(store.resolve(obsolete)).doesNotExist();
     assertThat(sample.salvage(store, work).lost()).isEmpty();
   }
 

@@ -316,6 +316,30 @@ class SalvageTest {
     assertThat(outcome.findings().damage()).isEmpty();
   }
 
+  /** After a power cut the tail can be older than the last sync, so the commit may be confirmed. */
+  @Test
+  void aDamagedLastCommitAfterTheTailIsLeftOutAndReported() throws IOException {
+    Path store = work.resolve("store");
+    Map<String, ByteBuffer> files;
+    try (Engine engine = TestStore.open(store).engine()) {
+      TestStore.put(engine, 1, 1);
+      files = StoreFiles.read(store);
+      TestStore.put(engine, 2, 2);
+      files.put("segment-0000000001", StoreFiles.read(store).get("segment-0000000001"));
+    }
+    Path segment = StoreFiles.write(files, store).resolve("segment-0000000001");
+    StoreFiles.flip(segment, 2 * TestStore.VALUE_BYTES);
+
+    try (Salvage salvage =
+        Salvage.open(store, work, Seal::isIntact, new byte[1], ProgressListener.NONE)) {
+      assertThat(salvage.findings().commitsLost()).isTrue();
+      assertThat(salvage.findings().damage())
+          .singleElement()
+          .asString()
+          .contains("incomplete commit");
+    }
+  }
+
   @Test
   void refusesWhatIsNoStoreAndAStoreInUse() throws IOException {
     Path store = work.resolve("store");

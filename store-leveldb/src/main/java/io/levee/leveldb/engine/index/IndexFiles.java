@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The files of an index of either type, validated before the native library sees them.
@@ -254,13 +253,16 @@ public final class IndexFiles {
     return Optional.empty();
   }
 
-  /** The tables and logs that the manifest does not need, which an opening deletes. */
+  /** The tables and logs that an opening deletes: unneeded ones, and retained copies. */
   public List<Path> obsoleteFiles(Path directory) throws IOException {
     SortedMap<Long, Path> unlisted = NumberedFiles.in(directory, NumberedFiles.TABLE);
     unlisted.keySet().removeAll(manifest.tables().keySet());
     SortedMap<Long, Path> logs = NumberedFiles.in(directory, NumberedFiles.LOG);
     logs.keySet().removeIf(manifest::needsLog);
-    return Stream.concat(unlisted.values().stream(), logs.values().stream()).toList();
+    List<Path> files = new ArrayList<>(unlisted.values());
+    files.addAll(logs.values());
+    files.addAll(RetainedFiles.copies(directory));
+    return files;
   }
 
   /** Operations that the manifest has counted and that are in no log. */

@@ -122,6 +122,19 @@ final class RetainedFiles {
     return files;
   }
 
+  /** The retained tables and logs that are not just second names of the store's own. */
+  static List<Path> copies(Path store) throws IOException {
+    List<Path> copies = new ArrayList<>();
+    for (Path file : exist(store) ? DurableFiles.list(store.resolve(DIRECTORY)) : List.<Path>of()) {
+      Path own = store.resolve(file.getFileName());
+      if (!NumberedFiles.MANIFEST.matcher(file.getFileName().toString()).matches()
+          && !(Files.exists(own) && Files.isSameFile(own, file))) {
+        copies.add(file);
+      }
+    }
+    return copies;
+  }
+
   /**
    * Returns the manifest to use if the current one is unreadable or needs a file that only the
    * links have. Changes no file.

@@ -159,7 +159,7 @@ public final class CommitLogSalvage {
       }
     }
     tail.ifPresent(known -> visitor.reached(known.written()));
-    return whole || tail.isPresent();
+    return whole; // the tail cannot excuse it: after a power cut it may be older than the last sync
   }
 
   /** Reads a value without the usual reader. It is intact if its checksum or its seal matches. */

@@ -27,9 +27,9 @@ public final class KeptFiles {
     this.door = door;
   }
 
-  /** Adds a file of the store under its own name. */
+  /** Adds a file behind the door under its own name. */
   public void add(Path file) {
-    byName.put(file.getFileName().toString(), door.resolve(file.getFileName()));
+    byName.put(file.getFileName().toString(), file);
   }
 
   /** Adds all segments, and the freed ones that are still spares. */

@@ -83,6 +83,13 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
       }
       Optional<Header> next = findHeader(header.map(Header::end).orElse(offset + 1));
       if (next.isEmpty() && offset >= written) {
+        // It may be a torn write, so applying a part of it could delete a confirmed message.
+        header.ifPresent(
+            torn ->
+                notes.add(
+                    path,
+                    "ends in an incomplete commit at offset %d, which was left out; a crash may have interrupted it before it was confirmed"
+                        .formatted(torn.offset())));
         return header.isEmpty();
       }
       long damagedEnd = header.map(Header::end).orElse(next.map(Header::offset).orElse(written));
