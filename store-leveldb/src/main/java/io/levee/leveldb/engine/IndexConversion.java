@@ -110,7 +110,8 @@ public final class IndexConversion {
 
   /** Refuses a store that an opening would refuse, so that repair still finds the old index. */
   private List<String> checkLog(StoreValidation validation, IndexReader source) throws IOException {
-    RecoveredState state = RecoveredState.read(store.path(), source, false);
+    RecoveredState state =
+        RecoveredState.read(store.path(), source, validation.files().wasClosed(), false);
     return validation.report(state, false, false, List.of()).warnings(store.path());
   }
 

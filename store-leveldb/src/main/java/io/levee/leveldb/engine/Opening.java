@@ -87,7 +87,9 @@ record Opening(
       DiskSpace space = new DiskSpace(store.path(), 0);
       IndexReader index = validation.files().openReader();
       try {
-        RecoveredState state = RecoveredState.read(store.path(), index, options.toleratesDamage());
+        RecoveredState state =
+            RecoveredState.read(
+                store.path(), index, validation.files().wasClosed(), options.toleratesDamage());
         Engine engine =
             ReadOnlyEngine.over(store.path(), index, state, space, () -> release(index, lock));
         return new OpenedEngine(engine, validation.report(state, false, false, List.of()));
@@ -159,7 +161,9 @@ record Opening(
     StoreValidation validation = StoreValidation.of(store);
     RecoveredState state;
     try (IndexReader reader = validation.files().openReader()) {
-      state = RecoveredState.read(store.path(), reader, options.toleratesDamage());
+      state =
+          RecoveredState.read(
+              store.path(), reader, validation.files().wasClosed(), options.toleratesDamage());
       try (Engine view = ReadOnlyEngine.over(store.path(), reader, state, held.space(), () -> {})) {
         check.accept(view);
       }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * A store as an opening finds it: the index's checkpoint, and the log after it replayed into an
@@ -26,7 +27,8 @@ import java.util.Optional;
 record RecoveredState(
     Checkpoint checkpoint, LogRecovery log, Overlay overlay, List<String> damage) {
 
-  static RecoveredState read(Path directory, IndexReader index, boolean toleratesDamage)
+  static RecoveredState read(
+      Path directory, IndexReader index, boolean wasClosed, boolean toleratesDamage)
       throws IOException {
     Overlay overlay = new Overlay();
     Optional<Checkpoint> stored = Checkpoint.read(index, directory);
@@ -41,7 +43,13 @@ record RecoveredState(
     overlay.publish();
     Checkpoint checkpoint = stored.orElseGet(() -> new Checkpoint(log.storeId()));
     List<String> damage = new ArrayList<>();
-    for (String loss : lostSegments(directory, checkpoint, log)) {
+    for (Map.Entry<Long, String> lost : lostSegments(directory, checkpoint, log).entrySet()) {
+      String loss = lost.getValue();
+      // After a power cut, the tail does not show how far the newest segment went.
+      if (!wasClosed && log.segments().tailMap(lost.getKey() + 1).isEmpty()) {
+        throw new EngineException(
+            Code.CORRUPT, loss + ", and may have held later commits; put it back if you can");
+      }
       if (!toleratesDamage) {
         throw new EngineException(
             Code.CORRUPT,
@@ -61,18 +69,20 @@ record RecoveredState(
     return new RecoveredState(new Checkpoint(log.storeId()), log, overlay, List.of());
   }
 
-  private static List<String> lostSegments(Path directory, Checkpoint checkpoint, LogRecovery log)
-      throws IOException {
-    List<String> lost = new ArrayList<>();
+  private static Map<Long, String> lostSegments(
+      Path directory, Checkpoint checkpoint, LogRecovery log) throws IOException {
+    Map<Long, String> lost = new TreeMap<>();
     for (Map.Entry<Long, Checkpoint.Usage> segment : checkpoint.segments().entrySet()) {
       Path file = log.segments().get(segment.getKey());
       long length = segment.getValue().length();
       if (file == null) {
-        lost.add(
+        lost.put(
+            segment.getKey(),
             SegmentFiles.path(directory, segment.getKey())
                 + " belongs to the store and is missing");
       } else if (Files.size(file) < length) {
-        lost.add(file + " has " + Files.size(file) + " bytes instead of " + length);
+        lost.put(
+            segment.getKey(), file + " has " + Files.size(file) + " bytes instead of " + length);
       }
     }
     return lost;

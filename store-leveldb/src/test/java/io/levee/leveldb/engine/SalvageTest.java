@@ -341,6 +341,26 @@ class SalvageTest {
   }
 
   @Test
+  void aCrashedStoreWithoutItsNewestSegmentMayHaveLostCommits() throws IOException {
+    Path store = work.resolve("store");
+    Map<String, ByteBuffer> files;
+    try (Engine engine = TestStore.open(store).engine()) {
+      TestStore.put(engine, 1, 1);
+      TestStore.checkpoint(engine);
+      files = StoreFiles.read(store);
+    }
+    Files.delete(StoreFiles.newestSegment(StoreFiles.write(files, store)));
+
+    EngineOptions tolerant = TestStore.options().withToleratesDamage(true);
+    TestStore.assertRefused(
+        Code.CORRUPT, "later commits", () -> LevelDbEngine.open(store, tolerant));
+    try (Salvage salvage =
+        Salvage.open(store, work, Seal::isIntact, new byte[1], ProgressListener.NONE)) {
+      assertThat(salvage.findings().commitsLost()).isTrue();
+    }
+  }
+
+  @Test
   void refusesWhatIsNoStoreAndAStoreInUse() throws IOException {
     Path store = work.resolve("store");
     TestStore.assertRefused(Code.DIRECTORY, "no Levee store", () -> open(store));

@@ -111,6 +111,16 @@ public final class CommitLogSalvage {
     return Math.max(last, tail.map(known -> known.written().segment()).orElse(0L));
   }
 
+  /** Whether the newest segment is missing, or shorter than it is known to have been. */
+  public boolean hasLostItsEnd(LongFunction<OptionalLong> lengths) throws IOException {
+    long newest = newestSegment();
+    Path file = segments.get(newest);
+    return newest > 0
+        && (file == null
+            || Files.size(file) < end(newest, lengths.apply(newest)).written().orElse(0)
+            || Files.size(file) < lengths.apply(newest).orElse(0));
+  }
+
   /** The start of the newest segments that follow each other without a missing one. */
   public Optional<LogPosition> startOfNewestRun() {
     long first = segments.isEmpty() ? 0 : segments.lastKey();

@@ -276,6 +276,10 @@ final class IndexSurvey {
     return inventory.isListed();
   }
 
+  boolean wasClosed() {
+    return inventory.wasClosed();
+  }
+
   long entries() {
     return entries;
   }

@@ -155,6 +155,8 @@ final class Reconstruction {
     boolean endsWhole = log.read(start, checkpoints::length, extractor);
     extractor.reached(checkpoint);
     commitsLost = !endsWhole || extractor.hasGapAfterCheckpoint();
+    // After a power cut, the tail does not show how far the newest segment went.
+    commitsLost |= !survey.wasClosed() && log.hasLostItsEnd(checkpoints::length);
 
     Set<Long> needed = new HashSet<>(knowsSegments ? checkpoints.listedSegments() : Set.of());
     for (long segment = checkpoint.segment(); segment <= log.newestSegment(); segment++) {
