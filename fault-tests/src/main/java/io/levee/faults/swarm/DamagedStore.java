@@ -85,8 +85,11 @@ final class DamagedStore {
             ? FileDamage.inNewestIndexWrites(raw, random)
             : FileDamage.choose(raw, targets, random);
     damage.applyTo(store, random);
-    Exposure result = new Exposure(census, damage);
     seed.transcript().add("== " + damage);
+    Exposure result =
+        raw.tornEnd(damage)
+            .map(end -> exposeTornEnd(census, damage, end))
+            .orElseGet(() -> new Exposure(census, damage));
     for (int id : stored) {
       if (census.copiesOf(id).stream().anyMatch(damage::touches)) {
         seed.transcript().add("  touches " + id + " " + census.copiesOf(id));
@@ -95,6 +98,19 @@ final class DamagedStore {
     seed.count("damaged file", damage.file().replaceAll("\\d+", "N"));
     seed.count("damage", stored.stream().allMatch(result::isIntact) ? "no-only-copy" : "only-copy");
     return result;
+  }
+
+  /** A commit that may be torn is rolled back whole, and that must be reported if it shows. */
+  private Exposure exposeTornEnd(Census census, FileDamage damage, RawFiles.TornEnd end) {
+    seed.count("like a torn write", end.traceless() ? "traceless" : "visible");
+    FileDamage dropped =
+        new FileDamage(damage.operation(), damage.file(), end.start(), Integer.MAX_VALUE);
+    if (end.traceless()) {
+      seed.oracle().doubt(id -> census.copiesOf(id).stream().anyMatch(dropped::touches));
+    }
+    int start = Math.min(damage.start(), end.start());
+    return new Exposure(
+        census, new FileDamage(damage.operation(), damage.file(), start, Integer.MAX_VALUE));
   }
 
   /** Tells a repair that a spare segment misleads from one that fails for another reason. */

@@ -10,10 +10,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -62,6 +64,7 @@ final class RawFiles {
 
   private final List<Copy> copies = new ArrayList<>();
   private final SortedMap<String, byte[]> files;
+  private final Map<String, List<Fragment>> records = new HashMap<>();
   private boolean reusedSegment;
 
   private RawFiles(SortedMap<String, byte[]> files) {
@@ -120,6 +123,37 @@ final class RawFiles {
     return reusedSegment;
   }
 
+  /**
+   * The records from {@code start} on, which nothing tells from a torn write.
+   *
+   * @param traceless whether the last one has lost its header, so that nothing shows it existed
+   */
+  record TornEnd(int start, boolean traceless) {}
+
+  /**
+   * Returns the damaged records if they end the log and {@code levee.tail} does not cover them.
+   * Only a power cut leaves such a tail; see the limits in {@code docs/storage-format.md}.
+   */
+  Optional<TornEnd> tornEnd(FileDamage damage) {
+    List<String> segments = files(Kind.SEGMENT);
+    List<Fragment> all = records.getOrDefault(damage.file(), List.of());
+    if (all.isEmpty()
+        || !damage.file().equals(segments.get(segments.size() - 1))
+        || damage.operation() == FileDamage.Operation.DELETE) {
+      return Optional.empty();
+    }
+    Fragment last = all.get(all.size() - 1);
+    ByteBuffer tail = ByteBuffer.wrap(files.get("levee.tail"));
+    boolean sameSegment = tail.getLong(8) == ByteBuffer.wrap(content(damage.file())).getLong(16);
+    long covered = sameSegment ? tail.getLong(16) : 0;
+    boolean traceless = damage.start() < last.start + RECORD_HEADER_BYTES;
+    return all.stream()
+        .filter(record -> record.start >= covered && record.end > damage.start())
+        .filter(record -> damage.end() > last.start)
+        .findFirst()
+        .map(first -> new TornEnd(first.start, traceless));
+  }
+
   private void parseSegment(String file, byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int at = SEGMENT_HEADER_BYTES;
@@ -134,6 +168,7 @@ final class RawFiles {
       if (end > bytes.length || in.getInt(end - 4) != saltedChecksum(bytes, at, start, length)) {
         return;
       }
+      records.computeIfAbsent(file, name -> new ArrayList<>()).add(new Fragment(at, end));
       ByteBuffer operations = ByteBuffer.wrap(bytes, start, length);
       while (operations.hasRemaining()) {
         int operationStart = operations.position();
