@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
+import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,6 +147,47 @@ class KeptEvidenceTest {
 
     assertThat(opened.report().damage()).singleElement().asString().contains("levee.kept");
     assertThat(store.resolve("levee.kept/dropped-" + FIRST_SEGMENT)).hasBinaryContent(original);
+  }
+
+  /** RocksDB's last level has no sequence numbers, so any older table seems to be newer. */
+  @Test
+  void aKeptTableDoesNotStandInForLostIndexWrites() throws IOException {
+    Path live = work.resolve("store");
+    Path kept = Files.createDirectory(work.resolve("kept"));
+    EngineOptions options =
+        TestStore.options().withWriteBufferBytes(4 << 20).withIndex(IndexType.ROCKSDB);
+    SalvageSample sample =
+        SalvageSample.of(
+            live,
+            options,
+            true,
+            store -> {
+              IntStream.range(0, 100).forEach(n -> store.put(key("q", n), 60));
+              store.commit();
+              store.checkpoint();
+              store.reopen(() -> copyTablesAndOpen(live, kept, options));
+              IntStream.range(0, 90).forEach(n -> store.delete(key("q", n)));
+              store.commit();
+              store.compact();
+              store.put("last", 60);
+              store.commit();
+            });
+    String log = last(sample.names("\\d+\\.log"));
+    Path store = StoreFiles.write(sample.zeroed(log, 0, 30), work.resolve("copy"));
+    Files.move(kept, store.resolve("levee.kept"));
+
+    assertThat(sample.salvage(store, work).back()).isEmpty();
+  }
+
+  private static Engine copyTablesAndOpen(Path store, Path to, EngineOptions options) {
+    try {
+      for (Path table : NumberedFiles.in(store, NumberedFiles.TABLE).values()) {
+        Files.copy(table, to.resolve(table.getFileName()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return LevelDbEngine.open(store, options).engine();
   }
 
   private SalvageSample killedAfterAMove() throws IOException {

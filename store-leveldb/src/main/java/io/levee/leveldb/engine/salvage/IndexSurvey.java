@@ -117,25 +117,39 @@ final class IndexSurvey {
             sink.accept(entry);
           }
         };
-    DamageNotes ignored = new DamageNotes(); // an unfinished file is no damage
-    List<Table> obsoleteTables = new ArrayList<>(inventory.obsoleteTables());
-    List<Path> obsoleteLogs = new ArrayList<>(inventory.obsoleteLogs());
+    readCopies(inventory.obsoleteTables(), inventory.obsoleteLogs(), lost);
+
     Path kept = directory.resolve(KeptFiles.DIRECTORY);
-    if (Files.isDirectory(kept)) {
+    if (!lostRanges.isEmpty() && Files.isDirectory(kept)) {
+      List<Table> keptTables = new ArrayList<>();
       for (Path table : NumberedFiles.in(kept, NumberedFiles.TABLE).values()) {
-        obsoleteTables.add(new Table(table, Files.size(table), KeyRanges.ALL));
+        keptTables.add(new Table(table, Files.size(table), KeyRanges.ALL));
       }
-      obsoleteLogs.addAll(NumberedFiles.in(kept, NumberedFiles.LOG).values());
+      // Their sequence numbers can look new: RocksDB's compactions and a conversion reset the
+      // index's own. So they stand in for neither lost writes nor checkpoints.
+      readCopies(
+          keptTables,
+          NumberedFiles.in(kept, NumberedFiles.LOG).values(),
+          entry -> {
+            if (lostRanges.contains(entry.key()) && !CheckpointHistory.isReserved(entry.key())) {
+              sink.accept(entry);
+            }
+          });
     }
-    for (Table table : obsoleteTables) {
+  }
+
+  private void readCopies(List<Table> copies, Iterable<Path> logs, Consumer<IndexEntry> sink)
+      throws IOException {
+    DamageNotes ignored = new DamageNotes(); // an unfinished file is no damage
+    for (Table table : copies) {
       try (TableSalvage salvage = new TableSalvage(table, this::judge, ignored)) {
         for (IndexEntry entry = salvage.next(); entry != null; entry = salvage.next()) {
-          lost.accept(entry);
+          sink.accept(entry);
         }
       }
     }
-    for (Path log : obsoleteLogs) {
-      new IndexLogSalvage(log, this::judge, ignored, lost).read(0, 0, Tail.DROP);
+    for (Path log : logs) {
+      new IndexLogSalvage(log, this::judge, ignored, sink).read(0, 0, Tail.DROP);
     }
   }
 
