@@ -40,8 +40,13 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
     Optional<String> damage =
         files.findDamagedBlock(toleratesDamage ? Long.MAX_VALUE : VERIFIED_TABLE_BYTES);
     if (damage.isPresent() && format1.isEmpty()) {
-      kept.addCommitLog();
-      files.obsoleteFiles(door).forEach(kept::add);
+      // Files that are newer than the damage have no copy of what it cost.
+      if (!kept.isKeptFor(damage.get())) {
+        kept.addCommitLog();
+        files.obsoleteFiles(door).forEach(kept::add);
+        kept.keep();
+        kept.noteKeptFor(damage.get());
+      }
       warnings.add(
           ("The index is damaged: %s. The commit log is kept in %s, because it may have copies of"
                   + " the lost entries. Stop the store and run 'levee repair'.")

@@ -190,6 +190,32 @@ class KeptEvidenceTest {
     return LevelDbEngine.open(store, options).engine();
   }
 
+  @Test
+  void laterOpeningsKeepNothingMoreForTheSameDamage() throws IOException {
+    SalvageSample sample =
+        SalvageSample.of(
+            work.resolve("store"),
+            TestStore.options(),
+            true,
+            store -> {
+              IntStream.range(0, 300).forEach(n -> store.put(key("zsmall", n), 60));
+              store.commit();
+              store.compact();
+            });
+    String table = last(sample.names(".*\\.sst"));
+    Path store = StoreFiles.write(sample.zeroed(table, 9000, 100), work.resolve("copy"));
+    try (Engine engine = LevelDbEngine.open(store, TOLERANT).engine()) {
+      TestStore.fill(engine, 1, 200);
+    }
+    String[] kept = store.resolve("levee.kept").toFile().list();
+
+    OpenedEngine opened = LevelDbEngine.open(store, TOLERANT);
+    opened.engine().close();
+
+    assertThat(opened.report().damage()).singleElement().asString().contains(table);
+    assertThat(store.resolve("levee.kept").toFile().list()).containsExactlyInAnyOrder(kept);
+  }
+
   private SalvageSample killedAfterAMove() throws IOException {
     return SalvageSample.of(
         work.resolve("store"),

@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.log;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /**
  * Keeps files that an opening has found reason not to lose, in {@value #DIRECTORY}. A hard link is
@@ -60,6 +62,21 @@ public final class KeptFiles {
     }
     DurableFiles.force(directory);
     DurableFiles.force(door);
+  }
+
+  /** Whether an earlier opening has kept everything that a repair of {@code damage} can use. */
+  public boolean isKeptFor(String damage) {
+    return Files.exists(note(damage));
+  }
+
+  /** Records, after {@link #keep}, that later openings need keep no more for {@code damage}. */
+  public void noteKeptFor(String damage) throws IOException {
+    Files.writeString(note(damage), damage + "\n");
+  }
+
+  private Path note(String damage) {
+    UUID id = UUID.nameUUIDFromBytes(damage.getBytes(StandardCharsets.UTF_8));
+    return door.resolve(DIRECTORY).resolve("reason-" + id + ".txt");
   }
 
   private static void linkOrCopy(Path file, Path kept) throws IOException {
