@@ -51,7 +51,7 @@ record Opening(
   private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
 
   /** Beside logs and compacted tables, an open takes a few small files and a margin. */
-  private static final long OPEN_MARGIN_BYTES = 4 << 20;
+  static final long OPEN_MARGIN_BYTES = 4 << 20;
 
   Opening(Path directory, EngineOptions options) {
     this(directory, options, UnaryOperator.identity(), WatchedIndex.STALL_TIME);

@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine;
 
+import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
@@ -34,7 +35,9 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
    */
   List<String> keepOriginals(
       Path directory, Path door, RecoveredState state, boolean toleratesDamage) throws IOException {
-    KeptFiles kept = new KeptFiles(door);
+    DiskSpace space = new DiskSpace(directory, 0);
+    long openBytes = files.openBytes() + Opening.OPEN_MARGIN_BYTES;
+    KeptFiles kept = new KeptFiles(door, bytes -> space.requireFree(bytes + openBytes));
     Path place = directory.resolve(KeptFiles.DIRECTORY);
     List<String> warnings = new ArrayList<>();
     Optional<String> damage =

@@ -2,17 +2,22 @@ package io.levee.leveldb.engine;
 
 import static io.levee.leveldb.engine.SalvageSample.key;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.log.KeptFiles;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -214,6 +219,25 @@ class KeptEvidenceTest {
 
     assertThat(opened.report().damage()).singleElement().asString().contains(table);
     assertThat(store.resolve("levee.kept").toFile().list()).containsExactlyInAnyOrder(kept);
+  }
+
+  @Test
+  void withoutHardLinksNothingIsCopiedUnlessAllFits() throws IOException {
+    try (FileSystem noLinks =
+        FileSystems.newFileSystem(work.resolve("store.zip"), Map.of("create", "true"))) {
+      Path store = Files.createDirectory(noLinks.getPath("/store"));
+      KeptFiles kept =
+          new KeptFiles(
+              store,
+              bytes -> {
+                throw new EngineException(Code.DISK_FULL, bytes + " bytes");
+              });
+      kept.add(Files.write(store.resolve("000001.sst"), new byte[100]));
+      kept.add(Files.write(store.resolve("000002.sst"), new byte[200]));
+
+      assertThatThrownBy(kept::keep).hasMessageContaining("300 bytes");
+      assertThat(store.resolve("levee.kept")).isEmptyDirectory();
+    }
   }
 
   private SalvageSample killedAfterAMove() throws IOException {

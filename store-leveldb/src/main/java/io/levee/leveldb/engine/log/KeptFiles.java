@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 
 /**
  * Keeps files that an opening has found reason not to lose, in {@value #DIRECTORY}. A hard link is
@@ -22,10 +23,16 @@ public final class KeptFiles {
   public static final String DIRECTORY = "levee.kept";
 
   private final Path door;
+  private final LongConsumer requireRoom;
   private final Map<String, Path> byName = new TreeMap<>();
 
-  /** For the store behind {@code door}. Changes nothing before {@link #keep}. */
-  public KeptFiles(Path door) {
+  /**
+   * For the store behind {@code door}. Changes nothing before {@link #keep}.
+   *
+   * @param requireRoom is told how much must be copied for lack of hard links, and may throw
+   */
+  public KeptFiles(Path door, LongConsumer requireRoom) {
+    this.requireRoom = requireRoom;
     this.door = door;
   }
 
@@ -54,11 +61,20 @@ public final class KeptFiles {
       return;
     }
     Path directory = Files.createDirectories(door.resolve(DIRECTORY));
+    Map<Path, Path> unlinked = new TreeMap<>();
+    long copiedBytes = 0;
     for (Map.Entry<String, Path> file : byName.entrySet()) {
       Path kept = directory.resolve(file.getKey());
-      if (!Files.exists(kept)) {
-        linkOrCopy(file.getValue(), kept);
+      if (!Files.exists(kept) && !link(file.getValue(), kept)) {
+        unlinked.put(kept, file.getValue());
+        copiedBytes += Files.size(file.getValue());
       }
+    }
+    if (!unlinked.isEmpty()) {
+      requireRoom.accept(copiedBytes);
+    }
+    for (Map.Entry<Path, Path> file : unlinked.entrySet()) {
+      copy(file.getValue(), file.getKey());
     }
     DurableFiles.force(directory);
     DurableFiles.force(door);
@@ -79,14 +95,19 @@ public final class KeptFiles {
     return door.resolve(DIRECTORY).resolve("reason-" + id + ".txt");
   }
 
-  private static void linkOrCopy(Path file, Path kept) throws IOException {
+  private static boolean link(Path file, Path kept) throws IOException {
     try {
       Files.createLink(kept, file);
+      return true;
     } catch (UnsupportedOperationException | FileSystemException noHardLinks) {
-      Path unfinished = kept.resolveSibling("unfinished");
-      Files.copy(file, unfinished, StandardCopyOption.REPLACE_EXISTING);
-      DurableFiles.force(unfinished);
-      Files.move(unfinished, kept, StandardCopyOption.ATOMIC_MOVE);
+      return false;
     }
+  }
+
+  private static void copy(Path file, Path kept) throws IOException {
+    Path unfinished = kept.resolveSibling("unfinished");
+    Files.copy(file, unfinished, StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.force(unfinished);
+    Files.move(unfinished, kept, StandardCopyOption.ATOMIC_MOVE);
   }
 }
