@@ -10,6 +10,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.log.KeptFiles;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
@@ -32,6 +33,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An opening neither cuts off nor deletes what a repair could use, and blames the right file. */
 class KeptEvidenceTest {
   private static final EngineOptions TOLERANT = TestStore.options().withToleratesDamage(true);
+  private static final EngineOptions ROCKSDB =
+      TestStore.options()
+          .withIndex(IndexType.ROCKSDB)
+          .withNativeDirectory(IndexAssumptions.LIBRARIES);
   private static final String FIRST_SEGMENT = "segment-0000000001";
 
   @TempDir Path work;
@@ -159,8 +164,7 @@ class KeptEvidenceTest {
   void aKeptTableDoesNotStandInForLostIndexWrites() throws IOException {
     Path live = work.resolve("store");
     Path kept = Files.createDirectory(work.resolve("kept"));
-    EngineOptions options =
-        TestStore.options().withWriteBufferBytes(4 << 20).withIndex(IndexType.ROCKSDB);
+    EngineOptions options = ROCKSDB.withWriteBufferBytes(4 << 20);
     SalvageSample sample =
         SalvageSample.of(
             live,
@@ -238,6 +242,33 @@ class KeptEvidenceTest {
       assertThatThrownBy(kept::keep).hasMessageContaining("300 bytes");
       assertThat(store.resolve("levee.kept")).isEmptyDirectory();
     }
+  }
+
+  /** After an opening, RocksDB's manifest has only a lower bound for the number of its log. */
+  @Test
+  void aReopenedRocksDbIndexLacksNoLogAfterAKill() throws IOException {
+    Path live = work.resolve("store");
+    SalvageSample sample =
+        SalvageSample.of(
+            live,
+            ROCKSDB,
+            false,
+            store -> {
+              for (int n = 0; n < 200; n++) {
+                store.put(key("q", n), 500);
+                store.commit();
+              }
+              store.compact();
+              store.reopen(() -> LevelDbEngine.open(live, ROCKSDB).engine());
+            });
+    Path store = StoreFiles.write(sample.files(), work.resolve("copy"));
+    assertThat(Salvage.isIndexDamaged(store, Seal::isIntact)).isFalse();
+
+    Files.delete(store.resolve(FIRST_SEGMENT));
+    OpenedEngine opened = LevelDbEngine.open(store, ROCKSDB.withToleratesDamage(true));
+    opened.engine().close();
+
+    assertThat(opened.report().damage()).singleElement().asString().contains(FIRST_SEGMENT);
   }
 
   private SalvageSample killedAfterAMove() throws IOException {

@@ -219,10 +219,10 @@ public final class IndexFiles {
             NumberedFiles.in(directory, NumberedFiles.LOG).keySet())) {
       return Optional.of(manifest.file() + " is damaged or truncated at byte " + manifest.bytes());
     }
-    for (LogPrefix log : scan.logs().values()) {
-      if (!wasClosed() && !Files.exists(log.file())) {
-        return Optional.of(log.file() + " is missing");
-      }
+    if (!wasClosed()
+        && !manifest.hasOldestLog(RetainedFiles.with(directory, NumberedFiles.LOG).keySet())) {
+      return Optional.of(
+          directory.resolve(NumberedFiles.logName(manifest.logNumber())) + " is missing");
     }
     return Optional.of(scan)
         .filter(found -> found.droppedTailBytes() > 0 || (wasClosed() && found.hasTails()))

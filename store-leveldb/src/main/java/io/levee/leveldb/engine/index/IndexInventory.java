@@ -200,7 +200,7 @@ public final class IndexInventory {
       logs.removeIf(number -> !manifest.needsLog(number));
       logFiles.keySet().retainAll(logs);
       lastSequence = manifest.lastSequenceBeforeLog();
-      boolean hasLog = manifest.logNumber() == 0 || logs.contains(manifest.logNumber());
+      boolean hasLog = manifest.hasOldestLog(logs);
       if (!hasLog && !closed) {
         notes.add(directory.resolve(NumberedFiles.logName(manifest.logNumber())), "is missing");
         logMissing = true;

@@ -144,6 +144,13 @@ public final class Manifest {
     return logReplaced || missing > (isTorn() ? 0 : 1);
   }
 
+  /** Whether the oldest log that it needs is there. RocksDB records only a lower bound for it. */
+  boolean hasOldestLog(Set<Long> logsOnDisk) {
+    return logNumber == 0
+        || logsOnDisk.contains(logNumber)
+        || (type() == IndexType.ROCKSDB && logsOnDisk.stream().anyMatch(log -> log > logNumber));
+  }
+
   /** Whether the file ends in an incomplete or damaged edit. */
   boolean isTorn() {
     return end.droppedBytes() > 0;
