@@ -147,10 +147,22 @@ public record StoreFigures(
   private static Map<String, Long> disk(StorePlace place) throws IOException {
     Map<String, Long> bytes = new TreeMap<>();
     for (Path file : place.files()) {
-      boolean kept = place.path().relativize(file).toString().startsWith("levee.damaged.");
-      bytes.merge(kept ? "damaged originals" : use(file), Files.size(file), Long::sum);
+      String name = place.path().relativize(file).toString();
+      if (name.startsWith("levee.damaged.")) {
+        bytes.merge("damaged originals", Files.size(file), Long::sum);
+      } else if (!name.startsWith("levee.kept")) {
+        bytes.merge(use(file), Files.size(file), Long::sum);
+      } else if (!isSameFile(
+          place.path().resolve(file.getFileName().toString().replace("dropped-", "")), file)) {
+        bytes.merge("kept for repair", Files.size(file), Long::sum);
+      }
     }
     return bytes;
+  }
+
+  /** A kept link takes no space while the store still has the file. */
+  private static boolean isSameFile(Path own, Path kept) throws IOException {
+    return Files.exists(own) && Files.isSameFile(own, kept);
   }
 
   private static String use(Path file) {

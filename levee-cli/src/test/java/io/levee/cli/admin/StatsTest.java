@@ -18,6 +18,7 @@ import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,27 @@ class StatsTest {
             effects         1      9
             """)
         .doesNotContain("Dead-letter channel");
+  }
+
+  @Test
+  void keptFilesCountOnceAndNotAsTheLog() throws IOException {
+    new BranchStore(directory).open(StatsTest::fill);
+    Path segment;
+    try (Stream<Path> files = Files.walk(directory)) {
+      segment =
+          files
+              .filter(file -> file.getFileName().toString().startsWith("segment-"))
+              .findAny()
+              .orElseThrow();
+    }
+    JsonNode before = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+    Path kept = Files.createDirectory(segment.resolveSibling("levee.kept"));
+    Files.createLink(kept.resolve(segment.getFileName()), segment);
+    Files.write(kept.resolve("segment-0000000099"), new byte[1000]);
+
+    JsonNode after = new ObjectMapper().readTree(Levee.run("stats", directory, "--json").text());
+    assertThat(after.at("/disk/log")).isEqualTo(before.at("/disk/log"));
+    assertThat(after.at("/disk/kept for repair").asLong()).isEqualTo(1000);
   }
 
   @Test
