@@ -68,7 +68,7 @@ public final class LostIndexWrites {
       }
     }
     return Optional.of(
-        ("%s, so the index lacks the writes that freed %s. The messages of that segment may still"
+        ("%s, so the index may lack the writes that freed %s. The messages of that segment may still"
                 + " be in other files")
             .formatted(
                 sign.orElse(files.newestLog() + " has lost its end"),
