@@ -247,11 +247,15 @@ final class RawFiles {
 
   private void parseTable(String file, byte[] bytes) {
     ByteBuffer footer = ByteBuffer.wrap(bytes).order(LITTLE_ENDIAN);
-    long magic = bytes.length < 53 ? 0 : footer.getLong(bytes.length - 8);
+    int length = bytes.length;
+    while (length > 0 && bytes[length - 1] == 0) {
+      length--; // LevelDB truncates a table last, which a power cut or an I/O error can undo
+    }
+    long magic = length < 53 ? 0 : footer.getLong(length - 8);
     if (magic != LEVELDB_MAGIC && magic != ROCKSDB_MAGIC) {
       return;
     }
-    footer.position(bytes.length - (magic == LEVELDB_MAGIC ? 48 : 52));
+    footer.position(length - (magic == LEVELDB_MAGIC ? 48 : 52));
     Block.at(footer); // the metaindex
     List<Block> blocks = new ArrayList<>();
     Block index = Block.at(footer);

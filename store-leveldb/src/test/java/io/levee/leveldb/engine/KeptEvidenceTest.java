@@ -58,6 +58,27 @@ class KeptEvidenceTest {
   }
 
   @Test
+  void theTableOfAnInterruptedFlushStandsInForAnEmptiedLog() throws IOException {
+    SalvageSample sample = killedAfterAMove();
+    Path flushed = StoreFiles.write(sample.files(), work.resolve("flushed"));
+    TestStore.open(flushed).engine().close();
+    Map<String, ByteBuffer> files =
+        sample.zeroed(last(sample.names("\\d+\\.log")), 0, Integer.MAX_VALUE);
+    files.keySet().removeIf(name -> name.startsWith("levee.spare."));
+    StoreFiles.read(flushed)
+        .forEach(
+            (name, bytes) -> {
+              if (name.endsWith(".sst")) {
+                files.putIfAbsent(name, bytes);
+              }
+            });
+
+    Path store = StoreFiles.write(files, work.resolve("copy"));
+    TestStore.assertRefused(Code.CORRUPT, ".log", () -> LevelDbEngine.open(store, TOLERANT));
+    assertThat(sample.salvage(store, work).lost()).isEmpty();
+  }
+
+  @Test
   void aManifestThatLostItsEndIsBlamedAndNotBelieved() throws IOException {
     SalvageSample sample =
         SalvageSample.of(

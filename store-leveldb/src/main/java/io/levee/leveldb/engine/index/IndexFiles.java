@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -223,6 +224,17 @@ public final class IndexFiles {
         && !manifest.hasOldestLog(RetainedFiles.with(directory, NumberedFiles.LOG).keySet())) {
       return Optional.of(
           directory.resolve(NumberedFiles.logName(manifest.logNumber())) + " is missing");
+    }
+    Set<Long> tablesOnDisk = NumberedFiles.in(directory, NumberedFiles.TABLE).keySet();
+    if (!wasClosed()
+        && scan.droppedTailBytes() == 0
+        && tablesOnDisk.stream()
+            .anyMatch(
+                table -> table > manifest.logNumber() && !manifest.tables().containsKey(table))) {
+      // A flush was interrupted, and its table may have more than the log that it came from.
+      return Optional.of(
+          directory.resolve(NumberedFiles.logName(manifest.logNumber()))
+              + " may have lost its end");
     }
     return Optional.of(scan)
         .filter(found -> found.droppedTailBytes() > 0 || (wasClosed() && found.hasTails()))

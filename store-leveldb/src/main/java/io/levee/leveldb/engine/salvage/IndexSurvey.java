@@ -84,9 +84,23 @@ final class IndexSurvey {
         incompleteLogs.add(directory.resolve(NumberedFiles.logName(number)));
       }
     }
+    if (firstLostSequence == NO_LOSS && !inventory.logs().isEmpty() && isUnlistedTableAhead()) {
+      firstLostSequence = Math.max(sequence, sequenceBound) + 1;
+      incompleteLogs.add(directory.resolve(NumberedFiles.logName(inventory.logs().first())));
+    }
     if (!lostRanges.isEmpty() || firstLostSequence != NO_LOSS) {
       readObsoleteFiles(sink);
     }
+  }
+
+  /** An interrupted flush leaves a table that can show writes which a log lost without a trace. */
+  private boolean isUnlistedTableAhead() throws IOException {
+    long[] newest = {0};
+    readCopies(
+        inventory.obsoleteTables(),
+        List.of(),
+        entry -> newest[0] = Math.max(newest[0], CheckpointHistory.batchNumber(entry)));
+    return newest[0] > newestBatch;
   }
 
   /**
