@@ -51,7 +51,8 @@ public final class TargetChecks {
 
   private static boolean isReserved(Path path) throws IOException {
     return switch (path.getFileName().toString()) {
-      case "lock", "store.partial" -> StoreDirectory.holdsStore(path.resolveSibling("store"));
+      case "lock", "store.partial", "replica.properties" ->
+          StoreDirectory.holdsStore(path.resolveSibling("store"));
       case "raft", "incoming", "installed" ->
           Files.exists(path.resolveSibling("replica.properties"));
       case "pieces", "backup.new", "backup.manifest" ->

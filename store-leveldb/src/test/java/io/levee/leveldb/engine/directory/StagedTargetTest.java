@@ -90,6 +90,7 @@ class StagedTargetTest {
   @CsvSource({
     "store/CURRENT, store.partial, new",
     "store/CURRENT, lock, store2/x",
+    "store/CURRENT, replica.properties, new",
     "replica.properties levee.lock, raft/x, backups/x",
     "replica.properties levee.lock, incoming/store, export",
     "replica.properties levee.lock, installed, export",
