@@ -8,7 +8,9 @@ import io.levee.leveldb.engine.directory.PositionalFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,10 +22,12 @@ import java.util.regex.Pattern;
 final class InfoLog implements AutoCloseable {
 
   private static final Pattern MANIFEST_ERROR = Pattern.compile(" MANIFEST write: (.*)");
+  private static final Pattern DELETION = Pattern.compile(" Delete type=\\d #(\\d{1,18})\n");
   private static final long MAX_BYTES = 16 << 20;
   private static final int READ_BYTES = 64 << 10;
 
   private final PositionalFile file;
+  private final Set<Long> deleted = new HashSet<>();
   private long offset;
   private long emptiedAtBytes;
   private String manifestError;
@@ -48,6 +52,7 @@ final class InfoLog implements AutoCloseable {
       String text = new String(buffer.array(), ISO_8859_1);
       Matcher error = MANIFEST_ERROR.matcher(text);
       manifestError = error.find() ? error.group(1) : null;
+      DELETION.matcher(text).results().forEach(line -> deleted.add(Long.valueOf(line.group(1))));
       int wholeLines = text.lastIndexOf('\n') + 1;
       if (wholeLines == 0 && text.length() < READ_BYTES) {
         break; // the line is still being written
@@ -59,6 +64,11 @@ final class InfoLog implements AutoCloseable {
       emptiedAtBytes = offset;
     }
     return Optional.ofNullable(manifestError);
+  }
+
+  /** The numbers of the files that LevelDB has said it deletes. The caller removes old ones. */
+  Set<Long> deletedFiles() {
+    return deleted;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.index;
 import io.levee.leveldb.engine.directory.Epoch;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -77,11 +78,27 @@ final class ManifestGuard {
     requireSynced(); // after the listing: LevelDB logs the error before it deletes
     if (live != null) {
       try {
-        retained.releaseAllBut(live);
+        releaseAllBut(live);
       } catch (IOException e) {
         postpone(e);
       }
     }
+  }
+
+  /** A link may be the last name of a file that somebody other than LevelDB has deleted. */
+  private void releaseAllBut(Set<String> live) throws IOException {
+    Set<String> needed = new HashSet<>(live);
+    if (!infoLog.deletedFiles().containsAll(retained.numbersWithout(live))) {
+      for (String name : retained.restoreNeeded()) {
+        needed.add(name);
+        log.warn(
+            "Another program has deleted {}. It was put back from {}, and nothing is lost.",
+            epoch.mark().resolveSibling(name),
+            RetainedFiles.DIRECTORY);
+      }
+    }
+    retained.releaseAllBut(needed);
+    infoLog.deletedFiles().retainAll(retained.numbersWithout(Set.of()));
   }
 
   /** Returns whether to release replaced files. A lasting failure must not fill the disk. */
@@ -143,6 +160,7 @@ final class ManifestGuard {
     }
     try (InfoLog closing = infoLog) {
       if (closing.manifestError().isEmpty()) {
+        releaseAllBut(retained.listIndexFiles());
         retained.releaseAll();
       }
     } catch (IOException e) {

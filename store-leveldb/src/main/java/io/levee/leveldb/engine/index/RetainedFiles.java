@@ -20,6 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Hard links to the logs, tables and manifest of an open LevelDB index, kept by its {@link
@@ -31,8 +32,10 @@ final class RetainedFiles {
 
   static final String DIRECTORY = "levee.retained";
 
+  private static final String MANIFEST = "MANIFEST-";
   private static final String NEW_CURRENT = "levee.current";
-  private static final Pattern INDEX_FILE = Pattern.compile("\\d+\\.(?:log|sst|ldb)|MANIFEST-\\d+");
+  private static final Pattern INDEX_FILE =
+      Pattern.compile("\\d{1,18}\\.(?:log|sst|ldb)|MANIFEST-\\d{1,18}");
 
   private final Path store;
   private final Path links;
@@ -93,6 +96,45 @@ final class RetainedFiles {
 
   boolean areExactly(Set<String> names) {
     return linked.equals(names);
+  }
+
+  /** The file numbers of the links, apart from those called {@code names}. */
+  Set<Long> numbersWithout(Set<String> names) {
+    return linked.stream()
+        .filter(name -> !names.contains(name))
+        .map(RetainedFiles::number)
+        .collect(Collectors.toSet());
+  }
+
+  private static long number(String name) {
+    return name.startsWith(MANIFEST)
+        ? Long.parseLong(name.substring(MANIFEST.length()))
+        : Long.parseLong(name.substring(0, name.indexOf('.')));
+  }
+
+  /** Puts back the missing files that the current manifest needs, and returns their names. */
+  List<String> restoreNeeded() throws IOException {
+    // Listed first: LevelDB deletes a file only after the manifest has dropped it.
+    List<String> missing =
+        linked.stream().filter(name -> !Files.exists(store.resolve(name))).toList();
+    String current = Files.readString(store.resolve("CURRENT"), ISO_8859_1).strip();
+    Path file = missing.contains(current) ? links.resolve(current) : store.resolve(current);
+    Manifest manifest =
+        readable(() -> Manifest.readFile(file))
+            .orElseThrow(() -> new IOException(current + " is damaged"));
+    List<String> restored = new ArrayList<>();
+    for (String name : missing) {
+      boolean needed =
+          name.endsWith(".log")
+              ? manifest.needsLog(number(name))
+              : name.equals(current) || manifest.tables().containsKey(number(name));
+      if (needed) {
+        Files.createLink(store.resolve(name), links.resolve(name));
+        DurableFiles.force(store);
+        restored.add(name);
+      }
+    }
+    return restored;
   }
 
   void releaseAllBut(Set<String> names) throws IOException {

@@ -22,6 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The {@code io-error} campaign injects the real error; here its log line stands in for it. */
 final class ManifestGuardTest {
@@ -120,6 +122,23 @@ final class ManifestGuardTest {
     Files.write(Manifest.read(directory).file(), new byte[4096]);
 
     assertThat(IndexFiles.validateWithOptionalLog(directory).usesRetainedFiles()).isTrue();
+    assertOpensWith(directory, 200);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void filesThatAnotherProgramDeletesArePutBack(boolean writesAgain) throws IOException {
+    try (NativeIndex index = database.open()) {
+      index.write(puts(100, 200));
+      for (String name : indexFiles(directory)) {
+        Files.delete(directory.resolve(name));
+      }
+      if (writesAgain) {
+        index.write(puts(0, 1));
+      }
+    }
+
+    assertThat(retained).doesNotExist();
     assertOpensWith(directory, 200);
   }
 
