@@ -37,7 +37,7 @@ final class Child {
   }
 
   /** A store with a stuck index takes 20 s to fail, and the machine may be overloaded. */
-  private static final Duration SILENCE_LIMIT = Duration.ofSeconds(120);
+  private static final Duration SILENCE_LIMIT = Duration.ofMinutes(2);
 
   private static final Pattern WARNING = Pattern.compile("(WARN|ERROR) io\\.levee.*");
   private static final int MAX_LOGGED_CHARS = 600;
