@@ -232,7 +232,7 @@ final class XaEndTest {
     assertThat(result.err()).hasSize(2);
     assertThat(result.err().get(1))
         .startsWith("levee xa commit: 1 branch committed before this error: ")
-        .contains("PREPARED 2");
+        .contains("operation 0 of XA branch 7:747832:62");
     assertThat(result.status()).isEqualTo(Exit.BAD);
     Levee.Result again = Levee.run("xa", "commit", directory, branch(2), "--yes");
     assertThat(again.status()).isEqualTo(Exit.FAILED);
