@@ -2,7 +2,9 @@ package io.levee.ratis.node;
 
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
+import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -22,6 +24,8 @@ final class HealthCheck {
   private long healthyNanos = System.nanoTime();
   private String reported = "";
   private List<Peer> members = List.of();
+  private OptionalLong unconfirmed = OptionalLong.empty();
+  private long unconfirmedNanos;
 
   HealthCheck(NodeContext node, Joining joining, LeaderStores leaderStores) {
     this.node = node;
@@ -34,6 +38,7 @@ final class HealthCheck {
     ReplicaRole role = raft.role();
     boolean unusedLeader = role == ReplicaRole.LEADER && !leaderStores.isWanted();
     checkMembers(raft.members());
+    checkReplies(raft);
     if (role != ReplicaRole.CANDIDATE && !unusedLeader) {
       healthyNanos = System.nanoTime();
       report(
@@ -51,6 +56,18 @@ final class HealthCheck {
         report("has no leader. " + admission.waitingFor());
       }
       healthyNanos = System.nanoTime();
+    }
+  }
+
+  /** A commit that needs a lost reply would wait forever, because the next one waits for it. */
+  private void checkReplies(RaftNode raft) {
+    Duration limit = node.options().electionTimeout();
+    OptionalLong index = raft.unconfirmedIndex(limit);
+    if (index.isEmpty() || !index.equals(unconfirmed)) {
+      unconfirmed = index;
+      unconfirmedNanos = System.nanoTime();
+    } else if (System.nanoTime() - unconfirmedNanos > limit.toNanos()) {
+      raft.probe();
     }
   }
 

@@ -34,12 +34,16 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node in its Raft group. Requests go straight to the local server: Ratis's client would retry
  * a batch on the next leader, whose store it was not planned for.
  */
 final class RaftNode implements AutoCloseable {
+
+  private static final Logger logger = LoggerFactory.getLogger(RatisReplica.class);
 
   private interface Request {
     CompletableFuture<RaftClientReply> send() throws IOException;
@@ -71,15 +75,14 @@ final class RaftNode implements AutoCloseable {
     List<Peer> first =
         identity.asFounder().isPresent() ? identity.founding().orElseThrow().peers() : List.of();
     long applied = store.applied().index();
+    StoreStateMachine stateMachine = new StoreStateMachine(store, listener);
     RaftServer server =
         RaftServers.start(
-            node,
-            control,
-            RaftGroup.valueOf(group, RaftServers.toRatis(first)),
-            new StoreStateMachine(store, listener));
+            node, control, RaftGroup.valueOf(group, RaftServers.toRatis(first)), stateMachine);
     try {
       RaftNode raft = new RaftNode(server, group);
       RaftLog log = raft.log();
+      stateMachine.logOpened(log);
       long needed = store.snapshot().index() + 1;
       if (log.getNextIndex() <= applied || log.getStartIndex() > needed) {
         throw new IOException(
@@ -124,7 +127,57 @@ final class RaftNode implements AutoCloseable {
             calls.incrementAndGet(),
             RaftPeerId.valueOf(nodeId),
             Math.max(1, timeout.toMillis()));
-    await(send(() -> server.transferLeadershipAsync(request)), timeout.plusSeconds(1));
+    try {
+      await(send(() -> server.transferLeadershipAsync(request)), timeout.plusSeconds(1));
+    } catch (ControlException e) {
+      // The successor's last reply may be lost, and no entry can be added during the next attempt.
+      probe();
+      throw e;
+    }
+  }
+
+  /**
+   * Appends an entry that changes nothing, without waiting. Ratis learns what a follower has only
+   * from its reply to an entry, and not from heartbeats. After a lost reply, this asks again.
+   */
+  void probe() {
+    submit(new Command.Probe(term()))
+        .whenComplete(
+            (index, failure) -> {
+              if (failure != null) {
+                logger.debug("Node {} could not commit a probe.", server.getId(), failure);
+              }
+            });
+  }
+
+  /**
+   * The index of the last entry, if this node leads and has sent it to a follower that has not
+   * confirmed it, although it answered within {@code silence}.
+   */
+  OptionalLong unconfirmedIndex(Duration silence) {
+    List<ServerRpcProto> followers = followers();
+    long[] matched = info.getFollowerMatchIndices();
+    long[] next = info.getFollowerNextIndices();
+    if (!hasOneEach(followers, matched) || !hasOneEach(followers, next)) {
+      return OptionalLong.empty();
+    }
+    long last = log().getNextIndex() - 1;
+    for (int i = 0; i < followers.size(); i++) {
+      boolean answers = followers.get(i).getLastRpcElapsedTimeMs() < silence.toMillis();
+      if (answers && matched[i] < last && next[i] > last) {
+        return OptionalLong.of(last);
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  private List<ServerRpcProto> followers() {
+    return info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+  }
+
+  /** False if the role or the members changed between the two reads. */
+  private static boolean hasOneEach(List<ServerRpcProto> followers, long[] indexes) {
+    return indexes != null && indexes.length == followers.size();
   }
 
   void setMembers(List<Peer> expected, List<Peer> members, Duration timeout) {
@@ -223,9 +276,9 @@ final class RaftNode implements AutoCloseable {
 
   /** Empty unless this node leads. */
   Map<String, Long> followerLag() {
-    List<ServerRpcProto> followers = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+    List<ServerRpcProto> followers = followers();
     long[] matched = info.getFollowerMatchIndices();
-    if (matched == null || matched.length != followers.size()) {
+    if (!hasOneEach(followers, matched)) {
       return Map.of();
     }
     // A new leader has no match index for a node that is down, but knows its last commit index.

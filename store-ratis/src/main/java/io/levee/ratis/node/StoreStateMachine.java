@@ -15,11 +15,13 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
+import org.apache.ratis.util.AwaitToRun;
 
 /**
  * Applies Ratis's committed entries to the store, on the leader too. The store is its own snapshot:
@@ -52,6 +54,7 @@ final class StoreStateMachine extends BaseStateMachine {
   private final ReplicaStore store;
   private final Listener listener;
   private boolean broken; // used by Ratis's one applying thread
+  private volatile AwaitToRun cacheEviction;
 
   StoreStateMachine(ReplicaStore store, Listener listener) {
     this.store = store;
@@ -67,6 +70,19 @@ final class StoreStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     getLifeCycle().startAndTransition(() -> super.initialize(server, group, storage));
+  }
+
+  /** The log does not exist yet during {@link #initialize}. */
+  void logOpened(RaftLog log) {
+    cacheEviction = LogCacheEviction.of(log);
+  }
+
+  /** Ratis calls this just before it closes the log, also when it stops the node by itself. */
+  @Override
+  public void close() {
+    if (cacheEviction != null) {
+      cacheEviction.close();
+    }
   }
 
   @Override

@@ -23,6 +23,10 @@ final class NodeInternals {
     member = ((RatisReplica) replica).member().orElseThrow();
   }
 
+  RaftNode raft() {
+    return member.raft();
+  }
+
   Engine engine() {
     return member.store().engine();
   }
@@ -79,7 +83,7 @@ final class NodeInternals {
         .until(
             () -> {
               if (member.raft().readyTerm().isPresent()) {
-                member.raft().transfer(id, TestCluster.LIMIT);
+                member.raft().transfer(id, Duration.ofSeconds(5));
               }
               return member.raft().leaderId().filter(id::equals).isPresent();
             });

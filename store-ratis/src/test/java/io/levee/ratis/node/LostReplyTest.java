@@ -1,0 +1,96 @@
+package io.levee.ratis.node;
+
+import static io.levee.ratis.Queues.blocks;
+import static io.levee.ratis.Queues.rawBodies;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.ratis.TestCluster;
+import io.levee.ratis.TestCluster.Leader;
+import io.levee.store.Receipt;
+import io.levee.store.StoreTransaction;
+import io.levee.store.cluster.ClusterAdmin;
+import io.levee.store.cluster.Peer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower stores the last entry, and its reply is lost with the connection. */
+@Timeout(300)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
+final class LostReplyTest {
+
+  private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  private final Map<String, LossyRelay> relays = new HashMap<>();
+  private TestCluster cluster;
+  private Leader leader;
+  private String follower;
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws IOException {
+    cluster =
+        new TestCluster(directory, "a", "b", "c")
+            .withReplicaOptions(options -> options.withBindAddress(LossyRelay.TARGET));
+    for (Peer peer : cluster.peers()) {
+      relays.put(peer.id(), new LossyRelay(peer.port()));
+    }
+    leader = cluster.startAll().awaitLeader();
+    follower = cluster.others(leader.id()).get(0);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    cluster.close();
+    for (LossyRelay relay : relays.values()) {
+      relay.close();
+    }
+  }
+
+  @Test
+  void aCommitThatNeedsTheFollowerCompletes() throws IOException {
+    cluster.stop(cluster.others(leader.id()).get(1));
+
+    assertThat(commitAndLoseTheReply()).succeedsWithin(LIMIT);
+    assertThat(rawBodies(leader.store(), "lost")).hasSize(1);
+  }
+
+  @Test
+  void theFollowerCanTakeOver() throws IOException {
+    assertThat(commitAndLoseTheReply()).succeedsWithin(LIMIT);
+
+    try (ClusterAdmin admin = cluster.admin()) {
+      admin.transfer(follower, LIMIT);
+    }
+
+    assertThat(cluster.node(follower).status().leaderId()).contains(follower);
+  }
+
+  private CompletableFuture<Receipt> commitAndLoseTheReply() throws IOException {
+    StoreTransaction transaction = blocks(leader.store(), "lost", 1);
+    cluster.awaitCaughtUp();
+    RaftLog log = new NodeInternals(cluster.node(follower)).raft().log();
+    long before = log.getFlushIndex();
+    CompletableFuture<Void> losing = new CompletableFuture<>();
+    CompletableFuture<Receipt> commit = losing.thenApplyAsync(ignored -> transaction.commit());
+    relays
+        .get(follower)
+        .loseRepliesDuring(
+            () -> {
+              losing.complete(null);
+              await().atMost(LIMIT).until(() -> log.getFlushIndex() > before);
+            });
+    return commit;
+  }
+}
