@@ -887,7 +887,27 @@
         <levee.test.excludedTags />
         <!-- Saves CPU time on two cores. A plain "mvn verify" keeps the JVM's default collector. -->
         <levee.test.jvmArgs>-XX:+UseSerialGC</levee.test.jvmArgs>
+        <!-- Ends a test JVM whose test ignores the interrupt. -->
+        <surefire.timeout>1500</surefire.timeout>
       </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <properties>
+                  <configurationParameters>
+                    junit.jupiter.execution.timeout.default = 10 m
+                    junit.jupiter.execution.timeout.threaddump.enabled = true
+                  </configurationParameters>
+                </properties>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
   </profiles>
 </project>
