@@ -112,7 +112,7 @@ final class DamageCampaign implements Campaign {
         undamaged.addAll(events);
       }
       transcript.clear();
-      return new DamageVerdict(store().copyLedger(), !workload.close(), undamaged);
+      return new DamageVerdict(store().copyLedger(), undamaged);
     }
 
     private Inspectors.Request request(InspectorMain.Mode mode, boolean skip, long seed) {

@@ -15,13 +15,11 @@ final class DamageVerdict {
   private static final Pattern MAY_CHANGE = Pattern.compile("levee\\.lock|levee\\.epoch\\.\\d+");
 
   private final Ledger ledger;
-  private final boolean killed;
   private final Set<String> usualWarnings;
 
   /** The {@code undamaged} events are those of the same inspection without damage. */
-  DamageVerdict(Ledger ledger, boolean killed, List<Event> undamaged) {
+  DamageVerdict(Ledger ledger, List<Event> undamaged) {
     this.ledger = ledger;
-    this.killed = killed;
     this.usualWarnings = warnings(undamaged);
   }
 
@@ -38,18 +36,7 @@ final class DamageVerdict {
     if (violations.isEmpty()) {
       return "right";
     }
-    if (killed && lostOnlyLastRecord(events)) {
-      return "last-record";
-    }
     throw new BadRoundException("SILENT", Violation.describe(violations));
-  }
-
-  private boolean lostOnlyLastRecord(List<Event> events) {
-    int afterFirstRead = events.indexOf(new Event(Event.Type.READ_END, "")) + 1;
-    Ledger copy = ledger.copy();
-    return copy.replay(events.subList(0, afterFirstRead), Ledger.Guarantee.ALL_BUT_LAST).isEmpty()
-        && copy.replay(events.subList(afterFirstRead, events.size()), Ledger.Guarantee.ALL)
-            .isEmpty();
   }
 
   private boolean isReported(List<Event> events) {

@@ -18,8 +18,6 @@ final class Ledger {
   /** Which confirmed transactions must survive. */
   enum Guarantee {
     ALL,
-    /** All but the last, because damage to a log's last record looks like a torn write. */
-    ALL_BUT_LAST,
     /** The synced ones, and any that was confirmed before a surviving one began. */
     SYNCED
   }
@@ -41,7 +39,6 @@ final class Ledger {
   private final Set<String> committing = new HashSet<>();
   private Map<String, String> contents = Map.of();
   private long now;
-  private long lastConfirmedAt;
 
   Ledger() {
     this(new HashSet<>());
@@ -65,7 +62,6 @@ final class Ledger {
     byWriter.forEach((writer, list) -> copy.byWriter.put(writer, new ArrayList<>(list)));
     copy.contents = contents;
     copy.now = now;
-    copy.lastConfirmedAt = lastConfirmedAt;
     return copy;
   }
 
@@ -115,7 +111,6 @@ final class Ledger {
     List<Transaction> list = byWriter.get(writer);
     Transaction last = list.remove(list.size() - 1);
     list.add(new Transaction(last.changes(), last.synced(), last.begunAt(), now));
-    lastConfirmedAt = now;
   }
 
   private void reject(String writer) {
@@ -132,7 +127,6 @@ final class Ledger {
     long horizon =
         switch (guarantee) {
           case ALL -> NEVER;
-          case ALL_BUT_LAST -> lastConfirmedAt;
           case SYNCED -> latestDurableBegin(survivors);
         };
     Map<String, String> expected = new HashMap<>(contents);

@@ -15,19 +15,18 @@ class DamageVerdictTest {
 
   @Test
   void aLossNeedsAWarningThatTheUndamagedStoreDoesNotGive() throws BadRoundException {
-    assertThat(judge(false, NEW, "b 2")).isEqualTo("reported-loss");
-    assertThatThrownBy(() -> judge(false, USUAL, "b 2")).hasMessageContaining("LOST a");
+    assertThat(judge(NEW, "b 2")).isEqualTo("reported-loss");
+    assertThatThrownBy(() -> judge(USUAL, "b 2")).hasMessageContaining("LOST a");
   }
 
   @Test
   void wrongBytesAreBadEvenWithAReport() {
-    assertThatThrownBy(() -> judge(false, NEW, "a 9", "b 2")).hasMessageContaining("ALTERED a");
+    assertThatThrownBy(() -> judge(NEW, "a 9", "b 2")).hasMessageContaining("ALTERED a");
   }
 
   @Test
-  void onlyAKilledStoreMayLoseItsLastRecordSilently() throws BadRoundException {
-    assertThat(judge(true, USUAL, "a 1")).isEqualTo("last-record");
-    assertThatThrownBy(() -> judge(false, USUAL, "a 1")).hasMessageContaining("LOST b");
+  void aSilentLossOfTheLastRecordIsBad() {
+    assertThatThrownBy(() -> judge(USUAL, "a 1")).hasMessageContaining("LOST b");
   }
 
   @Test
@@ -39,14 +38,13 @@ class DamageVerdictTest {
         .hasMessageContaining("[LOG]");
   }
 
-  private static String judge(boolean killed, String logLine, String... entries)
-      throws BadRoundException {
+  private static String judge(String logLine, String... entries) throws BadRoundException {
     Ledger ledger = new Ledger();
     ledger.replay(
         Events.of("BEGIN w0 SYNC a=1|CONFIRMED w0 0|BEGIN w0 SYNC b=2|CONFIRMED w0 0"),
         Ledger.Guarantee.ALL);
     List<Event> trial = new ArrayList<>(Events.of(logLine));
     trial.addAll(Events.read(entries));
-    return new DamageVerdict(ledger, killed, Events.of(USUAL)).judge(trial);
+    return new DamageVerdict(ledger, Events.of(USUAL)).judge(trial);
   }
 }

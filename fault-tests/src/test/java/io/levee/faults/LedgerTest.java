@@ -76,12 +76,6 @@ class LedgerTest {
         .containsExactlyInAnyOrder("LOST a", "LOST b", "LOST c");
   }
 
-  @Test
-  void theLastRecordLimitCoversOneCommit() {
-    assertThat(check(Ledger.Guarantee.ALL_BUT_LAST, HISTORY, "a 1", "b 2")).isEmpty();
-    assertThat(check(Ledger.Guarantee.ALL_BUT_LAST, HISTORY)).isNotEmpty();
-  }
-
   private static List<String> check(String history, String... entries) {
     return check(Ledger.Guarantee.ALL, history, entries);
   }

@@ -100,15 +100,10 @@ final class DamagedStore {
     return result;
   }
 
-  /** A commit that may be torn is rolled back whole, and that must be reported if it shows. */
-  private Exposure exposeTornEnd(Census census, FileDamage damage, RawFiles.TornEnd end) {
-    seed.count("like a torn write", end.traceless() ? "traceless" : "visible");
-    FileDamage dropped =
-        new FileDamage(damage.operation(), damage.file(), end.start(), Integer.MAX_VALUE);
-    if (end.traceless()) {
-      seed.oracle().doubt(id -> census.copiesOf(id).stream().anyMatch(dropped::touches));
-    }
-    int start = Math.min(damage.start(), end.start());
+  /** A commit that may be torn is rolled back whole, and that must be reported. */
+  private Exposure exposeTornEnd(Census census, FileDamage damage, int firstRecord) {
+    seed.count("last commit", "rolled-back");
+    int start = Math.min(damage.start(), firstRecord);
     return new Exposure(
         census, new FileDamage(damage.operation(), damage.file(), start, Integer.MAX_VALUE));
   }

@@ -90,11 +90,6 @@ final class Oracle {
     }
   }
 
-  /** Accepts either outcome for the last send or consumption of the chosen messages. */
-  void doubt(Predicate<Integer> chosen) {
-    filter(messages.keySet(), chosen).forEach(id -> messages.get(id).state = State.IN_DOUBT);
-  }
-
   /** Returns the messages that must be in the store. */
   List<Integer> stored() {
     return having(State.STORED, messages.keySet());

@@ -124,17 +124,11 @@ final class RawFiles {
   }
 
   /**
-   * The records from {@code start} on, which nothing tells from a torn write.
-   *
-   * @param traceless whether the last one has lost its header, so that nothing shows it existed
+   * Returns the start of the damaged records if they end the log and {@code levee.tail} does not
+   * cover them. Only a power cut leaves such a tail; see the limits in {@code
+   * docs/storage-format.md}.
    */
-  record TornEnd(int start, boolean traceless) {}
-
-  /**
-   * Returns the damaged records if they end the log and {@code levee.tail} does not cover them.
-   * Only a power cut leaves such a tail; see the limits in {@code docs/storage-format.md}.
-   */
-  Optional<TornEnd> tornEnd(FileDamage damage) {
+  Optional<Integer> tornEnd(FileDamage damage) {
     List<String> segments = files(Kind.SEGMENT);
     List<Fragment> all = records.getOrDefault(damage.file(), List.of());
     if (all.isEmpty()
@@ -146,12 +140,11 @@ final class RawFiles {
     ByteBuffer tail = ByteBuffer.wrap(files.get("levee.tail"));
     boolean sameSegment = tail.getLong(8) == ByteBuffer.wrap(content(damage.file())).getLong(16);
     long covered = sameSegment ? tail.getLong(16) : 0;
-    boolean traceless = damage.start() < last.start + RECORD_HEADER_BYTES;
     return all.stream()
         .filter(record -> record.start >= covered && record.end > damage.start())
         .filter(record -> damage.end() > last.start)
         .findFirst()
-        .map(first -> new TornEnd(first.start, traceless));
+        .map(Fragment::start);
   }
 
   private void parseSegment(String file, byte[] bytes) {
@@ -163,6 +156,10 @@ final class RawFiles {
       if (in.getInt(at + 16) != saltedChecksum(bytes, at, at, 16)) {
         reusedSegment |= Kind.SEGMENT.matches(file) && in.getLong(at) != 0;
         return;
+      }
+      if (length < 0) { // the end mark
+        at = start;
+        continue;
       }
       int end = start + length + 4;
       if (end > bytes.length || in.getInt(end - 4) != saltedChecksum(bytes, at, start, length)) {

@@ -63,7 +63,8 @@ public record OpenReport(
           String.format(
               "The store in %s was not closed properly: recovery dropped %d incomplete bytes at the"
                   + " end of the log, and at least %d unsynced operations are missing. A crash loses"
-                  + " no synced commit. If files were truncated or copied, compare with a backup.",
+                  + " no synced commit. If files were damaged, truncated or copied, the last"
+                  + " confirmed commits may be missing; compare with a backup.",
               directory, droppedTailBytes, missingOperations));
     }
     ignoredMarker.ifPresent(

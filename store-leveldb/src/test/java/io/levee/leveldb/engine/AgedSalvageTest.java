@@ -236,7 +236,7 @@ class AgedSalvageTest {
     ByteBuffer in = ByteBuffer.wrap(segment.getBytes(ISO_8859_1));
     int at = 44;
     for (long number = in.getLong(24);
-        at + 24 <= in.limit() && in.getLong(at) == number;
+        at + 24 <= in.limit() && in.getLong(at) == number && in.getInt(at + 8) >= 0;
         number++) {
       at += 24 + in.getInt(at + 8);
     }

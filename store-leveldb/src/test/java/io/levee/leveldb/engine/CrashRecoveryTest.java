@@ -19,6 +19,9 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an opening makes of the commit log that a kill, a power cut or damage has left. */
 final class CrashRecoveryTest {
@@ -169,6 +172,55 @@ final class CrashRecoveryTest {
 
     assertThat(opened.report().droppedTailBytes()).isEqualTo(12L * RECORD_BYTES);
     assertThat(TestStore.numbers(StoreFiles.write(killedAgain, store))).isEqualTo(range(1, 9));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 20, 150})
+  void aPowerCutAfterTheLastSyncHasNothingToReport(int commits) throws IOException {
+    powerCutAfter(engine -> TestStore.put(engine, 1, commits));
+
+    OpenedEngine opened = TestStore.open(store);
+    try (Engine engine = opened.engine()) {
+      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, commits));
+    }
+    assertThat(opened.report().warnings(store)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"flipped, 19", "zeroed, 19", "zeroed, 0", "truncated, 12", "truncated, 0"})
+  void commitsThatVanishAfterAPowerCutAreReportedAndTheirSegmentIsKept(String damage, int left)
+      throws IOException {
+    powerCutAfter(engine -> TestStore.put(engine, 1, 20));
+    Path segment = StoreFiles.newestSegment(store);
+    switch (damage) {
+      case "flipped" -> StoreFiles.flip(segment, endOfRecord(left) + 3);
+      case "zeroed" -> StoreFiles.zero(segment, endOfRecord(left), (int) Files.size(segment));
+      default -> StoreFiles.truncate(segment, endOfRecord(left));
+    }
+    byte[] damaged = Files.readAllBytes(segment);
+
+    OpenedEngine opened = TestStore.open(store);
+    try (Engine engine = opened.engine()) {
+      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, left));
+    }
+
+    assertThat(opened.report().warnings(store))
+        .anyMatch(warning -> warning.contains("the last confirmed commits may be missing"));
+    assertThat(store.resolve("levee.kept/dropped-" + segment.getFileName()))
+        .hasBinaryContent(damaged);
+  }
+
+  @Test
+  void aKilledStoreOfAReleaseWithoutEndMarksHasNothingToReport() throws IOException {
+    StoreFiles.write(killedAfter(engine -> TestStore.put(engine, 1, 5)), store);
+    StoreFiles.truncate(StoreFiles.newestSegment(store), endOfRecord(5));
+    StoreFiles.truncate(store.resolve(TAIL), 44);
+
+    OpenedEngine opened = TestStore.open(store);
+    try (Engine engine = opened.engine()) {
+      assertThat(TestStore.numbers(engine)).isEqualTo(range(1, 5));
+    }
+    assertThat(opened.report().warnings(store)).isEmpty();
   }
 
   @Test

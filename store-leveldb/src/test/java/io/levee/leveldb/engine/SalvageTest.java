@@ -301,7 +301,7 @@ class SalvageTest {
   }
 
   @Test
-  void aTornLastCommitIsLeftOutWholeAndIsNoLoss() throws IOException {
+  void garbageAfterTheEndMarkIsNoLoss() throws IOException {
     SalvageSample sample = sample(false, store -> {});
     Map<String, ByteBuffer> confirmed = sample.files();
     Path later = StoreFiles.write(confirmed, work.resolve("later"));
@@ -317,18 +317,26 @@ class SalvageTest {
   }
 
   /** After a power cut the tail can be older than the last sync, so the commit may be confirmed. */
-  @Test
-  void aDamagedLastCommitAfterTheTailIsLeftOutAndReported() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"value", "header", "zeroed", "truncated"})
+  void aDamagedLastCommitAfterTheTailIsLeftOutAndReported(String damage) throws IOException {
     Path store = work.resolve("store");
     Map<String, ByteBuffer> files;
+    int start;
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.put(engine, 1, 1);
       files = StoreFiles.read(store);
+      start = Math.toIntExact(files.get("levee.tail").getLong(16));
       TestStore.put(engine, 2, 2);
       files.put("segment-0000000001", StoreFiles.read(store).get("segment-0000000001"));
     }
     Path segment = StoreFiles.write(files, store).resolve("segment-0000000001");
-    StoreFiles.flip(segment, 2 * TestStore.VALUE_BYTES);
+    switch (damage) {
+      case "value" -> StoreFiles.flip(segment, 2 * TestStore.VALUE_BYTES);
+      case "header" -> StoreFiles.flip(segment, start + 3);
+      case "zeroed" -> StoreFiles.zero(segment, start, (int) Files.size(segment));
+      default -> StoreFiles.truncate(segment, start);
+    }
 
     try (Salvage salvage =
         Salvage.open(store, work, Seal::isIntact, new byte[1], ProgressListener.NONE)) {

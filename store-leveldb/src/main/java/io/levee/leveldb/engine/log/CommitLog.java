@@ -95,9 +95,7 @@ public final class CommitLog implements AutoCloseable {
       roll();
     }
     int unsynced = Math.toIntExact(position.offset() - syncedOffset);
-    writer.write(batch, bytes, position, unsynced, segment::write, visitor);
-    position =
-        new LogPosition(position.segment(), position.offset() + bytes, position.nextRecord() + 1);
+    position = writer.write(batch, bytes, position, unsynced, segment::write, visitor);
     if (sync && position.offset() - syncedOffset <= SMALL_SYNC_BYTES) {
       preallocate();
     } else if (position.offset() - syncedOffset > SMALL_SYNC_BYTES) {
@@ -120,7 +118,7 @@ public final class CommitLog implements AutoCloseable {
         && position.offset() > fileBytes
         && position.offset() < segmentBytes) {
       fileBytes = Math.min(segmentBytes, position.offset() + PREALLOCATION_BYTES);
-      writeZeros(position.offset(), fileBytes);
+      writeZeros(position.offset() + RecordFormat.END_MARK_BYTES, fileBytes);
     }
   }
 
@@ -159,15 +157,19 @@ public final class CommitLog implements AutoCloseable {
   /** Seals the newest segment and begins the next. */
   public void roll() throws IOException {
     sync();
-    // A file that one huge batch filled is too large to keep as a spare.
-    if (fileBytes <= 2 * segmentBytes) {
-      pool.allowReuse(position.segment(), position.offset(), fileBytes);
+    LogPosition end = position;
+    long sealedBytes = fileBytes;
+    try (PositionalFile sealed = segment) {
+      sealedLengths.put(end.segment(), end.offset());
+      beginSegmentAfter(end);
+      writeTail();
+      tail.sync();
+      sealed.truncate(sealedBytes); // the next segment's header replaces the end mark
     }
-    segment.close();
-    sealedLengths.put(position.segment(), position.offset());
-    beginSegmentAfter(position);
-    writeTail();
-    tail.sync();
+    // A file that one huge batch filled is too large to keep as a spare.
+    if (sealedBytes <= 2 * segmentBytes) {
+      pool.allowReuse(end.segment(), end.offset(), sealedBytes);
+    }
   }
 
   private void beginSegmentAfter(LogPosition end) throws IOException {
@@ -181,7 +183,7 @@ public final class CommitLog implements AutoCloseable {
   }
 
   private LogTail currentTail() {
-    return new LogTail(storeId, position, syncedOffset);
+    return new LogTail(storeId, position, syncedOffset, true);
   }
 
   private void writeTail() throws IOException {
@@ -218,6 +220,7 @@ public final class CommitLog implements AutoCloseable {
   /** Syncs the log and its tail and gives unused space back. Only {@link #close} may follow. */
   public void finish() throws IOException {
     sync();
+    tail.truncate(LogTail.BYTES); // the tail is exact now, so the end mark can go
     tail.sync();
     segment.truncate(position.offset());
     pool.releaseUnused(0);

@@ -78,7 +78,7 @@ public final class CommitLogSalvage {
               () -> notes.add(segment.getValue(), "has a damaged header"));
     }
     Path tailFile = directory.resolve(StoreDirectory.TAIL);
-    Optional<LogTail> found = LogTail.decode(readStart(tailFile, LogTail.BYTES));
+    Optional<LogTail> found = LogTail.decode(readStart(tailFile, LogTail.MARKED_BYTES));
     this.storeId = knownStoreId.orElseGet(() -> likeliestStoreId(found));
     this.tail = found.filter(known -> known.storeId() == storeId);
     headers.values().removeIf(this::isForeign);
@@ -282,16 +282,21 @@ public final class CommitLogSalvage {
     SegmentRemains.Part part = remains.get(segment);
     if (part != null) {
       long end = next == null ? part.end() : Math.min(part.end(), next.previousEnd());
-      return new SegmentSalvage.End(OptionalLong.of(end), true, Long.MAX_VALUE);
+      return new SegmentSalvage.End(OptionalLong.of(end), true, Long.MAX_VALUE, false);
     }
     if (next != null) {
-      return new SegmentSalvage.End(OptionalLong.of(next.previousEnd()), true, Long.MAX_VALUE);
+      return new SegmentSalvage.End(
+          OptionalLong.of(next.previousEnd()), true, Long.MAX_VALUE, false);
     }
     if (tail.isPresent() && tail.get().written().segment() == segment) {
+      LogTail known = tail.get();
       return new SegmentSalvage.End(
-          OptionalLong.of(tail.get().written().offset()), false, tail.get().syncedOffset());
+          OptionalLong.of(known.written().offset()),
+          false,
+          known.syncedOffset(),
+          known.endMarked() && segment == newestSegment());
     }
-    return new SegmentSalvage.End(indexed, false, indexed.orElse(0));
+    return new SegmentSalvage.End(indexed, false, indexed.orElse(0), false);
   }
 
   private boolean isForeign(SegmentHeader header) {

@@ -24,7 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * <p>A sealed segment must be intact up to the end that its successor records. The newest one may
  * end in a torn write, but not before a point that is known to have been synced: either {@link
- * LogTail} or a later record says so.
+ * LogTail} or a later record says so. Only an end mark shows that no write was lost after that.
  */
 public final class LogRecovery {
 
@@ -51,7 +51,7 @@ public final class LogRecovery {
   private LogRecovery(Path directory) throws IOException {
     this.directory = directory;
     this.tailFile = directory.resolve(StoreDirectory.TAIL);
-    this.tail = LogTail.decode(readStart(tailFile, LogTail.BYTES));
+    this.tail = LogTail.decode(readStart(tailFile, LogTail.MARKED_BYTES));
     this.segments = NumberedFiles.in(directory, NumberedFiles.SEGMENT);
   }
 
@@ -121,6 +121,13 @@ public final class LogRecovery {
       RecordReader records = reader(file, file.size());
       replayRecords(records, visitor);
       requireTornEnd(records);
+      if (droppedBytes == 0
+          && known.filter(LogTail::endMarked).isPresent()
+          && !records.isEndMark(end.offset())) {
+        // A record has replaced the mark and is gone, and so may be any number after it.
+        droppedBytes = RecordFormat.END_MARK_BYTES;
+        dropsLaterRecords = true;
+      }
     }
     if (end.offset() < syncedOffset) {
       throw corrupt(
@@ -247,7 +254,7 @@ public final class LogRecovery {
     return droppedBytes;
   }
 
-  /** The newest segment, if more is left out of it than one write that was never finished. */
+  /** The newest segment, if more may be left out of it than one write that was never finished. */
   public OptionalLong segmentWithDroppedCommits() {
     return dropsLaterRecords || (droppedBytes > 0 && (missingRecords > 0 || tailIgnored))
         ? OptionalLong.of(end.segment())

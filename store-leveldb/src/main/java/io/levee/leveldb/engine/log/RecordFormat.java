@@ -11,7 +11,11 @@ import java.util.zip.CRC32C;
  *   header    = number u64, operation bytes u32, unsynced bytes u32, checksum u32
  *   operation = 'P', key, value | 'V', key, value, checksum u32 | 'D', key
  *   key, value = length varint, bytes
+ *   end mark  = next number u64, FF FF FF FF, 00 00 00 00, checksum u32
  * </pre>
+ *
+ * <p>An end mark follows the last record, and the next record overwrites it. It shows that nothing
+ * was lost from the end of the log, also where the last record has left no trace.
  *
  * <p>"Unsynced bytes" is how far before this record the segment had last been synced. It tells a
  * hole that a power cut left from damage.
@@ -24,6 +28,10 @@ final class RecordFormat {
   static final int CHECKSUM_BYTES = Integer.BYTES;
   static final int HEADER_BYTES = Long.BYTES + 2 * Integer.BYTES + CHECKSUM_BYTES;
   static final int OVERHEAD_BYTES = HEADER_BYTES + CHECKSUM_BYTES;
+  static final int END_MARK_BYTES = HEADER_BYTES;
+
+  /** In place of the operation bytes. No reader takes a header with a negative length. */
+  static final int END_MARK_LENGTH = -1;
 
   static final byte PUT = 'P';
   static final byte PUT_LOGGED = 'V';
@@ -48,6 +56,12 @@ final class RecordFormat {
     crc.reset();
     crc.update(scratch.flip());
     return (int) crc.getValue();
+  }
+
+  /** Appends the end mark of a log that ends at {@code end}. */
+  void putEndMark(ByteBuffer out, LogPosition end) {
+    out.putLong(end.nextRecord()).putInt(END_MARK_LENGTH).putInt(0);
+    out.putInt(headerChecksum(end.segment(), end.offset(), end.nextRecord(), END_MARK_LENGTH, 0));
   }
 
   /** Starts the checksum over the operations of the record at {@code offset}. */

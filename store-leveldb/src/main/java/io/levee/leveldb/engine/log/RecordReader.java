@@ -66,6 +66,17 @@ final class RecordReader {
         : Optional.empty();
   }
 
+  /** Whether an intact end mark is at {@code offset}. */
+  boolean isEndMark(long offset) throws IOException {
+    if (limit - offset < RecordFormat.END_MARK_BYTES) {
+      return false;
+    }
+    int index = load(offset, RecordFormat.END_MARK_BYTES);
+    ByteBuffer expected = ByteBuffer.allocate(RecordFormat.END_MARK_BYTES);
+    format.putEndMark(expected, new LogPosition(segment, offset, window.getLong(index)));
+    return expected.flip().equals(window.slice(index, RecordFormat.END_MARK_BYTES));
+  }
+
   /**
    * Resynchronizes after damage: finds the next valid header at or after {@code from}.
    *

@@ -44,8 +44,11 @@ final class RecordWriter {
     return Math.toIntExact(bytes);
   }
 
-  /** Writes the record of {@code recordBytes} and reports its operations to {@code visitor}. */
-  void write(
+  /**
+   * Writes the record of {@code recordBytes} and an end mark, reports the operations to {@code
+   * visitor}, and returns the end of the record.
+   */
+  LogPosition write(
       Batch batch,
       int recordBytes,
       LogPosition at,
@@ -64,10 +67,13 @@ final class RecordWriter {
     for (Batch.Cursor operation = batch.cursor(); operation.next(); ) {
       write(operation, at.segment(), visitor);
     }
-    reserve(RecordFormat.CHECKSUM_BYTES);
+    reserve(RecordFormat.CHECKSUM_BYTES + RecordFormat.END_MARK_BYTES);
     updateChecksum();
     buffer.putInt((int) operations.getValue());
+    LogPosition end = new LogPosition(at.segment(), at.offset() + recordBytes, at.nextRecord() + 1);
+    format.putEndMark(buffer, end);
     sink.write(buffer.flip(), bufferOffset);
+    return end;
   }
 
   private void write(Batch.Cursor operation, long segment, OperationVisitor visitor)

@@ -8,6 +8,7 @@ import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.PositionalFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Deque;
@@ -53,7 +54,12 @@ public final class SegmentPool {
     Path unfinished = spare != null ? spare : newSparePath();
     PositionalFile file = PositionalFile.open(unfinished, CREATE, WRITE);
     try {
-      file.write(header.encode(), 0);
+      ByteBuffer start = ByteBuffer.allocate(SegmentHeader.BYTES + RecordFormat.END_MARK_BYTES);
+      new RecordFormat(header.storeId())
+          .putEndMark(
+              start.put(header.encode()),
+              new LogPosition(header.number(), SegmentHeader.BYTES, header.firstRecord()));
+      file.write(start.flip(), 0);
       file.sync();
       Files.move(unfinished, SegmentFiles.path(directory, header.number()), ATOMIC_MOVE);
       DurableFiles.force(directory);

@@ -27,8 +27,9 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
    * @param written where its records end. After that, a reused file has old operations
    * @param exact whether records after {@code written} were discarded
    * @param synced up to where a power cut cannot have left old pages in it
+   * @param marked whether an end mark was written after its last record
    */
-  record End(OptionalLong written, boolean exact, long synced) {}
+  record End(OptionalLong written, boolean exact, long synced, boolean marked) {}
 
   private static final int PIECE_BYTES = 64 << 10;
 
@@ -75,7 +76,8 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
     if (file.size() < end.written().orElse(0)) {
       notes.add(path, "has " + file.size() + " bytes instead of " + end.written().getAsLong());
     }
-    for (long offset = start; offset < limit; ) {
+    long offset = start;
+    while (offset < limit) {
       Optional<Header> header = records.header(offset);
       if (header.isPresent() && visit(header.get())) {
         offset = header.get().end();
@@ -83,14 +85,7 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
       }
       Optional<Header> next = findHeader(header.map(Header::end).orElse(offset + 1));
       if (next.isEmpty() && offset >= written) {
-        // It may be a torn write, so applying a part of it could delete a confirmed message.
-        header.ifPresent(
-            torn ->
-                notes.add(
-                    path,
-                    "ends in an incomplete commit at offset %d, which was left out; a crash may have interrupted it before it was confirmed"
-                        .formatted(torn.offset())));
-        return header.isEmpty();
+        break;
       }
       long damagedEnd = header.map(Header::end).orElse(next.map(Header::offset).orElse(written));
       if (header.isPresent()) {
@@ -106,7 +101,15 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
       }
       offset = damagedEnd;
     }
-    return true;
+    if (records.header(offset).isEmpty() && (!end.marked() || records.isEndMark(offset))) {
+      return true;
+    }
+    // It may be a torn write, so applying a part of it could delete a confirmed message.
+    notes.add(
+        path,
+        "ends in an incomplete commit at offset %d, which was left out; a crash may have interrupted it before it was confirmed"
+            .formatted(offset));
+    return false;
   }
 
   @Override

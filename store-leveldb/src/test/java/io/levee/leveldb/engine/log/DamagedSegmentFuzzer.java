@@ -122,6 +122,10 @@ public final class DamagedSegmentFuzzer {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    // The next record would overwrite the end mark.
+    byte[] marked = segment.toByteArray();
+    segment.reset();
+    segment.write(marked, 0, marked.length - RecordFormat.END_MARK_BYTES);
     int operationBytes = bytes - RecordFormat.OVERHEAD_BYTES;
     Header header =
         new Header(at.offset(), at.nextRecord(), operationBytes, at.offset() - unsynced);

@@ -38,7 +38,7 @@ public final class RecordReaderFuzzer {
     byte[] header = new byte[SegmentHeader.BYTES];
     new SegmentHeader(STORE_ID, SEGMENT, 1, 99).encode().get(header);
     byte[] tail = new byte[LogTail.BYTES];
-    new LogTail(STORE_ID, LogPosition.START, 0).encode().get(tail);
+    new LogTail(STORE_ID, LogPosition.START, 0, false).encode().get(tail);
     return List.of(operations, record(1, operations.length, 0, operations), header, tail);
   }
 
