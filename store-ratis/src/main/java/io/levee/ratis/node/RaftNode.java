@@ -142,11 +142,10 @@ final class RaftNode implements AutoCloseable {
    */
   void probe() {
     submit(new Command.Probe(term()))
-        .whenComplete(
-            (index, failure) -> {
-              if (failure != null) {
-                logger.debug("Node {} could not commit a probe.", server.getId(), failure);
-              }
+        .exceptionally(
+            failure -> {
+              logger.debug("Node {} could not commit a probe.", server.getId(), failure);
+              return null;
             });
   }
 
