@@ -1,5 +1,6 @@
 package io.levee.ratis.node;
 
+import io.levee.ratis.control.ControlException;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
 import java.time.Duration;
@@ -66,8 +67,28 @@ final class HealthCheck {
     if (index.isEmpty() || !index.equals(unconfirmed)) {
       unconfirmed = index;
       unconfirmedNanos = System.nanoTime();
-    } else if (System.nanoTime() - unconfirmedNanos > limit.toNanos()) {
-      raft.probe();
+      return;
+    }
+    long timeouts = (System.nanoTime() - unconfirmedNanos) / limit.toNanos();
+    if (raft.readyTerm().isPresent()) {
+      if (timeouts >= 1) {
+        raft.probe();
+      }
+    } else if (timeouts >= 3 && raft.log().getLastCommittedIndex() < index.getAsLong()) {
+      // Ratis accepts no probe until the first entry of the term is committed.
+      stepDown(raft, limit);
+    }
+  }
+
+  private void stepDown(RaftNode raft, Duration timeout) {
+    log.warn(
+        "Node {} steps down, because no majority has confirmed the first entry of term {}.",
+        node.self().id(),
+        raft.term());
+    try {
+      raft.stepDown(timeout);
+    } catch (ControlException e) {
+      log.warn("Node {} could not step down: {}", node.self().id(), e.getMessage());
     }
   }
 

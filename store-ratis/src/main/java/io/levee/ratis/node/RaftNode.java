@@ -119,21 +119,30 @@ final class RaftNode implements AutoCloseable {
   }
 
   void transfer(String nodeId, Duration timeout) {
+    try {
+      giveUpLeadership(RaftPeerId.valueOf(nodeId), timeout);
+    } catch (ControlException e) {
+      // The successor's last reply may be lost, and no entry can be added during the next attempt.
+      probe();
+      throw e;
+    }
+  }
+
+  /** Makes this node a follower, so that an election follows. */
+  void stepDown(Duration timeout) {
+    giveUpLeadership(null, timeout);
+  }
+
+  private void giveUpLeadership(RaftPeerId successor, Duration timeout) {
     TransferLeadershipRequest request =
         new TransferLeadershipRequest(
             client,
             server.getId(),
             group,
             calls.incrementAndGet(),
-            RaftPeerId.valueOf(nodeId),
+            successor,
             Math.max(1, timeout.toMillis()));
-    try {
-      await(send(() -> server.transferLeadershipAsync(request)), timeout.plusSeconds(1));
-    } catch (ControlException e) {
-      // The successor's last reply may be lost, and no entry can be added during the next attempt.
-      probe();
-      throw e;
-    }
+    await(send(() -> server.transferLeadershipAsync(request)), timeout.plusSeconds(1));
   }
 
   /**

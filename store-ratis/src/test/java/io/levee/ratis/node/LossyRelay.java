@@ -23,19 +23,21 @@ final class LossyRelay implements AutoCloseable {
   private final ServerSocket listener;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
-  private volatile boolean losing;
+  private volatile BooleanSupplier losing = () -> false;
 
   LossyRelay(int port) throws IOException {
     listener = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
     threads.execute(this::accept);
   }
 
-  /** Discards all replies while {@code work} runs, and then breaks the connections. */
-  void loseRepliesDuring(Runnable work) throws IOException {
-    losing = true;
-    work.run();
+  void loseRepliesWhile(BooleanSupplier condition) {
+    losing = condition;
+  }
+
+  /** Breaks the connections. New ones lose nothing. */
+  void recover() throws IOException {
     disconnect();
-    losing = false;
+    losing = () -> false;
   }
 
   private void accept() {
@@ -54,7 +56,7 @@ final class LossyRelay implements AutoCloseable {
       sockets.add(client);
       sockets.add(server);
       threads.execute(() -> copy(client, server, () -> true));
-      threads.execute(() -> copy(server, client, () -> !losing));
+      threads.execute(() -> copy(server, client, () -> !losing.getAsBoolean()));
     } catch (IOException e) {
       try (client) {
         throw e;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestCluster;
 import io.levee.ratis.TestCluster.Leader;
+import io.levee.store.MessageStore;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ClusterAdmin;
@@ -77,20 +78,34 @@ final class LostReplyTest {
     assertThat(cluster.node(follower).status().leaderId()).contains(follower);
   }
 
+  @Test
+  void aNewLeaderWhoseFirstEntryNeedsTheReplyDoesNotBlockTheCluster() throws IOException {
+    cluster.stop(cluster.others(leader.id()).get(1));
+    NodeInternals former = new NodeInternals(cluster.node(leader.id()));
+
+    loseTheNextReplyOf(leader.id(), () -> former.transferTo(follower));
+
+    assertThat(leader.leadership().ended()).succeedsWithin(LIMIT);
+    MessageStore next = cluster.awaitLeader().store();
+    blocks(next, "later", 1).commit();
+    assertThat(rawBodies(next, "later")).hasSize(1);
+  }
+
   private CompletableFuture<Receipt> commitAndLoseTheReply() throws IOException {
     StoreTransaction transaction = blocks(leader.store(), "lost", 1);
-    cluster.awaitCaughtUp();
-    RaftLog log = new NodeInternals(cluster.node(follower)).raft().log();
-    long before = log.getFlushIndex();
-    CompletableFuture<Void> losing = new CompletableFuture<>();
-    CompletableFuture<Receipt> commit = losing.thenApplyAsync(ignored -> transaction.commit());
-    relays
-        .get(follower)
-        .loseRepliesDuring(
-            () -> {
-              losing.complete(null);
-              await().atMost(LIMIT).until(() -> log.getFlushIndex() > before);
-            });
+    CompletableFuture<Void> start = new CompletableFuture<>();
+    CompletableFuture<Receipt> commit = start.thenApplyAsync(ignored -> transaction.commit());
+    loseTheNextReplyOf(follower, () -> start.complete(null));
     return commit;
+  }
+
+  private void loseTheNextReplyOf(String id, Runnable causesAnEntry) throws IOException {
+    cluster.awaitCaughtUp();
+    RaftLog log = new NodeInternals(cluster.node(id)).raft().log();
+    long next = log.getNextIndex();
+    relays.get(id).loseRepliesWhile(() -> log.getNextIndex() > next);
+    causesAnEntry.run();
+    await().atMost(LIMIT).until(() -> log.getFlushIndex() >= next);
+    relays.get(id).recover();
   }
 }
