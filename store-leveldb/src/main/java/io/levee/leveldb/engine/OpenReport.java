@@ -9,8 +9,8 @@ import java.util.Optional;
  * What an open found and did, for an operator to read.
  *
  * @param created whether the directory held no store and one was made
- * @param droppedTailBytes bytes at the end of the log that were being written when the process or
- *     the machine stopped; they belong to no acknowledged synced write, and were left out
+ * @param droppedTailBytes a lower bound for the incomplete bytes that were left out at the end of
+ *     the log. They belong to no acknowledged synced write, unless the file was also damaged
  * @param missingOperations a lower bound for the puts and deletes that an earlier run had written
  *     and the log no longer holds: buffered writes that a power cut took. 0 where every write is
  *     synced

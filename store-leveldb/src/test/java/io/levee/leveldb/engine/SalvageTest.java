@@ -316,6 +316,28 @@ class SalvageTest {
     assertThat(outcome.findings().damage()).isEmpty();
   }
 
+  @Test
+  void aLogThatEndsBeforeTheTailSaysIsNotCalledDamagedAtItsEndMark() throws IOException {
+    Path store = work.resolve("store");
+    Map<String, ByteBuffer> files;
+    long end;
+    try (Engine engine = TestStore.open(store).engine()) {
+      TestStore.put(engine, 1, 1);
+      files = StoreFiles.read(store);
+      end = files.get("levee.tail").getLong(16);
+      TestStore.put(engine, 2, 2);
+      files.put("levee.tail", StoreFiles.read(store).get("levee.tail"));
+    }
+    StoreFiles.truncate(
+        StoreFiles.write(files, store).resolve("segment-0000000001"), Math.toIntExact(end + 20));
+
+    try (Salvage salvage =
+        Salvage.open(store, work, Seal::isIntact, new byte[1], ProgressListener.NONE)) {
+      assertThat(salvage.findings().commitsLost()).isTrue();
+      assertThat(salvage.findings().damage()).singleElement().asString().contains("instead of");
+    }
+  }
+
   /** After a power cut the tail can be older than the last sync, so the commit may be confirmed. */
   @ParameterizedTest
   @ValueSource(strings = {"value", "header", "zeroed", "truncated"})

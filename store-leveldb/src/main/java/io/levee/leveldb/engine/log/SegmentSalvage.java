@@ -84,7 +84,7 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
         continue;
       }
       Optional<Header> next = findHeader(header.map(Header::end).orElse(offset + 1));
-      if (next.isEmpty() && offset >= written) {
+      if (next.isEmpty() && (offset >= written || endsInMark(offset))) {
         break;
       }
       long damagedEnd = header.map(Header::end).orElse(next.map(Header::offset).orElse(written));
@@ -104,12 +104,20 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
     if (records.header(offset).isEmpty() && (!end.marked() || records.isEndMark(offset))) {
       return true;
     }
+    if (offset > limit) {
+      notes.add(path, "is cut off within a commit, so later commits may be missing too");
+      return false;
+    }
     // It may be a torn write, so applying a part of it could delete a confirmed message.
     notes.add(
         path,
         "ends in an incomplete commit at offset %d, which was left out; a crash may have interrupted it before it was confirmed"
             .formatted(offset));
     return false;
+  }
+
+  private boolean endsInMark(long offset) throws IOException {
+    return limit - offset == RecordFormat.END_MARK_BYTES && records.isEndMark(offset);
   }
 
   @Override
