@@ -271,6 +271,45 @@ class SalvageTest {
   }
 
   @Test
+  void aCompactedTableBringsNothingBackWithoutTheManifest() throws IOException {
+    Path directory = work.resolve("store");
+    Map<String, ByteBuffer> before = new HashMap<>();
+    SalvageSample sample =
+        sample(
+            true,
+            store -> {
+              IntStream.range(0, 50).forEach(n -> store.put(key("q", n), SMALL));
+              store.commit();
+              store.compact();
+              before.putAll(read(directory));
+              IntStream.range(0, 20).forEach(n -> store.delete(key("q", n)));
+              store.commit();
+              filler(store);
+              store.compact();
+            });
+    Map<String, ByteBuffer> files = sample.files();
+    before.keySet().removeIf(name -> !name.matches(TABLES) || files.containsKey(name));
+    assertThat(before).isNotEmpty();
+    files.putAll(before);
+    sample.names("MANIFEST.*").forEach(files::remove);
+
+    assertExactAndCertain("without the manifest", salvage(sample, files));
+  }
+
+  @Test
+  void withoutTheTailOnlyAnEndMarkProvesThatNoCommitIsLost() throws IOException {
+    SalvageSample sample = sample(false, SalvageTest::churn);
+    Map<String, ByteBuffer> files = sample.without("levee.tail");
+    assertExactAndCertain("without the tail", salvage(sample, files));
+
+    List<String> segments = sample.names(SEGMENTS);
+    for (int i = segments.size() - 1; i > 0; i--) {
+      files.remove(segments.get(i));
+      assertThat(salvage(sample, files).findings().commitsLost()).as(segments.get(i)).isTrue();
+    }
+  }
+
+  @Test
   void aDamagedLargeCommitCostsOnlyTheOperationsThatWereHit() throws IOException {
     SalvageSample sample =
         SalvageSample.of(

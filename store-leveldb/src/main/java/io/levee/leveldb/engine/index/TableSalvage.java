@@ -153,7 +153,11 @@ public final class TableSalvage implements EntryCursor {
   }
 
   private void salvage(long start, long end) {
-    notes.add(table.path(), "is damaged between offsets " + start + " and " + end);
+    notes.add(
+        table.path(),
+        start < end
+            ? "is damaged between offsets " + start + " and " + end
+            : "is cut off at offset " + end);
     damagedParts.add(new Handle(start, Math.min(end - start, MAX_SCAVENGED_BYTES)));
   }
 

@@ -164,7 +164,10 @@ public final class CommitLog implements AutoCloseable {
       beginSegmentAfter(end);
       writeTail();
       tail.sync();
-      sealed.truncate(sealedBytes); // the next segment's header replaces the end mark
+      // Without its end mark, this segment cannot pass for the newest if the next one is lost.
+      long markBytes = Math.min(RecordFormat.END_MARK_BYTES, sealedBytes - end.offset());
+      sealed.write(ByteBuffer.allocate((int) markBytes), end.offset());
+      sealed.truncate(sealedBytes);
     }
     // A file that one huge batch filled is too large to keep as a spare.
     if (sealedBytes <= 2 * segmentBytes) {

@@ -53,6 +53,7 @@ public final class CommitLogSalvage {
   private final NavigableMap<Long, SegmentRemains.Part> remains = new TreeMap<>();
   private final Optional<LogTail> tail;
   private final long storeId;
+  private boolean endsInMark;
 
   /**
    * Reads the segment headers and the tail.
@@ -121,6 +122,14 @@ public final class CommitLogSalvage {
             || Files.size(file) < lengths.apply(newest).orElse(0));
   }
 
+  /**
+   * Whether neither the tail nor an end mark shows where the log ended, so that records or whole
+   * segments may have followed. Valid after {@link #read}.
+   */
+  public boolean hasUnprovenEnd() {
+    return tail.isEmpty() && !segments.isEmpty() && !endsInMark;
+  }
+
   /** The start of the newest segments that follow each other without a missing one. */
   public Optional<LogPosition> startOfNewestRun() {
     long first = segments.isEmpty() ? 0 : segments.lastKey();
@@ -166,6 +175,7 @@ public final class CommitLogSalvage {
       try (SegmentSalvage salvage =
           new SegmentSalvage(this, segment, end(segment, lengths.apply(segment)), visitor)) {
         whole = salvage.read(start);
+        endsInMark = salvage.reachedEndMark();
       }
     }
     tail.ifPresent(known -> visitor.reached(known.written()));

@@ -44,6 +44,7 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
   private final RecordFormat format;
   private final long limit;
   private final RecordReader records;
+  private boolean reachedEndMark;
 
   SegmentSalvage(CommitLogSalvage log, long segment, End end, CommitLogSalvage.Visitor visitor)
       throws IOException {
@@ -101,7 +102,8 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
       }
       offset = damagedEnd;
     }
-    if (records.header(offset).isEmpty() && (!end.marked() || records.isEndMark(offset))) {
+    reachedEndMark = records.isEndMark(offset);
+    if (records.header(offset).isEmpty() && (!end.marked() || reachedEndMark)) {
       return true;
     }
     if (offset > limit) {
@@ -114,6 +116,10 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
         "ends in an incomplete commit at offset %d, which was left out; a crash may have interrupted it before it was confirmed"
             .formatted(offset));
     return false;
+  }
+
+  boolean reachedEndMark() {
+    return reachedEndMark;
   }
 
   private boolean endsInMark(long offset) throws IOException {

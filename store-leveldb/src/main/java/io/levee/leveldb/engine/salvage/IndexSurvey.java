@@ -40,6 +40,7 @@ final class IndexSurvey {
 
   private final List<SortedRun> tables = new ArrayList<>();
   private final List<Path> incompleteLogs = new ArrayList<>();
+  private final CompactedTables compacted = new CompactedTables();
   private final KeyRanges lostRanges = new KeyRanges();
   private final CheckpointHistory checkpoints = new CheckpointHistory();
   private final Map<Long, Long> newestPointers = new HashMap<>();
@@ -63,6 +64,10 @@ final class IndexSurvey {
   /** Reads all tables and logs. The entries of the logs, which are not sorted, go to the sink. */
   void run(Consumer<IndexEntry> logSink, ProgressListener listener) throws IOException {
     inventory.lostRanges().forEach(lostRanges::add);
+    if (!inventory.isListed() && lostRanges.isEmpty()) {
+      compacted.find(
+          inventory.tables(), table -> new TableSalvage(table, this::judge, new DamageNotes()));
+    }
     Progress progress = new Progress(listener, "Reading the index", inventory.tables().size());
     int done = 0;
     for (Table table : inventory.tables()) {
@@ -172,10 +177,16 @@ final class IndexSurvey {
       IndexEntry entry = salvage.next();
       if (entry != null) {
         IndexEntry bound = new IndexEntry(entry.key(), Long.MAX_VALUE, null);
-        tables.add(new SortedRun(bound, () -> new TableSalvage(table, this::judge, notes)));
+        tables.add(
+            new SortedRun(
+                bound,
+                () ->
+                    compacted.withoutReplaced(table, new TableSalvage(table, this::judge, notes))));
       }
       for (; entry != null; entry = salvage.next()) {
-        count(entry);
+        if (!compacted.isReplaced(table, entry)) {
+          count(entry);
+        }
       }
       salvage.lostRanges().forEach(lostRanges::add);
     }
@@ -258,6 +269,12 @@ final class IndexSurvey {
 
   List<SortedRun> tables() {
     return tables;
+  }
+
+  /** Records that a table is missing or obsolete. Any table may then have the only copy. */
+  void distrustTables() {
+    lostRanges.add(KeyRanges.ALL);
+    compacted.forget();
   }
 
   /** Where entries of any age may be lost. */

@@ -74,7 +74,7 @@ final class Reconstruction {
   /** Writes every live key with its stored value to {@code table}. */
   void run(Path directory, byte[] firstKey, ScratchTable table) throws IOException {
     if (!survey.isListed() && checkpoints.newestSequence() >= 0 && !matchesSegmentTable()) {
-      lostRanges.add(KeyRanges.ALL); // a table is missing or obsolete
+      survey.distrustTables();
     }
     if (!lostRanges.isEmpty()) {
       ValueSalvage.read(
@@ -156,7 +156,8 @@ final class Reconstruction {
     extractor.reached(checkpoint);
     commitsLost = !endsWhole || extractor.hasGapAfterCheckpoint();
     // After a power cut, the tail does not show how far the newest segment went.
-    commitsLost |= !survey.wasClosed() && log.hasLostItsEnd(checkpoints::length);
+    commitsLost |=
+        !survey.wasClosed() && (log.hasLostItsEnd(checkpoints::length) || log.hasUnprovenEnd());
 
     Set<Long> needed = new HashSet<>(knowsSegments ? checkpoints.listedSegments() : Set.of());
     for (long segment = checkpoint.segment(); segment <= log.newestSegment(); segment++) {
@@ -173,7 +174,7 @@ final class Reconstruction {
   private void noteMissing(long segment) {
     notes.add(
         log.path(segment),
-        survey.hasIncompleteLog()
+        survey.hasIncompleteLog() || !lostRanges.isEmpty()
             ? "was freed by a lost index write, or is missing"
             : "is missing");
   }

@@ -1,0 +1,122 @@
+package io.levee.leveldb.engine.salvage;
+
+import io.levee.leveldb.engine.index.EntryCursor;
+import io.levee.leveldb.engine.index.IndexEntry;
+import io.levee.leveldb.engine.index.IndexInventory.Table;
+import io.levee.leveldb.engine.index.TableSalvage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Finds, without a manifest, the inputs of a compaction that were not deleted yet. Their values
+ * would bring back keys whose tombstones the compaction has dropped.
+ *
+ * <p>Live tables never share a key with the same sequence number. If two tables do, the newer one
+ * was compacted from the older one. A compaction writes in key order, so it has replaced the older
+ * one at least up to the newer one's last key, even if it was interrupted later.
+ */
+final class CompactedTables {
+
+  /** Starts a pass over a table. */
+  interface Reader {
+    TableSalvage open(Table table) throws IOException;
+  }
+
+  private final IdentityHashMap<Table, byte[]> replacedUpTo = new IdentityHashMap<>();
+
+  /** Finds none if a table is damaged, because an input may then hold the only copy of a value. */
+  void find(List<Table> unlisted, Reader reader) throws IOException {
+    List<Table> tables =
+        unlisted.stream().sorted(Comparator.comparingLong(CompactedTables::number)).toList();
+    List<SortedRun> runs = new ArrayList<>();
+    byte[][] lastKeys = new byte[tables.size()][];
+    for (int i = 0; i < tables.size(); i++) {
+      Table table = tables.get(i);
+      byte[] tag = ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
+      try (TableSalvage entries = reader.open(table)) {
+        for (IndexEntry entry = entries.next(); entry != null; entry = entries.next()) {
+          if (lastKeys[i] == null) {
+            IndexEntry bound = new IndexEntry(entry.key(), Long.MAX_VALUE, null);
+            runs.add(new SortedRun(bound, () -> tagged(reader.open(table), tag)));
+          }
+          lastKeys[i] = entry.key();
+        }
+        if (!entries.lostRanges().isEmpty()) {
+          return;
+        }
+      }
+    }
+    try (EntryCursor merged = new RunMerger(runs)) {
+      IndexEntry previous = merged.next();
+      for (IndexEntry entry = merged.next(); entry != null; entry = merged.next()) {
+        if (IndexEntry.ORDER.compare(previous, entry) == 0 && tag(previous) != tag(entry)) {
+          replacedUpTo.merge(
+              tables.get(Math.min(tag(previous), tag(entry))),
+              lastKeys[Math.max(tag(previous), tag(entry))],
+              (one, other) -> Arrays.compareUnsigned(one, other) > 0 ? one : other);
+        }
+        previous = entry;
+      }
+    }
+  }
+
+  /** False for a tombstone, which is still needed for inputs that were not recognized. */
+  boolean isReplaced(Table table, IndexEntry entry) {
+    byte[] limit = replacedUpTo.get(table);
+    return limit != null
+        && entry.stored() != null
+        && Arrays.compareUnsigned(entry.key(), limit) <= 0;
+  }
+
+  EntryCursor withoutReplaced(Table table, EntryCursor entries) {
+    return replacedUpTo.containsKey(table)
+        ? map(entries, entry -> isReplaced(table, entry) ? null : entry)
+        : entries;
+  }
+
+  /** Makes later passes see all values again. */
+  void forget() {
+    replacedUpTo.clear();
+  }
+
+  private static long number(Table table) {
+    String name = table.path().getFileName().toString();
+    return Long.parseLong(name.substring(0, name.indexOf('.')));
+  }
+
+  /** The entries with the position of their table in place of the value. */
+  private static EntryCursor tagged(EntryCursor entries, byte[] tag) {
+    return map(entries, entry -> new IndexEntry(entry.key(), entry.sequence(), tag));
+  }
+
+  private static int tag(IndexEntry entry) {
+    return ByteBuffer.wrap(entry.stored()).getInt();
+  }
+
+  /** Skips the entries for which {@code change} returns null. */
+  private static EntryCursor map(EntryCursor entries, UnaryOperator<IndexEntry> change) {
+    return new EntryCursor() {
+      @Override
+      public IndexEntry next() throws IOException {
+        for (IndexEntry entry = entries.next(); entry != null; entry = entries.next()) {
+          IndexEntry changed = change.apply(entry);
+          if (changed != null) {
+            return changed;
+          }
+        }
+        return null;
+      }
+
+      @Override
+      public void close() throws IOException {
+        entries.close();
+      }
+    };
+  }
+}
