@@ -1,11 +1,12 @@
 package io.levee.ratis.node;
 
 import io.levee.ratis.control.ControlException;
+import io.levee.ratis.node.RaftNode.Unconfirmed;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -19,13 +20,16 @@ final class HealthCheck {
   /** Longer than a broker's restart, so that a leader is not passed around during one. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long FIRST_STEP_DOWN_TIMEOUTS = 3;
+
   private final NodeContext node;
   private final Joining joining;
   private final LeaderStores leaderStores;
   private long healthyNanos = System.nanoTime();
   private String reported = "";
   private List<Peer> members = List.of();
-  private OptionalLong unconfirmed = OptionalLong.empty();
+  private Optional<Unconfirmed> unconfirmed = Optional.empty();
+  private long timeoutsBeforeStepDown = FIRST_STEP_DOWN_TIMEOUTS;
   private long unconfirmedNanos;
 
   HealthCheck(NodeContext node, Joining joining, LeaderStores leaderStores) {
@@ -63,20 +67,26 @@ final class HealthCheck {
   /** A commit that needs a lost reply would wait forever, because the next one waits for it. */
   private void checkReplies(RaftNode raft) {
     Duration limit = node.options().electionTimeout();
-    OptionalLong index = raft.unconfirmedIndex(limit);
-    if (index.isEmpty() || !index.equals(unconfirmed)) {
-      unconfirmed = index;
+    boolean ready = raft.readyTerm().isPresent();
+    if (ready) {
+      timeoutsBeforeStepDown = FIRST_STEP_DOWN_TIMEOUTS;
+    }
+    Optional<Unconfirmed> now = raft.unconfirmed(limit);
+    if (now.isEmpty() || !now.equals(unconfirmed)) {
+      unconfirmed = now;
       unconfirmedNanos = System.nanoTime();
       return;
     }
     long timeouts = (System.nanoTime() - unconfirmedNanos) / limit.toNanos();
-    if (raft.readyTerm().isPresent()) {
+    if (ready) {
       if (timeouts >= 1) {
         raft.probe();
       }
-    } else if (timeouts >= 3 && raft.log().getLastCommittedIndex() < index.getAsLong()) {
+    } else if (timeouts >= timeoutsBeforeStepDown
+        && raft.log().getLastCommittedIndex() < now.get().sent()) {
       // Ratis accepts no probe until the first entry of the term is committed.
       stepDown(raft, limit);
+      timeoutsBeforeStepDown *= 2; // the follower may only be slow
     }
   }
 

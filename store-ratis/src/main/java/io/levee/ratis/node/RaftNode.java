@@ -158,25 +158,28 @@ final class RaftNode implements AutoCloseable {
             });
   }
 
+  /** A follower was sent the log up to {@code sent}, and has confirmed it up to {@code matched}. */
+  record Unconfirmed(long sent, long matched) {}
+
   /**
-   * The index of the last entry, if this node leads and has sent it to a follower that has not
-   * confirmed it, although it answered within {@code silence}.
+   * Present if this node leads and has sent its last entry to a follower that has not confirmed it,
+   * although it answered within {@code silence}.
    */
-  OptionalLong unconfirmedIndex(Duration silence) {
+  Optional<Unconfirmed> unconfirmed(Duration silence) {
     List<ServerRpcProto> followers = followers();
     long[] matched = info.getFollowerMatchIndices();
     long[] next = info.getFollowerNextIndices();
     if (!hasOneEach(followers, matched) || !hasOneEach(followers, next)) {
-      return OptionalLong.empty();
+      return Optional.empty();
     }
     long last = log().getNextIndex() - 1;
     for (int i = 0; i < followers.size(); i++) {
       boolean answers = followers.get(i).getLastRpcElapsedTimeMs() < silence.toMillis();
       if (answers && matched[i] < last && next[i] > last) {
-        return OptionalLong.of(last);
+        return Optional.of(new Unconfirmed(last, matched[i]));
       }
     }
-    return OptionalLong.empty();
+    return Optional.empty();
   }
 
   private List<ServerRpcProto> followers() {
