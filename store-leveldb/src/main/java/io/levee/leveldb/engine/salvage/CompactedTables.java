@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine.salvage;
 
+import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.index.EntryCursor;
 import io.levee.leveldb.engine.index.IndexEntry;
 import io.levee.leveldb.engine.index.IndexInventory.Table;
@@ -7,10 +8,11 @@ import io.levee.leveldb.engine.index.TableSalvage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -18,8 +20,8 @@ import java.util.function.UnaryOperator;
  * would bring back keys whose tombstones the compaction has dropped.
  *
  * <p>Live tables never share a key with the same sequence number. If two tables do, the newer one
- * was compacted from the older one. A compaction writes in key order, so it has replaced the older
- * one at least up to the newer one's last key, even if it was interrupted later.
+ * was compacted from the older one, and replaces it between its own first and last key. That holds
+ * even if the compaction was interrupted later.
  */
 final class CompactedTables {
 
@@ -28,38 +30,47 @@ final class CompactedTables {
     TableSalvage open(Table table) throws IOException;
   }
 
-  private final IdentityHashMap<Table, byte[]> replacedUpTo = new IdentityHashMap<>();
+  private final IdentityHashMap<Table, KeyRanges> replaced = new IdentityHashMap<>();
 
-  /** Finds none if a table is damaged, because an input may then hold the only copy of a value. */
+  /**
+   * Finds none if a table is damaged, because an input may then hold the only copy of a value. Nor
+   * if RocksDB has reset sequence numbers to 0, because only an input may show a value's true age.
+   */
   void find(List<Table> unlisted, Reader reader) throws IOException {
     List<Table> tables =
         unlisted.stream().sorted(Comparator.comparingLong(CompactedTables::number)).toList();
     List<SortedRun> runs = new ArrayList<>();
-    byte[][] lastKeys = new byte[tables.size()][];
+    KeyRange[] keys = new KeyRange[tables.size()];
     for (int i = 0; i < tables.size(); i++) {
       Table table = tables.get(i);
       byte[] tag = ByteBuffer.allocate(Integer.BYTES).putInt(i).array();
       try (TableSalvage entries = reader.open(table)) {
-        for (IndexEntry entry = entries.next(); entry != null; entry = entries.next()) {
-          if (lastKeys[i] == null) {
-            IndexEntry bound = new IndexEntry(entry.key(), Long.MAX_VALUE, null);
-            runs.add(new SortedRun(bound, () -> tagged(reader.open(table), tag)));
+        IndexEntry first = entries.next();
+        IndexEntry last = first;
+        for (IndexEntry entry = first; entry != null; entry = entries.next()) {
+          if (entry.sequence() == 0) {
+            return;
           }
-          lastKeys[i] = entry.key();
+          last = entry;
         }
-        if (!entries.lostRanges().isEmpty()) {
+        if (first == null || !entries.lostRanges().isEmpty()) {
           return;
         }
+        keys[i] = KeyRange.closed(first.key(), last.key());
+        IndexEntry bound = new IndexEntry(first.key(), Long.MAX_VALUE, null);
+        runs.add(new SortedRun(bound, () -> tagged(reader.open(table), tag)));
       }
     }
+    Set<List<Integer>> pairs = new HashSet<>();
     try (EntryCursor merged = new RunMerger(runs)) {
       IndexEntry previous = merged.next();
       for (IndexEntry entry = merged.next(); entry != null; entry = merged.next()) {
-        if (IndexEntry.ORDER.compare(previous, entry) == 0 && tag(previous) != tag(entry)) {
-          replacedUpTo.merge(
-              tables.get(Math.min(tag(previous), tag(entry))),
-              lastKeys[Math.max(tag(previous), tag(entry))],
-              (one, other) -> Arrays.compareUnsigned(one, other) > 0 ? one : other);
+        int older = Math.min(tag(previous), tag(entry));
+        int newer = Math.max(tag(previous), tag(entry));
+        if (IndexEntry.ORDER.compare(previous, entry) == 0
+            && older != newer
+            && pairs.add(List.of(older, newer))) {
+          replaced.computeIfAbsent(tables.get(older), table -> new KeyRanges()).add(keys[newer]);
         }
         previous = entry;
       }
@@ -68,21 +79,19 @@ final class CompactedTables {
 
   /** False for a tombstone, which is still needed for inputs that were not recognized. */
   boolean isReplaced(Table table, IndexEntry entry) {
-    byte[] limit = replacedUpTo.get(table);
-    return limit != null
-        && entry.stored() != null
-        && Arrays.compareUnsigned(entry.key(), limit) <= 0;
+    KeyRanges keys = replaced.get(table);
+    return keys != null && entry.stored() != null && keys.contains(entry.key());
   }
 
   EntryCursor withoutReplaced(Table table, EntryCursor entries) {
-    return replacedUpTo.containsKey(table)
+    return replaced.containsKey(table)
         ? map(entries, entry -> isReplaced(table, entry) ? null : entry)
         : entries;
   }
 
   /** Makes later passes see all values again. */
   void forget() {
-    replacedUpTo.clear();
+    replaced.clear();
   }
 
   private static long number(Table table) {
