@@ -97,7 +97,10 @@ final class SwarmMain {
       case "limit" -> frontEnd.limitStoreUsage(Long.parseLong(words[1]));
       case "close" -> frontEnd.close();
       case "backup" ->
-          StoreBackup.create(Path.of(words[1]), Path.of(words[2]), ProgressListener.NONE);
+          // The command prints these warnings, so the oracle has to see them too.
+          StoreBackup.create(Path.of(words[1]), Path.of(words[2]), ProgressListener.NONE)
+              .warnings()
+              .forEach(warning -> print("WARN " + StoreBackup.class.getName() + " - " + warning));
       case "restore" ->
           StoreBackup.restore(
               Path.of(words[1]),
