@@ -258,10 +258,7 @@ class SalvageTest {
               filler(store);
               store.compact();
             });
-    Map<String, ByteBuffer> files = sample.files();
-    before.keySet().removeIf(name -> !name.matches(TABLES) || files.containsKey(name));
-    assertThat(before).isNotEmpty();
-    files.putAll(before);
+    Map<String, ByteBuffer> files = withTablesOf(before, sample);
     assertExactAndCertain("with the manifest", salvage(sample, files));
 
     sample.names("MANIFEST.*").forEach(files::remove);
@@ -287,10 +284,7 @@ class SalvageTest {
               filler(store);
               store.compact();
             });
-    Map<String, ByteBuffer> files = sample.files();
-    before.keySet().removeIf(name -> !name.matches(TABLES) || files.containsKey(name));
-    assertThat(before).isNotEmpty();
-    files.putAll(before);
+    Map<String, ByteBuffer> files = withTablesOf(before, sample);
     sample.names("MANIFEST.*").forEach(files::remove);
 
     assertExactAndCertain("without the manifest", salvage(sample, files));
@@ -443,6 +437,16 @@ class SalvageTest {
 
   private void open(Path store) {
     Salvage.open(store, work, Seal::isIntact, new byte[1], ProgressListener.NONE).close();
+  }
+
+  /** The sample's files, plus the tables of {@code before} that were deleted since. */
+  private static Map<String, ByteBuffer> withTablesOf(
+      Map<String, ByteBuffer> before, SalvageSample sample) {
+    Map<String, ByteBuffer> files = sample.files();
+    before.keySet().removeIf(name -> !name.matches(TABLES) || files.containsKey(name));
+    assertThat(before).isNotEmpty();
+    files.putAll(before);
+    return files;
   }
 
   /** Every segment stays: most messages wait, and a few are consumed. */
