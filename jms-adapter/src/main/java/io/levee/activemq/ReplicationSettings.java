@@ -45,6 +45,24 @@ abstract class ReplicationSettings extends KahaDbAttributes {
   }
 
   /**
+   * A leader steps down when its disk or its commits have made no progress for this long. From
+   * 1,000 to 3,600,000; default: 10,000.
+   */
+  public void setStallTimeoutMillis(long millis) {
+    replication.set("stallTimeoutMillis", Long.toString(millis));
+  }
+
+  /** The most bytes per second at which this node copies the store. Default: {@code 64mb}. */
+  public void setStoreCopyRate(String size) {
+    replication.set("storeCopyRate", size);
+  }
+
+  /** Lets a member that starts with an empty directory copy the store and rejoin. */
+  public void setRejoinEmpty(boolean rejoin) {
+    replication.set("rejoinEmpty", rejoin ? "true" : null);
+  }
+
+  /**
    * Allows peer addresses other than loopback without TLS. Anyone who can reach a node can then
    * read and change the store.
    */

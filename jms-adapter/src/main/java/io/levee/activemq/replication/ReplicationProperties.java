@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /** The adapter's replication properties. They depend on each other, so are checked at the start. */
 public final class ReplicationProperties {
@@ -49,24 +50,22 @@ public final class ReplicationProperties {
     cluster = tls().map(cluster::withTls).orElse(cluster);
     ReplicaOptions node = ReplicaOptions.of(values.get("nodeId").strip(), cluster);
     node = parse("replicationBindAddress", node::withBindAddress).orElse(node);
-    node = withElectionTimeout(node);
-    return withRetention(node);
+    node = millis("electionTimeoutMillis", node::withElectionTimeout).orElse(node);
+    node = millis("stallTimeoutMillis", node::withStallTimeout).orElse(node);
+    node = size("raftLogRetention", node::withLogRetentionBytes).orElse(node);
+    node = size("storeCopyRate", node::withCopyBytesPerSecond).orElse(node);
+    return node.withRejoinEmpty(values.containsKey("rejoinEmpty"));
   }
 
-  private ReplicaOptions withElectionTimeout(ReplicaOptions node) {
-    return parse(
-            "electionTimeoutMillis",
-            millis -> node.withElectionTimeout(Duration.ofMillis(Long.parseLong(millis))))
-        .orElse(node);
+  private Optional<ReplicaOptions> millis(
+      String property, Function<Duration, ReplicaOptions> setter) {
+    return parse(property, text -> setter.apply(Duration.ofMillis(Long.parseLong(text))));
   }
 
-  private ReplicaOptions withRetention(ReplicaOptions node) {
-    String size = values.get("raftLogRetention");
-    if (size == null) {
-      return node;
-    }
-    long bytes = ByteSize.parse("raftLogRetention", size);
-    return parse("raftLogRetention", text -> node.withLogRetentionBytes(bytes)).orElseThrow();
+  private Optional<ReplicaOptions> size(String property, LongFunction<ReplicaOptions> setter) {
+    return Optional.ofNullable(values.get(property))
+        .map(text -> ByteSize.parse(property, text))
+        .flatMap(bytes -> parse(property, text -> setter.apply(bytes)));
   }
 
   private Optional<TlsOptions> tls() {

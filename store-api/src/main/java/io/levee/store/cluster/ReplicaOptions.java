@@ -17,18 +17,25 @@ public final class ReplicaOptions {
   private final Optional<String> bindAddress;
   private final Duration electionTimeout;
   private final long logRetentionBytes;
+  private final Healing healing;
+
+  private record Healing(Duration stallTimeout, long copyBytesPerSecond, boolean rejoinEmpty) {
+    static final Healing DEFAULT = new Healing(Duration.ofSeconds(10), 64L << 20, false);
+  }
 
   private ReplicaOptions(
       Peer self,
       ClusterOptions cluster,
       Optional<String> bindAddress,
       Duration electionTimeout,
-      long logRetentionBytes) {
+      long logRetentionBytes,
+      Healing healing) {
     this.self = self;
     this.cluster = cluster;
     this.bindAddress = bindAddress;
     this.electionTimeout = electionTimeout;
     this.logRetentionBytes = logRetentionBytes;
+    this.healing = healing;
   }
 
   /**
@@ -46,7 +53,8 @@ public final class ReplicaOptions {
                     new IllegalArgumentException(
                         "The node id %s is not in the peer list %s. List every node, this one too."
                             .formatted(Peer.quoted(nodeId), cluster.peers())));
-    return new ReplicaOptions(self, cluster, Optional.empty(), Duration.ofSeconds(1), 256L << 20);
+    return new ReplicaOptions(
+        self, cluster, Optional.empty(), Duration.ofSeconds(1), 256L << 20, Healing.DEFAULT);
   }
 
   /**
@@ -56,7 +64,7 @@ public final class ReplicaOptions {
   public ReplicaOptions withBindAddress(String host) {
     String checked = new Peer(self.id(), host.strip(), self.port()).host();
     return new ReplicaOptions(
-        self, cluster, Optional.of(checked), electionTimeout, logRetentionBytes);
+        self, cluster, Optional.of(checked), electionTimeout, logRetentionBytes, healing);
   }
 
   /**
@@ -71,7 +79,7 @@ public final class ReplicaOptions {
       throw new IllegalArgumentException(
           "Invalid election timeout of " + timeout.toMillis() + " ms. Use 100 to 60000 ms.");
     }
-    return new ReplicaOptions(self, cluster, bindAddress, timeout, logRetentionBytes);
+    return new ReplicaOptions(self, cluster, bindAddress, timeout, logRetentionBytes, healing);
   }
 
   /**
@@ -83,7 +91,45 @@ public final class ReplicaOptions {
       throw new IllegalArgumentException(
           "Invalid log retention of " + bytes + " bytes. Use at least 1 MiB.");
     }
-    return new ReplicaOptions(self, cluster, bindAddress, electionTimeout, bytes);
+    return new ReplicaOptions(self, cluster, bindAddress, electionTimeout, bytes, healing);
+  }
+
+  /**
+   * A leader steps down when its disk or its commits have made no progress for {@code timeout}.
+   * From 1 second to 1 hour; default: 10 seconds.
+   */
+  public ReplicaOptions withStallTimeout(Duration timeout) {
+    requireNonNull(timeout, "timeout");
+    if (timeout.compareTo(Duration.ofSeconds(1)) < 0
+        || timeout.compareTo(Duration.ofHours(1)) > 0) {
+      throw new IllegalArgumentException(
+          "Invalid stall timeout of " + timeout.toMillis() + " ms. Use 1000 to 3600000 ms.");
+    }
+    return with(new Healing(timeout, healing.copyBytesPerSecond, healing.rejoinEmpty));
+  }
+
+  /**
+   * Limits the rate at which this node copies the store from another one. At least 1 MiB; default:
+   * 64 MiB.
+   */
+  public ReplicaOptions withCopyBytesPerSecond(long bytes) {
+    if (bytes < 1 << 20) {
+      throw new IllegalArgumentException(
+          "Invalid copy rate of " + bytes + " bytes per second. Use at least 1 MiB.");
+    }
+    return with(new Healing(healing.stallTimeout, bytes, healing.rejoinEmpty));
+  }
+
+  /**
+   * Lets a member that starts with an empty directory copy the store and rejoin. It does not vote
+   * until it has the copy. By default it is refused, because its disk may only be unmounted.
+   */
+  public ReplicaOptions withRejoinEmpty(boolean rejoin) {
+    return with(new Healing(healing.stallTimeout, healing.copyBytesPerSecond, rejoin));
+  }
+
+  private ReplicaOptions with(Healing next) {
+    return new ReplicaOptions(self, cluster, bindAddress, electionTimeout, logRetentionBytes, next);
   }
 
   /** Returns this node's entry in the peer list. */
@@ -111,9 +157,33 @@ public final class ReplicaOptions {
     return logRetentionBytes;
   }
 
+  /** Returns the setting of {@link #withStallTimeout}. */
+  public Duration stallTimeout() {
+    return healing.stallTimeout;
+  }
+
+  /** Returns the setting of {@link #withCopyBytesPerSecond}. */
+  public long copyBytesPerSecond() {
+    return healing.copyBytesPerSecond;
+  }
+
+  /** Returns the setting of {@link #withRejoinEmpty}. */
+  public boolean rejoinEmpty() {
+    return healing.rejoinEmpty;
+  }
+
   @Override
   public String toString() {
-    return "ReplicaOptions[self=%s, %s, bindAddress=%s, electionTimeout=%s, logRetentionBytes=%d]"
-        .formatted(self, cluster, bindAddress(), electionTimeout, logRetentionBytes);
+    return ("ReplicaOptions[self=%s, %s, bindAddress=%s, electionTimeout=%s, logRetentionBytes=%d,"
+            + " stallTimeout=%s, copyBytesPerSecond=%d, rejoinEmpty=%s]")
+        .formatted(
+            self,
+            cluster,
+            bindAddress(),
+            electionTimeout,
+            logRetentionBytes,
+            stallTimeout(),
+            copyBytesPerSecond(),
+            rejoinEmpty());
   }
 }

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param detail what the node waits for, or why it has failed; otherwise empty
  * @param scrub the scrubber of this node's store; empty while it has no open store, and in a status
  *     that another node has sent
+ * @param health empty if the node runs a release that does not report it
  */
 public record ReplicaStatus(
     String nodeId,
@@ -35,7 +36,8 @@ public record ReplicaStatus(
     Map<String, Long> followerLag,
     long logBytes,
     String detail,
-    Optional<ScrubStatus> scrub) {
+    Optional<ScrubStatus> scrub,
+    Optional<ReplicaHealth> health) {
 
   /** Copies the collections. */
   public ReplicaStatus {
@@ -43,7 +45,37 @@ public record ReplicaStatus(
     followerLag = Map.copyOf(followerLag);
   }
 
-  /** Without a {@link #scrub} status. */
+  /** Without {@link #health}. */
+  public ReplicaStatus(
+      String nodeId,
+      Optional<String> clusterId,
+      ReplicaRole role,
+      long term,
+      Optional<String> leaderId,
+      long commitIndex,
+      long appliedIndex,
+      List<Peer> members,
+      Map<String, Long> followerLag,
+      long logBytes,
+      String detail,
+      Optional<ScrubStatus> scrub) {
+    this(
+        nodeId,
+        clusterId,
+        role,
+        term,
+        leaderId,
+        commitIndex,
+        appliedIndex,
+        members,
+        followerLag,
+        logBytes,
+        detail,
+        scrub,
+        Optional.empty());
+  }
+
+  /** Without a {@link #scrub} status and {@link #health}. */
   public ReplicaStatus(
       String nodeId,
       Optional<String> clusterId,
