@@ -3,6 +3,7 @@ package io.levee.leveldb;
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.leveldb.transaction.StreamingContentWriter;
 import io.levee.store.Bytes;
@@ -38,6 +39,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /** The {@link MessageStore} on LevelDB. Get one from {@link #open(Path, StoreOptions)}. */
@@ -313,6 +315,13 @@ public final class LevelDbMessageStore implements MessageStore {
   @Override
   public Optional<Scrubber> scrubber() {
     return parts.engine.service(Scrubber.class);
+  }
+
+  @Override
+  public OptionalInt replicationFormat() {
+    return parts.engine.service(ClusterFormat.class).stream()
+        .mapToInt(ClusterFormat::current)
+        .findAny();
   }
 
   /**

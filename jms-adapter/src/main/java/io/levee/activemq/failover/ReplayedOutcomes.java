@@ -15,7 +15,8 @@ import org.apache.activemq.command.TransactionId;
  * messages as delivered, and acknowledges them with its next branch.
  *
  * <p>A commit is confirmed only behind the client's {@link ReplayFence}. Otherwise the client may
- * come from an unrelated broker, where the branch is still in doubt.
+ * come from an unrelated broker, where the branch is still in doubt. During a rolling upgrade the
+ * previous leader may have written no fence, so none is required then.
  */
 public final class ReplayedOutcomes extends BrokerFilter {
 
@@ -34,7 +35,7 @@ public final class ReplayedOutcomes extends BrokerFilter {
     try {
       super.commitTransaction(context, id, onePhase);
     } catch (XAException e) {
-      if (onePhase || !isUnknown(e, replay) || !replay.client.fence.covers(replay.begin)) {
+      if (onePhase || !isUnknown(e, replay) || !replay.client.fence.mayCover(replay.begin)) {
         throw e;
       }
     }

@@ -183,8 +183,11 @@ public final class BrokerTransaction implements BranchWork {
       if (steps.size() <= PART_OPERATIONS) {
         limits.requireHeapForBatch(operations, bytes, twoPhase);
       } else if (!limits.hasHeapForBatch(bytes, twoPhase)) {
-        limits.requireHeapForParts(sends, operations - sends);
-        return endInParts(twoPhase, parts.get(), write);
+        if (BranchParts.areUnderstood(store)) {
+          limits.requireHeapForParts(sends, operations - sends);
+          return endInParts(twoPhase, parts.get(), write);
+        }
+        requireHeapWithoutParts(operations, bytes, twoPhase);
       }
       batchOperations = operations;
       batchBytes = bytes;
@@ -197,6 +200,19 @@ public final class BrokerTransaction implements BranchWork {
       throw e;
     } finally {
       messages.clear();
+    }
+  }
+
+  private void requireHeapWithoutParts(int operations, long bytes, boolean twoPhase) {
+    try {
+      limits.requireHeapForBatch(operations, bytes, twoPhase);
+    } catch (StoreException e) {
+      throw new StoreException(
+          e.code(),
+          e.getMessage()
+              + " It cannot commit in parts until every member of the cluster is upgraded and has"
+              + " answered this node. See 'levee cluster status'.",
+          e);
     }
   }
 

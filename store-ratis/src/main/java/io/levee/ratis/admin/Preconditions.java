@@ -6,6 +6,7 @@ import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.log.ReplicationFormat;
 import io.levee.ratis.security.TransportSecurity;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -124,9 +125,28 @@ record Preconditions(ClusterView view) {
     if (status.role() == ReplicaRole.FAILED) {
       throw refusal("Cannot add " + peer + ": it has failed. " + status.detail());
     }
+    requireFormat(peer, ReplicationFormat.of(status), formatInUse());
     if (!node.formatted() || status.role() == ReplicaRole.INSTALLING) {
       throw NotReady.inProgress(
           ("Node " + peer.id() + " has not copied the store yet. " + status.detail()).strip());
+    }
+  }
+
+  /** A member that does not answer is left out: the leader may remember a newer format of it. */
+  private int formatInUse() {
+    return view.members().stream()
+        .flatMap(member -> view.report(member).stream())
+        .mapToInt(report -> ReplicationFormat.of(report.status()))
+        .min()
+        .orElse(ReplicationFormat.OLDEST);
+  }
+
+  private static void requireFormat(Peer peer, int understood, int inUse) {
+    if (understood < inUse) {
+      throw refusal(
+          ("Cannot add %s: it understands replication format %d, but the cluster uses format %d."
+                  + " Upgrade it to the members' release, and start it again.")
+              .formatted(peer, understood, inUse));
     }
   }
 

@@ -1,5 +1,8 @@
 package io.levee.ratis.log;
 
+import io.levee.store.cluster.ReplicaHealth;
+import io.levee.store.cluster.ReplicaStatus;
+
 /**
  * The version of what the members of a cluster send each other: log entries, the records in them,
  * snapshots and control calls. A node may use a format only when every member understands it.
@@ -9,8 +12,13 @@ public final class ReplicationFormat {
   /** The format of a node that reports none. */
   public static final int OLDEST = 1;
 
-  /** The newest format that this node understands. Format 2 adds control calls. */
+  /** The newest format that this node understands. docs/compatibility.md lists the formats. */
   public static final int CURRENT = 2;
 
   private ReplicationFormat() {}
+
+  /** Returns the newest format that the node which reported {@code status} understands. */
+  public static int of(ReplicaStatus status) {
+    return status.health().map(ReplicaHealth::format).orElse(OLDEST);
+  }
 }

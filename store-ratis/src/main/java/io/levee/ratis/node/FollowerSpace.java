@@ -1,27 +1,40 @@
 package io.levee.ratis.node;
 
 import io.levee.ratis.control.NodeReport;
+import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.Peer;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The free disk space of the followers that a majority needs. The leader's disk reserve counts it,
- * so that sends are refused before full disks stop the cluster.
+ * Surveys the other members for their free disk space and their replication format. The leader's
+ * disk reserve counts the space of the followers that a majority needs, so that sends are refused
+ * before full disks stop the cluster.
  */
 final class FollowerSpace {
 
+  private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** Followers ask too: after a failover, the old leader can no longer tell its format. */
+  private static final long FOLLOWER_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final NodeContext node;
+  private final MemberFormats formats;
   private final AtomicBoolean asking = new AtomicBoolean();
-  private long askedNanos = System.nanoTime() - INTERVAL_NANOS;
+  private long askedNanos = System.nanoTime() - FOLLOWER_INTERVAL_NANOS;
   private volatile long usableBytes = Long.MAX_VALUE;
+  private volatile int loggedFormat;
 
   FollowerSpace(NodeContext node) {
     this.node = node;
+    this.formats = new MemberFormats(node.self());
   }
 
   /** {@code Long.MAX_VALUE} if it is not known. */
@@ -29,28 +42,52 @@ final class FollowerSpace {
     return usableBytes;
   }
 
-  /** On the leader, asks the followers in the background if that is due. */
+  /** The format that this node may use. It falls as soon as an unknown node becomes a member. */
+  int format(RaftNode raft) {
+    return formats.common(raft.members());
+  }
+
+  /** Asks the other members in the background if that is due. */
   void update(RaftNode raft) {
-    if (raft.readyTerm().isEmpty()) {
+    boolean leads = raft.readyTerm().isPresent();
+    if (!leads) {
       usableBytes = Long.MAX_VALUE;
-    } else if (System.nanoTime() - askedNanos >= INTERVAL_NANOS
+      loggedFormat = 0;
+    }
+    if (System.nanoTime() - askedNanos >= (leads ? INTERVAL_NANOS : FOLLOWER_INTERVAL_NANOS)
         && asking.compareAndSet(false, true)) {
       askedNanos = System.nanoTime();
       List<Peer> members = raft.members();
-      node.threads("follower-space").execute(() -> ask(members));
+      node.threads("follower-space").execute(() -> ask(members, leads));
     }
   }
 
-  private void ask(List<Peer> members) {
+  private void ask(List<Peer> members, boolean leads) {
     try {
-      usableBytes =
-          ofMajority(
-              members.size(),
-              node.askOthers(members).reports().values().stream()
-                  .map(NodeReport::usableDiskBytes)
-                  .toList());
+      Map<Peer, NodeReport> reports = node.askOthers(members).reports();
+      Map<Peer, Integer> reported = new HashMap<>();
+      reports.forEach((peer, report) -> reported.put(peer, ReplicationFormat.of(report.status())));
+      formats.update(members, reported);
+      if (leads) {
+        usableBytes =
+            ofMajority(
+                members.size(),
+                reports.values().stream().map(NodeReport::usableDiskBytes).toList());
+        logChange(formats.common(members));
+      }
     } finally {
       asking.set(false);
+    }
+  }
+
+  private void logChange(int format) {
+    if (format != loggedFormat) {
+      loggedFormat = format;
+      log.info(
+          "Node {} uses replication format {}{}.",
+          node.self().id(),
+          format,
+          format < ReplicationFormat.CURRENT ? " until every member reports a newer one" : "");
     }
   }
 

@@ -82,7 +82,10 @@ final class LeaderStores {
       GuardedEngine engine =
           new GuardedEngine(
               new ReplicatedEngine(
-                  member.store().engine(), next, member.followerSpace()::usableBytes));
+                  member.store().engine(),
+                  next,
+                  member.followerSpace()::usableBytes,
+                  () -> member.followerSpace().format(member.raft())));
       Leadership opened =
           new OpenStore(LevelDbMessageStore.open(engine, node.storeOptions()), next);
       open = opened;

@@ -7,6 +7,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.engine.RawEngine;
 import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.ratis.log.Command;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -23,13 +24,16 @@ final class ReplicatedEngine implements RawEngine {
   private final Engine local;
   private final Lease lease;
   private final LongSupplier followersUsableBytes;
+  private final ClusterFormat format;
   private volatile long diskBytes;
   private volatile long usableDiskBytes;
 
-  ReplicatedEngine(Engine local, Lease lease, LongSupplier followersUsableBytes) {
+  ReplicatedEngine(
+      Engine local, Lease lease, LongSupplier followersUsableBytes, ClusterFormat format) {
     this.local = local;
     this.lease = lease;
     this.followersUsableBytes = followersUsableBytes;
+    this.format = format;
     this.diskBytes = local.diskBytes();
     this.usableDiskBytes = local.usableDiskBytes();
   }
@@ -131,7 +135,7 @@ final class ReplicatedEngine implements RawEngine {
 
   @Override
   public <T> Optional<T> service(Class<T> type) {
-    return local.service(type);
+    return type == ClusterFormat.class ? Optional.of(type.cast(format)) : local.service(type);
   }
 
   @Override
