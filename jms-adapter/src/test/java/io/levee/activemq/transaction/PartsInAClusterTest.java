@@ -1,0 +1,83 @@
+package io.levee.activemq.transaction;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.activemq.limit.TransactionLimits;
+import io.levee.store.BranchId;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.Content;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.activemq.command.MessageId;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A transaction that outgrows the heap commits in parts only if every member knows parts. */
+final class PartsInAClusterTest {
+
+  private static final int SENDS = 10_000;
+  private static final String PARTS_BEGUN = "the parts were begun";
+
+  private record Orders(Destination place) implements SendTarget {
+    @Override
+    public void beforeStoring() {}
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itIsRefusedWhileAMemberIsOld(boolean twoPhase) {
+    assertThatThrownBy(() -> endHugeTransaction(1, twoPhase))
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("until every member of the cluster is upgraded")
+        .extracting("code")
+        .isEqualTo(StoreException.Code.TRANSACTION_TOO_LARGE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void itBeginsPartsOnceAllAreUpgraded(boolean twoPhase) {
+    assertThatThrownBy(() -> endHugeTransaction(2, twoPhase)).hasMessage(PARTS_BEGUN);
+  }
+
+  /** The sends share one header, so they count as the whole heap without filling it. */
+  private static void endHugeTransaction(int format, boolean twoPhase) {
+    Bytes header = Bytes.wrap(new byte[(int) (Runtime.getRuntime().maxMemory() / SENDS)]);
+    Message message = new Message(header, new Content(1, 0, 1), Optional.empty(), 0, 0);
+    TransactionLimits limits = new TransactionLimits(Long.MAX_VALUE, Long.MAX_VALUE, () -> 0);
+    BrokerTransaction transaction =
+        new BrokerTransaction(null, storeOf(format), limits, new LongAdder());
+    SendTarget orders = new Orders(Destination.queue("orders"));
+    for (int i = 0; i < SENDS; i++) {
+      transaction.add(orders, new MessageId("producer:1:1", i), message, outcome -> {});
+    }
+    if (twoPhase) {
+      transaction.prepare(new BranchId(1, Bytes.utf8("global"), Bytes.utf8("branch")));
+    } else {
+      transaction.commit(CommitDurability.SYNC);
+    }
+  }
+
+  /** Ends the transaction at its first look at the collection of the parts. */
+  private static MessageStore storeOf(int format) {
+    return (MessageStore)
+        Proxy.newProxyInstance(
+            MessageStore.class.getClassLoader(),
+            new Class<?>[] {MessageStore.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "replicationFormat" -> OptionalInt.of(format);
+                  case "writeContents" -> List.of();
+                  case "discardAll" -> null;
+                  case "collections" -> throw new IllegalStateException(PARTS_BEGUN);
+                  default -> throw new AssertionError("Unexpected call of " + method);
+                });
+  }
+}

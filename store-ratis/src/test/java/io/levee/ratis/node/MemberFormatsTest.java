@@ -1,0 +1,54 @@
+package io.levee.ratis.node;
+
+import static io.levee.ratis.log.ReplicationFormat.CURRENT;
+import static io.levee.ratis.log.ReplicationFormat.OLDEST;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.store.cluster.Peer;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class MemberFormatsTest {
+
+  private static final Peer A = new Peer("a", "localhost", 1);
+  private static final Peer B = new Peer("b", "localhost", 2);
+  private static final Peer C = new Peer("c", "localhost", 3);
+  private static final List<Peer> ALL = List.of(A, B, C);
+
+  private final MemberFormats formats = new MemberFormats(A);
+
+  @Test
+  void aMemberThatHasNeverAnsweredCountsAsTheOldest() {
+    formats.update(ALL, Map.of(B, CURRENT));
+    assertThat(formats.common(ALL)).isEqualTo(OLDEST);
+  }
+
+  @Test
+  void aSilentMemberKeepsItsLastFormat() {
+    formats.update(ALL, Map.of(B, CURRENT, C, CURRENT));
+    formats.update(ALL, Map.of());
+    assertThat(formats.common(ALL)).isEqualTo(CURRENT);
+  }
+
+  @Test
+  void aRollbackOfOneMemberLowersTheFormat() {
+    formats.update(ALL, Map.of(B, CURRENT, C, CURRENT));
+    formats.update(ALL, Map.of(C, OLDEST));
+    assertThat(formats.common(ALL)).isEqualTo(OLDEST);
+  }
+
+  @Test
+  void aMemberThatIsAddedAgainIsUnknown() {
+    formats.update(ALL, Map.of(B, CURRENT, C, CURRENT));
+    formats.update(List.of(A, B), Map.of());
+    assertThat(formats.common(List.of(A, B))).isEqualTo(CURRENT);
+    assertThat(formats.common(ALL)).isEqualTo(OLDEST);
+  }
+
+  @Test
+  void theFormatIsNeverAboveThatOfThisNode() {
+    formats.update(ALL, Map.of(B, CURRENT + 1, C, CURRENT + 1));
+    assertThat(formats.common(ALL)).isEqualTo(CURRENT);
+  }
+}
