@@ -13,7 +13,8 @@ class RecordedFilesTest {
   void everyRecordedFileHasItsPinnedChecksum() throws IOException {
     List<String> actual = new ArrayList<>();
     for (String folder :
-        List.of("api", "backups", "clusters", "directories", "exports", "fixtures", "pins")) {
+        List.of(
+            "api", "backups", "clusters", "directories", "exports", "fixtures", "jars", "pins")) {
       Archives.read(Resources.path(folder))
           .forEach(
               (name, bytes) -> actual.add(Resources.sha256(bytes) + "  " + folder + "/" + name));
