@@ -54,12 +54,17 @@ final class FollowerSpace {
       usableBytes = Long.MAX_VALUE;
       loggedFormat = 0;
     }
-    if (System.nanoTime() - askedNanos >= (leads ? INTERVAL_NANOS : FOLLOWER_INTERVAL_NANOS)
-        && asking.compareAndSet(false, true)) {
+    if (isDue(raft, leads) && asking.compareAndSet(false, true)) {
       askedNanos = System.nanoTime();
       List<Peer> members = raft.members();
       node.threads("follower-space").execute(() -> ask(members, leads));
     }
+  }
+
+  private boolean isDue(RaftNode raft, boolean leads) {
+    long elapsed = System.nanoTime() - askedNanos;
+    return elapsed >= FOLLOWER_INTERVAL_NANOS
+        || (elapsed >= INTERVAL_NANOS && (leads || format(raft) < ReplicationFormat.CURRENT));
   }
 
   private void ask(List<Peer> members, boolean leads) {

@@ -3,11 +3,15 @@ package io.levee.ratis.node;
 import static io.levee.ratis.log.ReplicationFormat.CURRENT;
 import static io.levee.ratis.log.ReplicationFormat.OLDEST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.levee.ratis.TestCluster;
 import io.levee.store.cluster.Peer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MemberFormatsTest {
 
@@ -44,6 +48,22 @@ class MemberFormatsTest {
     formats.update(List.of(A, B), Map.of());
     assertThat(formats.common(List.of(A, B))).isEqualTo(CURRENT);
     assertThat(formats.common(ALL)).isEqualTo(OLDEST);
+  }
+
+  @Test
+  void aNewLeaderKnowsTheFormatOfItsFailedPredecessor(@TempDir Path root) {
+    try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
+      String leader = cluster.awaitLeader().id();
+      cluster.awaitCaughtUp();
+      for (String id : cluster.others(leader)) {
+        NodeInternals follower = new NodeInternals(cluster.node(id));
+        await().atMost(TestCluster.LIMIT).until(() -> follower.format() == CURRENT);
+      }
+
+      cluster.stop(leader);
+
+      assertThat(cluster.awaitLeader().store().replicationFormat()).hasValue(CURRENT);
+    }
   }
 
   @Test

@@ -27,6 +27,10 @@ final class NodeInternals {
     return member.raft();
   }
 
+  int format() {
+    return member.followerSpace().format(member.raft());
+  }
+
   Engine engine() {
     return member.store().engine();
   }
@@ -44,7 +48,8 @@ final class NodeInternals {
             });
     Lease lease = new Lease(member.raft(), "test", member.raft().readyTerm().orElseThrow());
     lease.commit(new Command.Barrier(lease.term()));
-    new ReplicatedEngine(engine(), lease, () -> Long.MAX_VALUE).write(batch, Durability.SYNC);
+    new ReplicatedEngine(engine(), lease, () -> Long.MAX_VALUE, this::format)
+        .write(batch, Durability.SYNC);
   }
 
   /** Runs {@code work} while the node can neither apply an entry nor send a snapshot. */

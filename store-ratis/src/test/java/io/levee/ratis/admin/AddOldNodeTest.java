@@ -1,0 +1,73 @@
+package io.levee.ratis.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.ratis.TestCluster;
+import io.levee.ratis.control.NodeReport;
+import io.levee.ratis.control.Survey;
+import io.levee.ratis.log.ReplicationFormat;
+import io.levee.ratis.security.TransportSecurity;
+import io.levee.store.StoreException;
+import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaStatus;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class AddOldNodeTest {
+
+  @TempDir Path root;
+
+  @Test
+  void aNodeOfAnOlderFormatCannotBeAdded() {
+    try (TestCluster cluster = new TestCluster(root, "a").startAll()) {
+      cluster.awaitLeader();
+      List<Peer> members = List.copyOf(cluster.peers());
+      Peer added = cluster.addPeer("b");
+      cluster.start("b");
+      TransportSecurity security = TransportSecurity.forAdmin(cluster.options());
+      NodeReport report =
+          await()
+              .atMost(TestCluster.LIMIT)
+              .until(
+                  () -> Survey.of(List.of(added), security, ClusterView.ANSWER_TIME).reports(),
+                  reports -> reports.containsKey(added))
+              .get(added);
+      assertThat(ReplicationFormat.of(report.status())).isEqualTo(ReplicationFormat.CURRENT);
+      Preconditions checks = new Preconditions(ClusterView.ask(members, security));
+      Survey answer = new Survey(Map.of(added, inFormat1(report)), Map.of());
+
+      assertThatThrownBy(() -> checks.requireReadyToJoin(added, answer))
+          .isInstanceOf(StoreException.class)
+          .hasMessageContainingAll("understands replication format 1", "Upgrade it");
+    }
+  }
+
+  private static NodeReport inFormat1(NodeReport report) {
+    ReplicaStatus status = report.status();
+    return new NodeReport(
+        report.identity(),
+        report.listedPeers(),
+        report.hasSingleStore(),
+        report.wantsToLead(),
+        report.usableDiskBytes(),
+        new ReplicaStatus(
+            status.nodeId(),
+            status.clusterId(),
+            status.role(),
+            status.term(),
+            status.leaderId(),
+            status.commitIndex(),
+            status.appliedIndex(),
+            status.members(),
+            status.followerLag(),
+            status.logBytes(),
+            status.detail()),
+        Optional.empty());
+  }
+}
