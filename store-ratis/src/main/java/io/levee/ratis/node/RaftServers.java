@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
@@ -48,7 +49,8 @@ final class RaftServers {
     Path raft = node.directory().raft();
     Path storage = group == null ? raft.resolve("none") : raft;
     Parameters parameters = new Parameters();
-    node.security().configure(parameters);
+    RaftProperties properties = RatisSettings.of(node.options(), storage);
+    node.security().configure(properties, parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters, (builder, types) -> builder.addService(ControlService.of(control)));
     RaftServer server =
@@ -57,7 +59,7 @@ final class RaftServers {
             .setGroup(group)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachine(stateMachine)
-            .setProperties(RatisSettings.of(node.options(), storage))
+            .setProperties(properties)
             .setParameters(parameters)
             .build();
     try {

@@ -13,10 +13,13 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.zip.CRC32C;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -55,6 +58,30 @@ record Credentials(
           files.trustStore(),
           e);
     }
+  }
+
+  /** Identifies the files by content. A copy or a new symbolic link can keep the size and time. */
+  static List<String> fingerprints(TlsOptions files) {
+    return List.of(fingerprint(files.keyStore()), fingerprint(files.trustStore()));
+  }
+
+  private static String fingerprint(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      CRC32C crc = new CRC32C();
+      crc.update(in.readNBytes(MAX_FILE_BYTES));
+      return Long.toString(crc.getValue());
+    } catch (IOException e) {
+      // Differs from any content, so a load follows and reports the error.
+      return e.toString();
+    }
+  }
+
+  X509Certificate firstToExpire() {
+    return Collections.min(chain, Comparator.comparing(X509Certificate::getNotAfter));
+  }
+
+  Instant expiry() {
+    return firstToExpire().getNotAfter().toInstant();
   }
 
   SSLContext sslContext() throws GeneralSecurityException {

@@ -7,31 +7,31 @@ import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcTlsConfig;
-import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The checked security settings of a node or an admin client. Thread-safe. */
 public final class TransportSecurity {
 
+  private static final Logger log = LoggerFactory.getLogger(TransportSecurity.class);
+
   private static final Pattern IPV4_LOOPBACK =
       Pattern.compile("127(\\.(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}");
 
-  private final Optional<Credentials> credentials;
-  private final Optional<GrpcTlsConfig> tls;
-  private final Optional<SslContext> clientContext;
+  private final Optional<ReloadingTls> tls;
   private final boolean anyAddressAllowed;
 
-  private TransportSecurity(ClusterOptions options, Optional<Credentials> credentials) {
-    this.credentials = credentials;
-    tls = credentials.map(TransportSecurity::ratisConfig);
-    clientContext = tls.map(GrpcUtil::buildSslContextForClient);
+  private TransportSecurity(ClusterOptions options, Consumer<Credentials> check) {
+    tls = options.tls().map(files -> new ReloadingTls(new CredentialReloader(files, check)));
     anyAddressAllowed = tls.isPresent() || options.plaintextAllowed();
     options.peers().forEach(this::requireAllowed);
   }
@@ -43,18 +43,33 @@ public final class TransportSecurity {
    *     node, or TLS is needed and not set
    */
   public static TransportSecurity forNode(ReplicaOptions options) {
-    Optional<Credentials> credentials = options.cluster().tls().map(Credentials::load);
-    credentials.ifPresent(own -> OwnCertificate.checkForNode(own, options.self()));
-    TransportSecurity security = new TransportSecurity(options.cluster(), credentials);
+    TransportSecurity security =
+        new TransportSecurity(
+            options.cluster(), own -> OwnCertificate.checkForNode(own, options.self()));
     security.requireAllowed(options.bindAddress(), "The bind address " + options.bindAddress());
     return security;
   }
 
   /** As {@link #forNode}, for a client. Its certificate need not name a host. */
   public static TransportSecurity forAdmin(ClusterOptions options) {
-    Optional<Credentials> credentials = options.tls().map(Credentials::load);
-    credentials.ifPresent(OwnCertificate::checkForClient);
-    return new TransportSecurity(options, credentials);
+    return new TransportSecurity(options, OwnCertificate::checkForClient);
+  }
+
+  /**
+   * Reloads the TLS files if they have changed, and warns of the certificate's expiry. Unusable
+   * files are logged and not used. Reads both files, and never throws.
+   */
+  public void refresh() {
+    try {
+      tls.ifPresent(own -> own.refresh(Instant.now()));
+    } catch (RuntimeException e) {
+      log.error("Cannot apply the TLS files. If this repeats, restart the node.", e);
+    }
+  }
+
+  /** Returns when the first certificate of the own chain expires; empty without TLS. No I/O. */
+  public Optional<Instant> certificateExpiry() {
+    return tls.map(own -> own.credentials().expiry());
   }
 
   /**
@@ -77,9 +92,9 @@ public final class TransportSecurity {
     }
   }
 
-  /** Sets up mutual TLS, if it is on, for all connections of a Ratis server or client. */
-  public void configure(Parameters parameters) {
-    tls.ifPresent(config -> GrpcConfigKeys.TLS.setConf(parameters, config));
+  /** Sets up mutual TLS, if it is on, for all connections of a Ratis server. */
+  public void configure(RaftProperties properties, Parameters parameters) {
+    tls.ifPresent(own -> ReloadingRpcType.install(own, properties, parameters));
   }
 
   /**
@@ -92,9 +107,9 @@ public final class TransportSecurity {
     NettyChannelBuilder builder =
         NettyChannelBuilder.forAddress(peer.host(), peer.port())
             .proxyDetector(address -> null)
-            .intercept(new TlsProbe(peer, credentials));
-    return clientContext.isPresent()
-        ? builder.useTransportSecurity().sslContext(clientContext.get())
+            .intercept(new TlsProbe(peer, tls.map(ReloadingTls::credentials)));
+    return tls.isPresent()
+        ? builder.useTransportSecurity().sslContext(tls.get().clientContext())
         : builder.usePlaintext();
   }
 
