@@ -29,8 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Mistakes with node c, which is stopped, while a and b run. The last cases bring it back. */
 @Timeout(300)
@@ -132,18 +130,14 @@ class BadInputTest {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "raft, Raft log is missing",
-    "store, store is missing",
-    "replica.properties, no replica.properties"
-  })
-  void aDirectoryThatHasLostAPart(String part, String cause) throws IOException {
-    Path aside = Files.move(own.resolve(part), scratch.resolve(part));
+  @Test
+  void aStoreWithNothingThatNamesItsNode() throws IOException {
+    Files.move(own.resolve("store"), scratch.resolve("store"));
     try {
-      assertThat(refusedStart(own, "c", cluster.peers())).contains(cause, "Replace the node");
+      assertThat(refusedStart(scratch, "c", cluster.peers()))
+          .contains("no replica.properties", "Replace the node");
     } finally {
-      Files.move(aside, own.resolve(part));
+      Files.move(scratch.resolve("store"), own.resolve("store"));
     }
   }
 

@@ -39,7 +39,7 @@ class ReplicationLayeringTest {
         .whereLayer("control")
         .mayOnlyBeAccessedByLayers("node", "admin")
         .whereLayer("directory")
-        .mayNotAccessAnyLayer()
+        .mayOnlyAccessLayers("log")
         .whereLayer("log")
         .mayNotAccessAnyLayer()
         .whereLayer("security")

@@ -36,8 +36,7 @@ final class StandbyPorts {
   }
 
   /** {@link TransportConnector#getServer} would bind a connector that is not bound. */
-  private static Object boundServer(TransportConnector connector)
-      throws ReflectiveOperationException {
+  static Object boundServer(TransportConnector connector) throws ReflectiveOperationException {
     Field server = TransportConnector.class.getDeclaredField("server");
     server.setAccessible(true);
     return server.get(connector);

@@ -5,10 +5,16 @@ import io.levee.leveldb.cluster.Leadership;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.SuppressReplyException;
+import org.apache.activemq.broker.TransportConnection;
+import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.transport.tcp.TcpTransportServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,8 +52,8 @@ final class StepDown {
   }
 
   /**
-   * Handles a lasting failure of the store. Damage on a node that still leads fails the node, so
-   * that a healthy one takes over.
+   * Handles a lasting failure of the store. A node that can heal damage has ended its leadership by
+   * now; on one that still leads, the failure stops the node.
    *
    * @throws SuppressReplyException unless the broker is stopping, when it sends no replies anyway
    */
@@ -72,8 +78,8 @@ final class StepDown {
   private static IOException damage(IOException failure) {
     Throwable cause = failure.getCause() == null ? failure : failure.getCause();
     return new IOException(
-        "Its store has failed. If it is damaged, run 'levee cluster remove', empty the directory,"
-            + " start the node and run 'levee cluster add'. Cause: "
+        "Its store has failed, and no healthy node could take over. Start the other nodes and then"
+            + " this one. If it is the only member, see 'levee repair'. Cause: "
             + cause.getMessage(),
         failure);
   }
@@ -91,14 +97,18 @@ final class StepDown {
 
   private void begin(String reason) {
     if (!stopCalled && begun.compareAndSet(false, true)) {
-      LOG.warn("Stopping the broker on {}: {}", node, reason);
-      Thread thread = new Thread(this::stopBroker, "levee-step-down");
+      Thread thread = new Thread(() -> stopBroker(reason), "levee-step-down");
       thread.setDaemon(false);
       thread.start();
     }
   }
 
-  private void stopBroker() {
+  private void stopBroker(String reason) {
+    // The log file may be on a disk that hangs, so the clients go first.
+    List<Exception> failures =
+        broker.isStarted() && !leadership.isValid() ? disconnect() : List.of();
+    LOG.warn("Stopping the broker on {}: {}", node, reason);
+    failures.forEach(e -> LOG.debug("Could not close a client port or connection", e));
     broker.waitUntilStarted(); // a stop during the start could leave connectors open
     if (stopCalled) {
       return;
@@ -109,6 +119,30 @@ final class StepDown {
     } catch (Exception e) {
       LOG.warn("The broker on {} did not stop cleanly", node, e);
     }
+  }
+
+  /** Closes the client ports and sockets without logging. The broker's stop does the rest. */
+  private List<Exception> disconnect() {
+    List<Exception> failures = new ArrayList<>();
+    for (TransportConnector connector : broker.getTransportConnectors()) {
+      try {
+        if (StandbyPorts.boundServer(connector) instanceof TcpTransportServer server) {
+          server.stop();
+        }
+      } catch (Exception e) {
+        failures.add(e);
+      }
+      for (TransportConnection connection : connector.getConnections()) {
+        try (Socket socket = connection.getTransport().narrow(Socket.class)) {
+          if (socket != null) {
+            socket.setSoLinger(true, 0); // a TLS socket would otherwise wait for a blocked writer
+          }
+        } catch (IOException e) {
+          failures.add(e);
+        }
+      }
+    }
+    return failures;
   }
 
   private void requestRestart() {

@@ -269,7 +269,7 @@ final class ReplicatedBrokerTest {
 
       assertThatThrownBy(damaged::awaitTermination)
           .hasMessageContaining("CORRUPT")
-          .hasMessageContaining("levee cluster remove");
+          .hasMessageContaining("no healthy node could take over");
       assertThat(damaged.failure()).isPresent();
       assertThat(damaged.replicaStatus().orElseThrow().role()).isEqualTo(ReplicaRole.STOPPED);
     }

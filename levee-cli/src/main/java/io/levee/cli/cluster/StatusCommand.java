@@ -6,6 +6,7 @@ import io.levee.cli.console.Stopwatch;
 import io.levee.cli.option.Counts;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterAdmin;
+import io.levee.store.cluster.ClusterStatus;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -16,11 +17,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description = {
-      "Shows the role, term and lag of every node.",
+      "Shows the role, term, lag and version of every node.",
       "The cluster is healthy if it has a leader, and every other member follows that leader"
           + " and is at most "
           + StatusReport.MAX_LAG
-          + " log entries behind."
+          + " log entries behind. Every member must also apply the leader's last commit within "
+          + StatusCommand.APPLY_SECONDS
+          + " s, and none may be damaged or stalled."
     },
     mixinStandardHelpOptions = true,
     footer = {
@@ -31,13 +34,14 @@ import picocli.CommandLine.Option;
       "",
       "Exit status:",
       "  0  the cluster is healthy",
-      "  1  there is no leader, or a member is down, failed or catching up",
+      "  1  there is no leader, or a member is down, failed, damaged, stalled or catching up",
       "  2  invalid command line",
       "  3  no node answered, or the command could not run"
     })
 final class StatusCommand implements Callable<Integer> {
 
   private static final long POLL_MILLIS = 250;
+  static final int APPLY_SECONDS = 5;
 
   @Option(
       names = "--timeout",
@@ -59,11 +63,28 @@ final class StatusCommand implements Callable<Integer> {
     return report.healthy() ? Exit.DONE : Exit.BAD;
   }
 
+  /** One answer cannot tell a node that is about to apply an entry from one that never will. */
+  private static StatusReport ask(ClusterAdmin admin) throws InterruptedException {
+    ClusterStatus first = admin.status();
+    StatusReport report = StatusReport.of(first);
+    if (!report.healthy()) {
+      return report;
+    }
+    long due = first.leader().orElseThrow().commitIndex();
+    report = StatusReport.of(first, due);
+    Stopwatch waited = new Stopwatch();
+    while (!report.healthy() && waited.seconds() < APPLY_SECONDS) {
+      Thread.sleep(POLL_MILLIS);
+      report = StatusReport.of(admin.status(), due);
+    }
+    return report;
+  }
+
   private StatusReport awaitHealth(ClusterAdmin admin) throws InterruptedException {
     Stopwatch waited = new Stopwatch();
     while (true) {
       try {
-        StatusReport report = StatusReport.of(admin.status());
+        StatusReport report = ask(admin);
         if (report.healthy() || waited.seconds() >= timeoutSeconds) {
           return report;
         }

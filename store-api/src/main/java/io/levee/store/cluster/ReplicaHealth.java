@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param damage the damage that the node has found and not yet healed; empty if there is none
  * @param certificateExpiry when the first certificate in the node's own chain expires; empty
  *     without TLS
+ * @param lastScrub when the scrubber last completed a pass over the node's store; empty if it has
+ *     not
  */
 public record ReplicaHealth(
     String version,
@@ -24,4 +26,14 @@ public record ReplicaHealth(
     Duration oldestCommitAge,
     Duration diskStall,
     Optional<String> damage,
-    Optional<Instant> certificateExpiry) {}
+    Optional<Instant> certificateExpiry,
+    Optional<Instant> lastScrub) {
+
+  /** A wait of this length means that the node is not healthy. */
+  public static final Duration STALLED_AFTER = Duration.ofSeconds(3);
+
+  /** Returns whether the disk or a commit has been waited for since {@link #STALLED_AFTER}. */
+  public boolean isStalled() {
+    return diskStall.compareTo(STALLED_AFTER) >= 0 || oldestCommitAge.compareTo(STALLED_AFTER) >= 0;
+  }
+}

@@ -76,9 +76,8 @@ final class ScrubbedFiles {
           + " and run 'levee backup' before you stop the store. If the start is refused, run"
           + " 'levee repair'.";
   private static final String REPLICA_ADVICE =
-      "The other nodes have their own copies. Check the disk, then replace this node: run"
-          + " 'levee cluster remove', stop the node, move its directory away, start it, and run"
-          + " 'levee cluster add'.";
+      "Check the disk. The node replaces its store with a copy from a healthy node by itself;"
+          + " 'levee cluster status' shows the progress.";
 
   private final Sources sources;
   private final StoreLocation location;

@@ -11,7 +11,10 @@ import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.directory.RaftFiles;
+import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.directory.ReplicaDirectory;
+import io.levee.ratis.log.Command;
+import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -19,6 +22,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Read the log's tail, and refuse a damaged one.
- *   <li>Delete the term and the vote, so that the node no longer starts. The tail may hold entries
+ *   <li>Delete the term and the vote, so that the node no longer votes. The tail may hold entries
  *       that its cluster never commits, and a store that has them must not rejoin.
  *   <li>Apply the tail, and delete the {@link ReplicaKey}. Now the store opens as a single one.
  *   <li>Delete the Raft files, and last the identity.
@@ -99,7 +103,7 @@ public final class Detach {
       }
       // Its advice is to replace the node, but there may be no cluster left.
       throw unusable(
-          directory, ReplicaDirectory.IDENTITY + " is damaged or from a newer release", "", e);
+          directory, ReplicaDirectory.IDENTITY + " is damaged or from a newer release", e);
     }
   }
 
@@ -137,33 +141,54 @@ public final class Detach {
   private static void requireWholeTail(
       ReplicaDirectory directory, RaftFiles files, ReplicaStore store) {
     long applied = store.applied().index();
-    long last;
+    RaftLogScan scan;
     try {
-      last = LogTail.read(files, applied, (entry, command) -> {});
+      scan = RaftLogScan.of(files.segments());
     } catch (IOException e) {
-      throw unusable(
-          directory,
-          "its Raft log is damaged (" + e.getMessage() + ")",
-          " If a power cut tore the last entry, start and stop the node, which drops that entry.",
-          e);
+      throw unusable(directory, "its Raft log cannot be read (" + e.getMessage() + ")", e);
     }
-    if (!Files.exists(directory.raft()) || Math.max(last, store.snapshot().index()) < applied) {
-      throw unusable(directory, "its Raft log is missing or ends too early", "", null);
+    String damage =
+        scan.firstIndex() > applied + 1
+            ? "entries %d to %d are missing or unreadable"
+                .formatted(applied + 1, scan.firstIndex() - 1)
+            : scan.damageAfterLast();
+    if (damage.isEmpty() && scan.tail() == RaftLogScan.Tail.DAMAGED) {
+      damage = "entry " + (scan.lastIndex() + 1) + " has a wrong checksum";
+    }
+    if (!damage.isEmpty()) {
+      throw unusable(directory, "its Raft log is damaged (" + damage + ")", null);
+    }
+    if (!Files.exists(directory.raft())
+        || Math.max(scan.lastIndex(), store.snapshot().index()) < applied) {
+      throw unusable(directory, "its Raft log is missing or ends too early", null);
+    }
+    if (scan.tail() == RaftLogScan.Tail.TORN) {
+      log.warn("Dropping entry {} of the Raft log, which a crash has torn.", scan.lastIndex() + 1);
     }
   }
 
   private static long applyTail(RaftFiles files, ReplicaStore store) throws IOException {
     long before = store.applied().index();
     files.unformat();
-    return Math.max(0, LogTail.read(files, before, store::apply) - before);
+    RaftLogScan scan = RaftLogScan.of(files.segments(), entry -> apply(store, entry));
+    return Math.max(0, scan.lastIndex() - before);
+  }
+
+  static void apply(ReplicaStore store, LogEntryProto entry) {
+    store.apply(
+        new EntryId(entry.getTerm(), entry.getIndex()),
+        entry.hasStateMachineLogEntry()
+            ? Optional.of(
+                Command.parse(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()))
+            : Optional.empty());
   }
 
   private static StoreException unusable(
-      ReplicaDirectory directory, String problem, String hint, Throwable cause) {
+      ReplicaDirectory directory, String problem, Throwable cause) {
     return new StoreException(
         Code.DIRECTORY_UNUSABLE,
-        "Cannot detach %s: %s. Use another node's directory if you can.%s Otherwise %s"
-            .formatted(directory.root(), problem, hint, AS_IT_IS),
+        "Cannot detach %s: %s. Use another node's directory if you can. Otherwise %s"
+            .formatted(directory.root(), problem, AS_IT_IS),
         cause);
   }
 }

@@ -89,6 +89,35 @@ public final class ControlClient implements Control, AutoCloseable {
   }
 
   @Override
+  public long confirm(UUID cluster) {
+    byte[] answer = call(Wire.CONFIRM, Duration.ZERO, out -> out.writeUTF(cluster.toString()));
+    return Wire.decode(answer, in -> in.readLong());
+  }
+
+  @Override
+  public void keepLog(UUID cluster, String nodeId, long after) {
+    call(
+        Wire.KEEP_LOG,
+        Duration.ZERO,
+        out -> {
+          out.writeUTF(cluster.toString());
+          out.writeUTF(nodeId);
+          out.writeLong(after);
+        });
+  }
+
+  @Override
+  public void offerMembers(UUID cluster, byte[] members) {
+    call(
+        Wire.OFFER_MEMBERS,
+        Duration.ZERO,
+        out -> {
+          out.writeUTF(cluster.toString());
+          out.write(members);
+        });
+  }
+
+  @Override
   public void snapshot(UUID cluster, SnapshotReceiver receiver) {
     try {
       SnapshotStream.receive(

@@ -46,6 +46,27 @@ public final class ControlService {
                 }))
         .addMethod(Wire.DIGEST, unary(in -> encode(node.digest(cluster(in), in.readLong()))))
         .addMethod(
+            Wire.CONFIRM,
+            unary(
+                in -> {
+                  long index = node.confirm(cluster(in));
+                  return Wire.encode(out -> out.writeLong(index));
+                }))
+        .addMethod(
+            Wire.KEEP_LOG,
+            unary(
+                in -> {
+                  node.keepLog(cluster(in), in.readUTF(), in.readLong());
+                  return DONE;
+                }))
+        .addMethod(
+            Wire.OFFER_MEMBERS,
+            unary(
+                in -> {
+                  node.offerMembers(cluster(in), in.readAllBytes());
+                  return DONE;
+                }))
+        .addMethod(
             Wire.SNAPSHOT,
             ServerCalls.asyncServerStreamingCall(
                 (request, call) ->

@@ -1,12 +1,18 @@
 package io.levee.ratis.control;
 
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.log.EntryId;
+import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +28,7 @@ import java.util.UUID;
  * @param hasSingleStore whether it has no cluster yet, and a store to seed one with
  * @param wantsToLead whether a caller is using its store or waiting to
  * @param usableDiskBytes the free space on its disk
+ * @param lastEntry the end of its log; empty if it may have lost entries, or has format 1
  */
 public record NodeReport(
     Identity identity,
@@ -29,7 +36,29 @@ public record NodeReport(
     boolean hasSingleStore,
     boolean wantsToLead,
     long usableDiskBytes,
-    ReplicaStatus status) {
+    ReplicaStatus status,
+    Optional<EntryId> lastEntry) {
+
+  /** Whether it answers the control calls of replication format 2. */
+  public boolean hasRecoveryCalls() {
+    return ReplicationFormat.of(status) >= 2;
+  }
+
+  /** Whether its store is open and Ratis runs. */
+  public boolean isRunning() {
+    return status.role() != ReplicaRole.INSTALLING
+        && status.role() != ReplicaRole.FAILED
+        && status.role() != ReplicaRole.STOPPED
+        && !status.members().isEmpty();
+  }
+
+  public boolean isDamaged() {
+    return status.health().flatMap(ReplicaHealth::damage).isPresent();
+  }
+
+  public boolean isStalled() {
+    return status.health().filter(ReplicaHealth::isStalled).isPresent();
+  }
 
   void write(DataOutput out) throws IOException {
     out.writeUTF(identity.toText());
@@ -50,9 +79,45 @@ public record NodeReport(
     }
     out.writeLong(status.logBytes());
     out.writeUTF(status.detail());
+    // Replication format 1 ends here.
+    ReplicaHealth health = status.health().orElseThrow();
+    out.writeUTF(health.version());
+    out.writeInt(health.format());
+    out.writeLong(health.oldestCommitAge().toMillis());
+    out.writeLong(health.diskStall().toMillis());
+    out.writeUTF(health.damage().orElse(""));
+    writeInstant(out, health.certificateExpiry());
+    writeInstant(out, health.lastScrub());
+    out.writeBoolean(lastEntry.isPresent());
+    if (lastEntry.isPresent()) {
+      out.writeLong(lastEntry.get().term());
+      out.writeLong(lastEntry.get().index());
+    }
   }
 
-  static NodeReport read(DataInput in) throws IOException {
+  private static void writeInstant(DataOutput out, Optional<Instant> instant) throws IOException {
+    out.writeLong(instant.map(Instant::toEpochMilli).orElse(-1L));
+  }
+
+  private static Optional<Instant> readInstant(DataInput in) throws IOException {
+    return Optional.of(in.readLong()).filter(millis -> millis >= 0).map(Instant::ofEpochMilli);
+  }
+
+  private static Optional<ReplicaHealth> readHealth(DataInputStream in) throws IOException {
+    return in.available() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new ReplicaHealth(
+                in.readUTF(),
+                in.readInt(),
+                Duration.ofMillis(in.readLong()),
+                Duration.ofMillis(in.readLong()),
+                Optional.of(in.readUTF()).filter(text -> !text.isEmpty()),
+                readInstant(in),
+                readInstant(in)));
+  }
+
+  static NodeReport read(DataInputStream in) throws IOException {
     Identity identity = Identity.parse(in.readUTF());
     return new NodeReport(
         identity,
@@ -71,7 +136,12 @@ public record NodeReport(
             Wire.readPeers(in),
             readLag(in),
             in.readLong(),
-            in.readUTF()));
+            in.readUTF(),
+            Optional.empty(),
+            readHealth(in)),
+        in.available() > 0 && in.readBoolean()
+            ? Optional.of(new EntryId(in.readLong(), in.readLong()))
+            : Optional.empty());
   }
 
   private static Map<String, Long> readLag(DataInput in) throws IOException {

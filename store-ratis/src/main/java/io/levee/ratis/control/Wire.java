@@ -25,6 +25,10 @@ final class Wire {
   static final MethodDescriptor<byte[], byte[]> MEMBERS = method("SetMembers", MethodType.UNARY);
   static final MethodDescriptor<byte[], byte[]> VERIFY = method("StartVerify", MethodType.UNARY);
   static final MethodDescriptor<byte[], byte[]> DIGEST = method("Digest", MethodType.UNARY);
+  static final MethodDescriptor<byte[], byte[]> CONFIRM = method("Confirm", MethodType.UNARY);
+  static final MethodDescriptor<byte[], byte[]> KEEP_LOG = method("KeepLog", MethodType.UNARY);
+  static final MethodDescriptor<byte[], byte[]> OFFER_MEMBERS =
+      method("OfferMembers", MethodType.UNARY);
   static final MethodDescriptor<byte[], byte[]> SNAPSHOT =
       method("Snapshot", MethodType.SERVER_STREAMING);
 
@@ -33,7 +37,7 @@ final class Wire {
   }
 
   interface Reader<T> {
-    T read(DataInput in) throws IOException;
+    T read(DataInputStream in) throws IOException;
   }
 
   private static final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {

@@ -2,25 +2,32 @@ package io.levee.ratis.directory;
 
 import io.levee.leveldb.engine.directory.DurableFiles;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.util.SizeInBytes;
 
-/** Ratis's files of one cluster, in {@code raft/CLUSTER-ID}. */
+/**
+ * The Raft files of one cluster, in {@code raft/CLUSTER-ID}. The methods that read a file throw an
+ * {@link IllegalArgumentException} if it is damaged.
+ */
 public final class RaftFiles {
-
   /** A file of the Raft log. The open segment has no last index. */
   public record Segment(Path file, long firstIndex, OptionalLong lastIndex, long bytes) {}
 
-  private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
+  public static final String VOTE = "raft-meta";
+  public static final String MEMBERS = "raft-meta.conf";
+  public static final String STATE = "levee.state";
+
+  private static final Pattern SEGMENT =
+      Pattern.compile("log_(?:inprogress_)?(\\d{1,18})(?:-(\\d{1,18}))?");
 
   private final Path root;
   private final Path current;
@@ -30,30 +37,91 @@ public final class RaftFiles {
     this.current = root.resolve("current");
   }
 
-  /** Creates an empty log, with term 0 and no vote. */
-  public void format() throws IOException {
-    Files.createDirectories(root);
-    try (RaftStorage storage =
-        RaftStorage.newBuilder()
-            .setDirectory(root.toFile())
-            .setStorageFreeSpaceMin(SizeInBytes.ZERO)
-            .setOption(RaftStorage.StartupOption.FORMAT)
-            .build()) {
-      storage.initialize();
-    }
-    for (Path directory : List.of(current, root, root.getParent())) {
+  /** Creates the files of a node that has no log yet. */
+  public void format(Vote vote, NodeState state) throws IOException {
+    Files.createDirectories(current);
+    writeVote(vote);
+    writeMembers(state.members());
+    writeState(state);
+    for (Path directory : List.of(root, root.getParent(), root.getParent().getParent())) {
       DurableFiles.force(directory);
     }
   }
 
-  /** Whether the file with the term and the vote exists. */
-  public boolean isFormatted() {
-    return Files.isRegularFile(current.resolve("raft-meta"));
+  /** Deletes the term and the vote. The node no longer votes, but its log can still be read. */
+  public void unformat() throws IOException {
+    FileTrees.delete(current.resolve(VOTE));
   }
 
-  /** Deletes the term and the vote. The node no longer starts, but its log can still be read. */
-  public void unformat() throws IOException {
-    FileTrees.delete(current.resolve("raft-meta"));
+  /** Empty if the file is missing. */
+  public Optional<Vote> readVote() throws IOException {
+    Optional<byte[]> bytes = read(VOTE);
+    return bytes.isPresent() ? Optional.of(Vote.parse(bytes.get())) : Optional.empty();
+  }
+
+  public void writeVote(Vote vote) throws IOException {
+    FileTrees.write(current.resolve(VOTE), vote.toBytes());
+  }
+
+  /** Empty if the file is missing. */
+  public Optional<NodeState> readState() throws IOException {
+    Optional<byte[]> bytes = read(STATE);
+    return bytes.isPresent() ? Optional.of(NodeState.parse(bytes.get())) : Optional.empty();
+  }
+
+  public void writeState(NodeState state) throws IOException {
+    FileTrees.write(current.resolve(STATE), state.toBytes());
+  }
+
+  /** Ratis's copy of the member list. It has no checksum, and a full disk can empty it. */
+  public MemberList readMembers() throws IOException {
+    return read(MEMBERS).map(MemberList::parse).orElse(MemberList.NONE);
+  }
+
+  /** Sets the member list that Ratis starts with. */
+  public void writeMembers(MemberList members) throws IOException {
+    if (members.index() < 0) {
+      FileTrees.delete(current.resolve(MEMBERS));
+    } else {
+      FileTrees.write(current.resolve(MEMBERS), members.toBytes());
+    }
+  }
+
+  /** A file without content that matters, for finding out whether the disk answers. */
+  public Path probe() {
+    return root.resolve("levee.probe");
+  }
+
+  private Optional<byte[]> read(String name) throws IOException {
+    try {
+      return Optional.of(
+          readUnlessUnreadable(current.resolve(name))
+              .orElseThrow(() -> new IllegalArgumentException("the disk cannot read it")));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Empty if the file opens, but the disk fails to read it. */
+  static Optional<byte[]> readUnlessUnreadable(Path file) throws IOException {
+    try {
+      return Optional.of(Files.readAllBytes(file));
+    } catch (IOException e) {
+      if (isMediaError(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Whether {@code failure} or a cause is an EIO, which Java reports only as text. */
+  public static boolean isMediaError(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (String.valueOf(cause.getMessage()).contains("Input/output error")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The log's files, oldest first. */
@@ -86,27 +154,35 @@ public final class RaftFiles {
     DurableFiles.force(current);
   }
 
-  /** The last applied entry that lists the members, as Ratis stores it; empty if there is none. */
-  public byte[] readConfiguration() throws IOException {
-    try {
-      return Files.readAllBytes(configuration());
-    } catch (NoSuchFileException e) {
-      return new byte[0];
-    }
-  }
-
-  /** Deletes the log and replaces the members, but keeps the term and the vote. */
-  void reset(byte[] configuration) throws IOException {
+  /** Deletes the segments that start before {@code index}, oldest first. */
+  public void deleteSegmentsBefore(long index) throws IOException {
     for (Segment segment : segments()) {
-      Files.delete(segment.file());
-    }
-    if (configuration.length > 0) {
-      FileTrees.write(configuration(), configuration);
+      if (segment.firstIndex() < index) {
+        Files.delete(segment.file());
+      }
     }
     DurableFiles.force(current);
   }
 
-  private Path configuration() {
-    return current.resolve("raft-meta.conf");
+  /** Adds the segments of another log, which keeps its own. */
+  public void addSegments(List<Segment> segments) throws IOException {
+    for (Segment segment : segments) {
+      Path target = current.resolve(segment.file().getFileName());
+      if (segment.lastIndex().isEmpty() || !link(target, segment.file())) {
+        Files.copy(segment.file(), target);
+      }
+      DurableFiles.force(target);
+    }
+    DurableFiles.force(current);
+  }
+
+  /** Returns false if the file system has no hard links. */
+  private static boolean link(Path link, Path existing) throws IOException {
+    try {
+      Files.createLink(link, existing);
+      return true;
+    } catch (UnsupportedOperationException | FileSystemException e) {
+      return false;
+    }
   }
 }

@@ -22,7 +22,8 @@ import java.util.UUID;
  *   store/               its copy of the store
  *   raft/                Ratis's log, term and vote
  *   incoming/            a snapshot that is being received; deleted at a start
- *   installed/           a complete snapshot; replaces the store and the log at a start
+ *   installed/           a complete snapshot; replaces store/ and raft/ at a start
+ *   damaged/             store/ and raft/ as they were before the node last healed itself
  * </pre>
  */
 public final class ReplicaDirectory implements AutoCloseable {
@@ -30,6 +31,10 @@ public final class ReplicaDirectory implements AutoCloseable {
   public static final String IDENTITY = "replica.properties";
 
   private static final String STORE = "store";
+  private static final String RAFT = "raft";
+  private static final String SET_ASIDE = "set-aside";
+
+  /** In an install of replication format 1, in place of {@link #RAFT}. */
   private static final String CONFIGURATION = "configuration";
 
   private final Path root;
@@ -82,24 +87,66 @@ public final class ReplicaDirectory implements AutoCloseable {
   }
 
   public Path raft() {
-    return root.resolve("raft");
+    return root.resolve(RAFT);
   }
 
   public RaftFiles raftFiles(UUID clusterId) {
     return new RaftFiles(raft().resolve(clusterId.toString()));
   }
 
-  /** Empty if no node has started here. */
+  /** Empty if no node has started here. Prefers the checksummed copy in the {@link NodeState}. */
   public Optional<Identity> readIdentity() throws IOException {
+    Optional<Identity> copy = identityCopy();
+    Optional<Identity> own;
+    try {
+      own = identityFile();
+    } catch (IllegalArgumentException e) {
+      if (copy.isEmpty()) {
+        throw damaged(IDENTITY + " is damaged or from a newer release", e);
+      }
+      return copy;
+    }
+    // An unfinished set-up starts over, and another cluster's Raft files say nothing of this node.
+    boolean ownCounts =
+        own.isPresent()
+            && (!own.get().formatted()
+                || !own.get().clusterId().equals(copy.flatMap(Identity::clusterId)));
+    return ownCounts ? own : copy;
+  }
+
+  /** Whether {@code replica.properties} is intact and holds {@code identity}. */
+  public boolean hasIdentity(Identity identity) throws IOException {
+    Path file = root.resolve(IDENTITY);
+    return Files.exists(file)
+        && RaftFiles.readUnlessUnreadable(file)
+            .map(bytes -> new String(bytes, ISO_8859_1))
+            .equals(Optional.of(identity.toText()));
+  }
+
+  private Optional<Identity> identityFile() throws IOException {
     Path file = root.resolve(IDENTITY);
     if (!Files.exists(file)) {
       return Optional.empty();
     }
-    try {
-      return Optional.of(Identity.parse(Files.readString(file, ISO_8859_1)));
-    } catch (IllegalArgumentException e) {
-      throw damaged(IDENTITY + " is damaged or from a newer release", e);
+    byte[] bytes =
+        RaftFiles.readUnlessUnreadable(file)
+            .orElseThrow(() -> new IllegalArgumentException("The disk cannot read it"));
+    return Optional.of(Identity.parse(new String(bytes, ISO_8859_1)));
+  }
+
+  private Optional<Identity> identityCopy() throws IOException {
+    for (Path group : FileTrees.list(raft())) {
+      try {
+        Optional<NodeState> state =
+            Files.isDirectory(group) ? new RaftFiles(group).readState() : Optional.empty();
+        if (state.isPresent()) {
+          return state.map(NodeState::identity);
+        }
+      } catch (IllegalArgumentException e) {
+        return Optional.empty(); // the check before Ratis starts reports the damage
+      }
     }
+    return Optional.empty();
   }
 
   public void writeIdentity(Identity identity) throws IOException {
@@ -133,32 +180,56 @@ public final class ReplicaDirectory implements AutoCloseable {
     FileTrees.delete(incoming());
   }
 
-  /** Makes the received snapshot the one that {@link #finishInstall} takes, also after a crash. */
-  public void commitInstall(byte[] configuration) throws IOException {
-    FileTrees.write(incoming().resolve(CONFIGURATION), configuration);
+  /** Returns the place for the Raft files that go with the received snapshot. */
+  public RaftFiles incomingRaftFiles(UUID clusterId) {
+    return new RaftFiles(incoming().resolve(RAFT).resolve(clusterId.toString()));
+  }
+
+  /**
+   * Makes the received snapshot the one that {@link #finishInstall} takes, also after a crash.
+   *
+   * @param setAside whether to keep the replaced files, in place of an earlier set
+   */
+  public void commitInstall(boolean setAside) throws IOException {
+    if (setAside) {
+      FileTrees.delete(setAside());
+      Files.createDirectory(incoming().resolve(SET_ASIDE));
+      DurableFiles.force(incoming());
+    }
     FileTrees.move(incoming(), installed());
   }
 
   /**
-   * Replaces the store and the log with a committed snapshot, if there is one. Neither may be open.
-   * Can be repeated after a crash at any step.
+   * Replaces the store and the Raft files with a committed snapshot, if there is one. Neither may
+   * be open. Can be repeated after a crash at any step.
    */
   public void finishInstall(UUID clusterId) throws IOException {
     abortInstall();
-    Path received = installed().resolve(STORE);
-    if (Files.exists(received)) {
-      raftFiles(clusterId).reset(Files.readAllBytes(installed().resolve(CONFIGURATION)));
-      if (Files.exists(store())) {
-        FileTrees.move(store(), installed().resolve("replaced"));
+    Path members = installed().resolve(CONFIGURATION);
+    if (Files.exists(members) && Files.exists(installed().resolve(STORE))) {
+      raftFiles(clusterId).deleteSegmentsBefore(Long.MAX_VALUE);
+      raftFiles(clusterId).writeMembers(MemberList.parse(Files.readAllBytes(members)));
+    }
+    Path kept = installed().resolve(SET_ASIDE);
+    for (String part : List.of(RAFT, STORE)) {
+      if (Files.exists(installed().resolve(part))) {
+        if (Files.exists(root.resolve(part), LinkOption.NOFOLLOW_LINKS)) {
+          FileTrees.move(
+              root.resolve(part),
+              Files.exists(kept) ? kept.resolve(part) : installed().resolve("replaced-" + part));
+        }
+        FileTrees.move(installed().resolve(part), root.resolve(part));
       }
-      FileTrees.move(received, store());
+    }
+    if (Files.exists(kept)) {
+      FileTrees.move(kept, setAside());
     }
     FileTrees.delete(installed());
   }
 
   /** Refuses a new node here if it would take someone's files for those of an install. */
   public void requireNoInstallFiles() {
-    for (Path taken : List.of(incoming(), installed())) {
+    for (Path taken : List.of(incoming(), installed(), setAside())) {
       if (Files.exists(taken, LinkOption.NOFOLLOW_LINKS)) {
         throw new StoreException(
             Code.DIRECTORY_UNUSABLE,
@@ -173,6 +244,11 @@ public final class ReplicaDirectory implements AutoCloseable {
     abortInstall();
     FileTrees.delete(installed());
     FileTrees.delete(raft());
+  }
+
+  /** Where a node that has healed itself keeps its old files. */
+  public Path setAside() {
+    return root.resolve("damaged");
   }
 
   private Path incoming() {

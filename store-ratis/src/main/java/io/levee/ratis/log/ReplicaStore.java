@@ -82,10 +82,14 @@ public final class ReplicaStore implements AutoCloseable {
    *
    * @param command empty for one of Ratis's own entries
    * @return false if the store contains the entry already, or its command is from another term
+   * @throws IllegalStateException if the store has applied entries of another history
    */
   public boolean apply(EntryId entry, Optional<Command> command) {
     lock.lock();
     try {
+      if (conflict(entry, applied)) {
+        throw new IllegalStateException(divergence(entry, applied));
+      }
       if (entry.index() <= applied.index()) {
         return false;
       }
@@ -104,6 +108,20 @@ public final class ReplicaStore implements AutoCloseable {
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Whether no log can hold both entries. In a log, terms never fall as indexes rise. */
+  public static boolean conflict(EntryId one, EntryId other) {
+    int byTerm = Long.signum(one.term() - other.term());
+    return byTerm != 0 && byTerm != Long.signum(one.index() - other.index());
+  }
+
+  /** Describes a {@link #conflict}. */
+  public static String divergence(EntryId inLog, EntryId applied) {
+    return ("its store has diverged from the cluster: it has applied %s, but the cluster has %s."
+            + " The store may hold confirmed commits that the other nodes have lost, so export it"
+            + " before you replace the node")
+        .formatted(applied, inLog);
   }
 
   private void add(EntryId entry, Command.Part part) {

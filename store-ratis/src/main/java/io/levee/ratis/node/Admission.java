@@ -10,7 +10,6 @@ import io.levee.ratis.directory.Founding.Founder;
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.security.TransportSecurity;
 import io.levee.store.cluster.Peer;
-import io.levee.store.cluster.ReplicaRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +80,7 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
   }
 
   /** The cluster of a node that has none yet; empty if that cannot be told so far. */
-  Optional<Founding> findCluster(boolean hasSingleStore) {
+  Optional<Founding> findCluster(boolean hasSingleStore, boolean rejoinEmpty) {
     others.reports().forEach(this::requireListedAs);
     List<Founding> existing =
         others.reports().values().stream()
@@ -93,7 +92,9 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
           "The peers of node %s belong to different clusters: %s. Correct the peer list."
               .formatted(id(), existing.stream().map(Founding::clusterId).toList()));
     }
-    return existing.isEmpty() ? found(hasSingleStore) : join(existing.get(0), hasSingleStore);
+    return existing.isEmpty()
+        ? found(hasSingleStore)
+        : join(existing.get(0), hasSingleStore, rejoinEmpty);
   }
 
   private void requireListedAs(Peer asked, NodeReport report) {
@@ -132,7 +133,7 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
         : Optional.empty();
   }
 
-  private Optional<Founding> join(Founding cluster, boolean hasSingleStore) {
+  private Optional<Founding> join(Founding cluster, boolean hasSingleStore, boolean rejoinEmpty) {
     Optional<Founder> founder = cluster.find(self.node(), self.disk());
     if (hasSingleStore && !founder.map(Founder::seed).orElse(false)) {
       throw refusal(
@@ -145,10 +146,12 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
     }
     Optional<NodeReport> leader = others.leader();
     for (NodeReport report : leader.map(List::of).orElse(List.copyOf(others.reports().values()))) {
-      report.status().members().forEach(member -> requireNew(member, cluster));
+      report.status().members().stream()
+          .filter(member -> !(rejoinEmpty && member.equals(self.node())))
+          .forEach(member -> requireNew(member, cluster));
     }
     // Only a leader knows for certain that this id is not a member.
-    return leader.map(report -> cluster);
+    return rejoinEmpty || leader.isPresent() ? Optional.of(cluster) : Optional.empty();
   }
 
   private void requireNew(Peer member, Founding cluster) {
@@ -156,8 +159,8 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
       throw refusal(
           ("Node %s is a member of cluster %s, but its directory is empty. It has forgotten its"
                   + " votes and commits, so it must not rejoin as it is. Mount the right disk, or"
-                  + " run 'levee cluster remove %s', start this node, and run 'levee cluster add"
-                  + " %s'.")
+                  + " set rejoinEmpty. Or run 'levee cluster remove %s', start this node, and run"
+                  + " 'levee cluster add %s'.")
               .formatted(id(), cluster.clusterId(), id(), self.node()));
     }
     if (member.id().equals(id()) || member.address().equals(self.node().address())) {
@@ -166,20 +169,6 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
                   + " Correct the node id and the peer list, or run 'levee cluster remove %s'.")
               .formatted(self.node(), cluster.clusterId(), member, member.id()));
     }
-  }
-
-  /** A node of this cluster to copy the store from. Only a founder takes one that does not lead. */
-  Optional<Peer> snapshotSource() {
-    List<NodeReport> usable =
-        others.reports().values().stream()
-            .filter(report -> report.identity().clusterId().equals(self.clusterId()))
-            .filter(report -> !report.status().members().isEmpty())
-            .toList();
-    return usable.stream()
-        .filter(report -> report.status().role() == ReplicaRole.LEADER)
-        .findFirst()
-        .or(() -> usable.stream().filter(report -> self.asFounder().isPresent()).findFirst())
-        .map(report -> report.identity().node());
   }
 
   /** What the node waits for, while it cannot go on. */

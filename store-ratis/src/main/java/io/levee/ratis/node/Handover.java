@@ -15,11 +15,16 @@ final class Handover {
 
   private Handover() {}
 
-  /** With {@code onlyIfWanted}, only to a node where the application waits for the store. */
-  static void run(NodeContext node, RaftNode raft, boolean onlyIfWanted) {
+  /**
+   * With {@code onlyIfWanted}, only to a node where the application waits for the store.
+   *
+   * @return false if no healthy follower could take over
+   */
+  static boolean run(NodeContext node, RaftNode raft, boolean onlyIfWanted) {
     Optional<String> successor =
         node.askOthers(raft.members()).reports().values().stream()
             .filter(report -> report.status().role() == ReplicaRole.FOLLOWER)
+            .filter(report -> !report.isDamaged() && !report.isStalled())
             .filter(report -> report.wantsToLead() || !onlyIfWanted)
             .max(
                 Comparator.comparing(NodeReport::wantsToLead)
@@ -33,5 +38,6 @@ final class Handover {
         log.warn("Node {} could not hand leadership over: {}", node.self().id(), e.getMessage());
       }
     }
+    return successor.isPresent();
   }
 }

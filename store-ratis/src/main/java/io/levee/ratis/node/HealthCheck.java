@@ -1,11 +1,19 @@
 package io.levee.ratis.node;
 
+import io.levee.ratis.control.ControlClient;
 import io.levee.ratis.control.ControlException;
+import io.levee.ratis.control.NodeReport;
+import io.levee.ratis.control.Survey;
+import io.levee.ratis.directory.Identity;
+import io.levee.ratis.log.EntryId;
 import io.levee.ratis.node.RaftNode.Unconfirmed;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +28,11 @@ final class HealthCheck {
   /** Longer than a broker's restart, so that a leader is not passed around during one. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+  /** A verification reads the whole log. */
+  private static final long VERIFY_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
+
   private static final long FIRST_STEP_DOWN_TIMEOUTS = 3;
 
   private final NodeContext node;
@@ -31,6 +44,11 @@ final class HealthCheck {
   private Optional<Unconfirmed> unconfirmed = Optional.empty();
   private long timeoutsBeforeStepDown = FIRST_STEP_DOWN_TIMEOUTS;
   private long unconfirmedNanos;
+  private Map<String, Long> lagging = Map.of();
+  private long laggingNanos = System.nanoTime();
+  private long verifyAfterNanos = System.nanoTime();
+  private EntryId last = EntryId.NONE;
+  private long lastNanos;
 
   HealthCheck(NodeContext node, Joining joining, LeaderStores leaderStores) {
     this.node = node;
@@ -39,11 +57,13 @@ final class HealthCheck {
   }
 
   /** Throws if the peers show that this node must not run. */
-  void run(RaftNode raft) {
+  void run(Member member) throws IOException {
+    RaftNode raft = member.raft();
     ReplicaRole role = raft.role();
     boolean unusedLeader = role == ReplicaRole.LEADER && !leaderStores.isWanted();
     checkMembers(raft.members());
     checkReplies(raft);
+    checkFollowers(member);
     if (role != ReplicaRole.CANDIDATE && !unusedLeader) {
       healthyNanos = System.nanoTime();
       report(
@@ -59,9 +79,86 @@ final class HealthCheck {
         Admission admission = joining.ask();
         admission.requireFit();
         report("has no leader. " + admission.waitingFor());
+        offerMembers(member);
       }
       healthyNanos = System.nanoTime();
     }
+  }
+
+  /** Ratis refuses its vote to a member that was added while it was down. */
+  private void offerMembers(Member member) {
+    List<Peer> own = member.raft().members();
+    for (NodeReport other : node.askOthers(own).reports().values()) {
+      if (other.hasRecoveryCalls() && other.isRunning() && !other.status().members().equals(own)) {
+        try (ControlClient client = node.connect(other.identity().node())) {
+          client.offerMembers(member.store().cluster(), member.members().toBytes());
+        } catch (ControlException e) {
+          log.warn(
+              "Node {} could not pass on its member list: {}", node.self().id(), e.getMessage());
+        }
+      }
+    }
+  }
+
+  /** Ratis retries forever if it cannot read the entries that a follower needs. */
+  private void checkFollowers(Member member) throws IOException {
+    long now = System.nanoTime();
+    if (now - laggingNanos < CHECK_NANOS) {
+      return;
+    }
+    Map<String, Long> before = lagging;
+    lagging = member.raft().laggingFollowers(node.options().electionTimeout().multipliedBy(3));
+    laggingNanos = now;
+    if (now - verifyAfterNanos >= 0
+        && !Collections.disjoint(before.entrySet(), lagging.entrySet())) {
+      verifyAfterNanos = now + VERIFY_PAUSE_NANOS;
+      member
+          .purger()
+          .findDamage(member.raft().log())
+          .ifPresent(
+              damage ->
+                  log.warn(
+                      "Node {} purges a damaged part of its Raft log: {}. Check the disk.",
+                      node.self().id(),
+                      damage));
+    }
+  }
+
+  /**
+   * Asks the leader whether this node has lost entries, if its log has stopped growing. Ratis never
+   * sends again what a follower has confirmed.
+   */
+  Optional<String> findForgotten(RaftNode raft) {
+    EntryId now = raft.lastEntry();
+    if (!now.equals(last) || raft.role() == ReplicaRole.LEADER) {
+      last = now;
+      lastNanos = System.nanoTime();
+    } else if (System.nanoTime() - lastNanos > CHECK_NANOS) {
+      Survey leader =
+          node.askOthers(
+              raft.members().stream()
+                  .filter(peer -> raft.leaderId().equals(Optional.of(peer.id())))
+                  .toList());
+      lastNanos = System.nanoTime();
+      return forgotten(joining.identity(), leader, raft.lastEntry().index());
+    }
+    return Optional.empty();
+  }
+
+  /** Describes the leader's proof that the node once had entries after {@code lastIndex}. */
+  static Optional<String> forgotten(Identity self, Survey others, long lastIndex) {
+    String id = self.node().id();
+    return others
+        .leader()
+        .filter(leader -> leader.identity().clusterId().equals(self.clusterId()))
+        .map(NodeReport::status)
+        .filter(leader -> leader.followerLag().containsKey(id))
+        .map(leader -> leader.commitIndex() - leader.followerLag().get(id))
+        .filter(confirmed -> confirmed > lastIndex)
+        .map(
+            confirmed ->
+                "it has confirmed entry %d, but its Raft log ends at %d, as if its disk was rolled back"
+                    .formatted(confirmed, lastIndex));
   }
 
   /** A commit that needs a lost reply would wait forever, because the next one waits for it. */

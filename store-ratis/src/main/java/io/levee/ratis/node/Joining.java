@@ -5,12 +5,18 @@ import static io.levee.ratis.node.NodeErrors.refusal;
 import io.levee.engine.Engine;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
-import io.levee.ratis.control.ControlException;
+import io.levee.ratis.control.NodeReport;
+import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.Founding;
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.directory.MemberList;
+import io.levee.ratis.directory.NodeState;
 import io.levee.ratis.directory.ReplicaDirectory;
+import io.levee.ratis.directory.Vote;
+import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
 import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -29,16 +35,17 @@ final class Joining {
 
   private final NodeContext node;
   private final ReplicaDirectory directory;
-  private final SnapshotDownload download;
+  private final Recovery recovery;
   private final boolean hasSingleStore;
+  private final Survey firstSurvey;
   private volatile Identity identity;
   private volatile String waitingFor = "";
 
   /** Reads the directory and asks the running peers. Writes nothing if the node is refused. */
-  Joining(NodeContext node, SnapshotDownload download) throws IOException {
+  Joining(NodeContext node, Recovery recovery) throws IOException {
     this.node = node;
     this.directory = node.directory();
-    this.download = download;
+    this.recovery = recovery;
     Optional<Identity> stored = directory.readIdentity();
     identity =
         stored
@@ -59,8 +66,9 @@ final class Joining {
     requireOwnAddress();
     Admission admission = ask();
     admission.requireFit();
+    firstSurvey = admission.others();
     if (identity.founding().isEmpty()) {
-      admission.findCluster(hasSingleStore); // for its refusals
+      admission.findCluster(hasSingleStore, node.options().rejoinEmpty()); // for its refusals
     }
     if (!stored.equals(Optional.of(identity))) {
       directory.writeIdentity(identity);
@@ -99,6 +107,22 @@ final class Joining {
     RaftServers.requireBindable(node.options());
   }
 
+  /** The answers of the listed peers at the start. */
+  Survey firstSurvey() {
+    return firstSurvey;
+  }
+
+  /** Rewrites a damaged or missing {@code replica.properties} from its copy. */
+  void restoreIdentity() throws IOException {
+    if (!directory.hasIdentity(identity)) {
+      log.warn(
+          "Node {} restores {} from its copy. Check the disk.",
+          node.self().id(),
+          ReplicaDirectory.IDENTITY);
+      directory.writeIdentity(identity);
+    }
+  }
+
   /** Asks the listed peers. */
   Admission ask() {
     List<Peer> peers = node.options().cluster().peers();
@@ -110,7 +134,8 @@ final class Joining {
     Admission admission = ask();
     admission.requireFit();
     if (identity.founding().isEmpty()) {
-      Optional<Founding> cluster = admission.findCluster(hasSingleStore);
+      Optional<Founding> cluster =
+          admission.findCluster(hasSingleStore, node.options().rejoinEmpty());
       if (cluster.isEmpty()) {
         waitFor(admission.waitingFor());
         return;
@@ -134,24 +159,46 @@ final class Joining {
     if (founder.isPresent()
         && (founder.get().seed() || !identity.founding().orElseThrow().isSeeded())) {
       formatOwnStore(cluster, founder.get().seed());
-      directory.raftFiles(cluster).format();
+      directory
+          .raftFiles(cluster)
+          .format(
+              Vote.of(0, ""), NodeState.of(identity.asFormatted(), MemberList.NONE, EntryId.NONE));
       return true;
     }
     // The log does not contain what the cluster was seeded with, so every other node needs a copy.
-    Optional<Peer> source = admission.snapshotSource();
-    if (source.isEmpty()) {
-      waitFor(admission.waitingFor());
+    Optional<Replacement> copy = fetch(cluster, admission, founder.isPresent());
+    if (copy.isEmpty()) {
       return false;
     }
-    try {
-      download.run(source.get(), cluster);
-    } catch (ControlException e) {
-      waitFor("Could not copy the store; trying again. " + e.getMessage());
-      return false;
-    }
-    directory.raftFiles(cluster).format();
+    copy.get().commitFirst(directory, identity.asFormatted());
     directory.finishInstall(cluster);
     return true;
+  }
+
+  private Optional<Replacement> fetch(UUID cluster, Admission admission, boolean founder)
+      throws IOException {
+    Optional<ReplicaStatus> leader =
+        admission
+            .others()
+            .leader()
+            .filter(report -> report.identity().clusterId().equals(identity.clusterId()))
+            .map(NodeReport::status);
+    if (!founder && leader.isEmpty()) {
+      waitFor(admission.waitingFor());
+      return Optional.empty();
+    }
+    Optional<Replacement> copy;
+    if (founder) {
+      copy = recovery.fetchStore(cluster, List.of(), -1);
+    } else if (leader.get().members().contains(node.self())) {
+      copy =
+          recovery.fetchEverything(cluster, List.of()); // an earlier disk has voted under this id
+    } else {
+      // An older copy could still list this id as a member.
+      copy = recovery.fetchStore(cluster, List.of(), leader.get().commitIndex());
+    }
+    waitingFor = recovery.waitingFor();
+    return copy;
   }
 
   private void formatOwnStore(UUID cluster, boolean seed) throws IOException {
@@ -188,6 +235,17 @@ final class Joining {
 
   boolean hasSingleStore() {
     return hasSingleStore && identity.founding().isEmpty();
+  }
+
+  /** Present while a node that may have been a member waits for its copy. */
+  Optional<String> damage() {
+    Identity own = identity;
+    return node.options().rejoinEmpty()
+            && own.founding().isPresent()
+            && !own.formatted()
+            && own.asFounder().isEmpty()
+        ? Optional.of("its directory is empty")
+        : Optional.empty();
   }
 
   String waitingFor() {

@@ -70,7 +70,7 @@ final class LeaderStores {
 
   private Optional<Leadership> tryOpen(Member member) {
     OptionalLong term = member.raft().readyTerm();
-    if (term.isEmpty()) {
+    if (term.isEmpty() || !member.mayServe()) {
       return Optional.empty();
     }
     log.info(

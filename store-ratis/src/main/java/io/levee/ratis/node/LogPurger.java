@@ -2,10 +2,13 @@ package io.levee.ratis.node;
 
 import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftFiles.Segment;
+import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.Optional;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -18,10 +21,15 @@ final class LogPurger {
   /** Ratis keeps about 100 bytes of heap per entry in the log. */
   private static final long MAX_ENTRIES = 200_000;
 
+  /** Holds may take a quarter of the heap. */
+  private static final long MAX_HELD_ENTRIES =
+      Math.max(MAX_ENTRIES, Runtime.getRuntime().maxMemory() / 400);
+
   private final ReplicaStore store;
   private final RaftFiles files;
   private final long retentionBytes;
   private volatile long logBytes;
+  private long damagedThrough = -1;
 
   LogPurger(ReplicaStore store, RaftFiles files, long retentionBytes) {
     this.store = store;
@@ -34,21 +42,53 @@ final class LogPurger {
     return logBytes;
   }
 
-  /** Purges whole segments beyond the retention, up to {@code limit} at most. */
-  void run(RaftLog log, long limit) throws IOException {
+  /**
+   * Verifies the log, and has {@link #run} purge damaged segments. A follower that needs them then
+   * gets a snapshot.
+   *
+   * @return the damage, if it is new
+   */
+  Optional<String> findDamage(RaftLog log) throws IOException {
+    long start = log.getStartIndex();
+    RaftLogScan scan;
+    try {
+      scan = RaftLogScan.of(files.segments());
+    } catch (NoSuchFileException e) {
+      return Optional.empty(); // Ratis has just renamed a segment; the caller asks again
+    }
+    long through = scan.firstIndex() - 1;
+    if (through < start || through <= damagedThrough || through >= log.getNextIndex()) {
+      return Optional.empty();
+    }
+    damagedThrough = through;
+    return Optional.of(
+        scan.damageBeforeFirst().isEmpty()
+            ? "its oldest segment is missing"
+            : scan.damageBeforeFirst());
+  }
+
+  /**
+   * Purges whole segments beyond the retention.
+   *
+   * @param limit the last index that may be purged
+   * @param held the last index that no other node needs
+   */
+  void run(RaftLog log, long limit, long held) throws IOException {
     List<Segment> segments = files.segments();
     long bytes = segments.stream().mapToLong(Segment::bytes).sum();
     logBytes = bytes;
     long newest = log.getNextIndex() - 1;
     long allowed = Math.min(limit, store.applied().index());
-    long purge = -1;
+    long purge =
+        damagedThrough <= allowed && damagedThrough >= log.getStartIndex() ? damagedThrough : -1;
+    allowed = Math.min(allowed, Math.max(held, newest - MAX_HELD_ENTRIES));
     for (Segment segment : segments.subList(0, Math.max(0, segments.size() - 1))) {
       long last = segment.lastIndex().orElse(Long.MAX_VALUE);
       bytes -= segment.bytes();
       if (last > allowed || (bytes < retentionBytes && newest - last < MAX_ENTRIES)) {
         break;
       }
-      purge = last;
+      purge = Math.max(purge, last);
     }
     TermIndex entry = purge < 0 ? null : log.getTermIndex(purge);
     if (entry != null) {

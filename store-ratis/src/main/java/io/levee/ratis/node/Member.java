@@ -2,22 +2,27 @@ package io.levee.ratis.node;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.engine.LevelDbEngine;
-import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.ratis.control.Control;
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.directory.MemberList;
+import io.levee.ratis.directory.NodeState;
 import io.levee.ratis.directory.RaftFiles;
-import io.levee.ratis.directory.ReplicaDirectory;
+import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
+import io.levee.store.ScrubFinding;
 import io.levee.store.Scrubber;
-import io.levee.store.StoreException;
 import io.levee.store.cluster.Peer;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,99 +31,103 @@ import org.slf4j.LoggerFactory;
  * closes this and starts another, so an install takes the same path as a restart.
  */
 final class Member implements StoreStateMachine.Listener, AutoCloseable {
-
   private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
 
+  private final NodeContext node;
   private final ReplicaStore store;
+  private final RaftFiles files;
   private final LeaderStores leaderStores;
   private final BiConsumer<String, Throwable> onFailure;
+  private final VoteGuard votes;
   private final Digests digests;
   private final FollowerCompactions compactions;
+  private final LogHolds holds = new LogHolds();
   private final SnapshotSource snapshots;
   private final LogPurger purger;
   private final FollowerSpace followerSpace;
-  private volatile Peer snapshotSource;
+  private final Watchdog watchdog;
+  private final AtomicReference<String> storeDamage = new AtomicReference<>();
+  private volatile NodeState state;
+  private volatile boolean withoutSuccessor;
+  private volatile boolean cannotApply;
+  private volatile boolean failed;
+  private volatile OptionalLong neededSnapshot = OptionalLong.empty();
   private volatile RaftNode raft;
 
-  private Member(
+  /**
+   * Takes over {@code engine}, which {@link StoreOpening} has checked.
+   *
+   * @param bound present if the end of the log is in doubt
+   */
+  Member(
       NodeContext node,
-      ReplicaStore store,
-      RaftFiles files,
+      Engine engine,
+      Optional<VoteGuard.Bound> bound,
       LeaderStores leaderStores,
       BiConsumer<String, Throwable> onFailure) {
-    this.store = store;
+    this.node = node;
+    this.store = ReplicaStore.of(new DamageReportingEngine(engine, this::readDamage)).orElseThrow();
+    this.files = node.directory().raftFiles(store.cluster());
     this.leaderStores = leaderStores;
     this.onFailure = onFailure;
+    this.votes = new VoteGuard(files, bound, this::failed);
     this.digests = new Digests(store, node.threads("verify"));
     this.compactions = new FollowerCompactions(store.engine(), node.threads("compactor"));
     this.followerSpace = new FollowerSpace(node);
-    this.snapshots = new SnapshotSource(store, files);
+    this.snapshots = new SnapshotSource(store, this::members, holds);
     this.purger = new LogPurger(store, files, node.options().logRetentionBytes());
+    this.watchdog = new Watchdog(node, this, leaderStores);
   }
 
-  static Member start(
-      NodeContext node,
-      Identity identity,
-      Control control,
-      LeaderStores leaderStores,
-      BiConsumer<String, Throwable> onFailure)
-      throws IOException {
-    ReplicaDirectory directory = node.directory();
-    UUID cluster = identity.clusterId().orElseThrow();
-    RaftFiles files = directory.raftFiles(cluster);
-    if (!files.isFormatted()) {
-      throw directory.damaged("its Raft log is missing", null);
+  /**
+   * Starts Ratis.
+   *
+   * @param offered a committed member list that the log may not have yet
+   */
+  void start(StartCheck check, MemberList offered, Control control) throws IOException {
+    EntryId last = check.last().orElseThrow();
+    Optional<VoteGuard.Bound> unmet =
+        votes.bound().filter(each -> each.entry().compareTo(last) > 0);
+    state = check.state().runningFrom(last);
+    if (unmet.isEmpty()) {
+      votes.lift();
+      state = state.withTail(RaftLogScan.Tail.WHOLE);
     }
-    directory.finishInstall(cluster);
     files.sync();
-    ReplicaStore store = openStore(node, cluster);
-    Member member = new Member(node, store, files, leaderStores, onFailure);
-    try {
-      member.raft = RaftNode.start(node, identity, store, control, member);
-      return member;
-    } catch (IOException | RuntimeException e) {
-      member.close();
-      throw e instanceof StoreException refusal
-          ? refusal
-          : directory.damaged("Ratis does not start (" + e.getMessage() + ")", e);
-    }
+    dropUnusableLog(check.log());
+    // The state comes first: a vote with a checksum promises that it exists.
+    files.writeState(state);
+    files.writeVote(check.vote());
+    files.writeMembers(state.members().orNewer(offered));
+    StoreStateMachine stateMachine = new StoreStateMachine(store, votes, this);
+    raft = RaftNode.start(node, fallbackMembers(), stateMachine, control, unmet.isPresent());
+    watchdog.start(files.probe());
   }
 
-  private static ReplicaStore openStore(NodeContext node, UUID cluster) throws IOException {
-    ReplicaDirectory directory = node.directory();
-    if (!directory.hasStore()) {
-      throw directory.damaged("its store is missing", null);
-    }
-    try {
-      OpenedEngine opened =
-          LevelDbEngine.openExisting(
-              directory.store(),
-              node.storeOptions().engineOptions(),
-              view -> requireReplica(view, directory, cluster));
-      opened.report().warnings(directory.store()).forEach(log::warn);
-      return requireReplica(opened.engine(), directory, cluster);
-    } catch (EngineException e) {
-      if (e.code() == EngineException.Code.CORRUPT) {
-        // The engine's advice is to repair, but the other nodes have a whole copy.
-        String problem = e.detail().replaceFirst("[.;]? [Rr]un 'levee repair'.*", "");
-        throw directory.damaged("its store is damaged (" + problem + ")", e);
-      }
-      throw e;
-    }
+  /** Ratis uses these while it has no member list from the log. They must include this node. */
+  private List<Peer> fallbackMembers() {
+    Identity identity = state.identity();
+    List<Peer> known =
+        state.members().index() < 0 && identity.asFounder().isPresent()
+            ? identity.founding().orElseThrow().peers()
+            : state.members().peers();
+    return known.contains(node.self()) ? known : List.of();
   }
 
-  private static ReplicaStore requireReplica(
-      Engine engine, ReplicaDirectory directory, UUID cluster) {
-    ReplicaStore store = ReplicaStore.of(engine).orElse(null);
-    if (store == null) {
-      throw directory.damaged(
-          "its store is a single store, perhaps restored, repaired or detached", null);
+  /** The store has applied all that is before the intact part of the log. */
+  private void dropUnusableLog(RaftLogScan scan) throws IOException {
+    if (scan.firstIndex() > store.snapshot().index() + 1) {
+      store.takeSnapshot(store.applied());
     }
-    if (!store.cluster().equals(cluster)) {
-      throw directory.damaged(
-          "its store belongs to cluster " + store.cluster() + ", and not to " + cluster, null);
+    if (!scan.damageBeforeFirst().isEmpty()) {
+      log.warn(
+          "Node {} deletes its Raft log before entry {}, because {}. Its store has those entries."
+              + " Check the disk.",
+          node.self().id(),
+          scan.firstIndex(),
+          scan.damageBeforeFirst());
+      files.deleteSegmentsBefore(scan.firstIndex());
     }
-    return store;
   }
 
   RaftNode raft() {
@@ -141,22 +150,112 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     return snapshots;
   }
 
+  LogHolds holds() {
+    return holds;
+  }
+
+  LogPurger purger() {
+    return purger;
+  }
+
   FollowerSpace followerSpace() {
     return followerSpace;
   }
 
-  long logBytes() {
-    return purger.logBytes();
+  VoteGuard votes() {
+    return votes;
+  }
+
+  Duration diskStall() {
+    return watchdog.diskStall();
+  }
+
+  /** The newest member list that this node has applied. */
+  MemberList members() {
+    return state.members();
   }
 
   void purgeLog() throws IOException {
     // After a start Ratis reads the log from the snapshot on, also what the store contains already.
-    purger.run(raft.log(), Math.min(raft.lastRead(), snapshots.purgeLimit()));
+    purger.run(raft.log(), raft.lastRead(), holds.purgeLimit());
   }
 
-  /** The leader, if it has told this node to install a snapshot. */
-  Optional<Peer> snapshotSource() {
-    return Optional.ofNullable(snapshotSource);
+  /** Lets the node vote freely once its log has all that it may have confirmed. */
+  void checkTail() throws IOException {
+    Optional<VoteGuard.Bound> bound = votes.bound();
+    if (bound.isPresent() && raft.lastSynced().compareTo(bound.get().entry()) >= 0) {
+      record(own -> own.withTail(RaftLogScan.Tail.WHOLE));
+      votes.lift();
+      log.info("Node {} has recovered the end of its Raft log.", node.self().id());
+    }
+  }
+
+  /** Keeps the node from starting again on these files. */
+  void recordForgotten(String evidence) throws IOException {
+    record(own -> own.withForgotten(evidence));
+  }
+
+  private synchronized void record(UnaryOperator<NodeState> change) throws IOException {
+    NodeState next = change.apply(state);
+    if (!next.equals(state)) {
+      files.writeState(next);
+      state = next;
+    }
+  }
+
+  /** The entry that a snapshot must contain, if the leader has told this node to install one. */
+  OptionalLong neededSnapshot() {
+    return neededSnapshot;
+  }
+
+  Optional<String> storeDamage() {
+    return Optional.ofNullable(storeDamage.get());
+  }
+
+  /** What keeps this node from counting as healthy. */
+  Optional<String> damage() {
+    return storeDamage()
+        .or(
+            () ->
+                votes.bound().map(bound -> "it may have lost the entries up to " + bound.entry()));
+  }
+
+  /** Whether the store is too damaged to follow the log. */
+  boolean cannotApply() {
+    return cannotApply;
+  }
+
+  /** A damaged leader serves only while no healthy node can take over. */
+  boolean mayServe() {
+    return !cannotApply
+        && (storeDamage.get() == null || withoutSuccessor || raft.members().size() == 1);
+  }
+
+  void setWithoutSuccessor(boolean without) {
+    withoutSuccessor = without;
+  }
+
+  void checkScrubber() {
+    if (storeDamage.get() == null) {
+      scrubber().stream()
+          .flatMap(scrubber -> scrubber.status().findings().stream())
+          .filter(ScrubFinding::live)
+          .findFirst()
+          .ifPresent(
+              finding ->
+                  storeDamage.compareAndSet(
+                      null,
+                      "its store is damaged (%s: %s)"
+                          .formatted(finding.file().getFileName(), finding.problem())));
+    }
+  }
+
+  /** Ends the lease at once, so that the caller repeats its call on a healthy node. */
+  private void readDamage(String damage) {
+    storeDamage.compareAndSet(null, damage);
+    if (raft != null && !mayServe()) {
+      leaderStores.fence(damage);
+    }
   }
 
   @Override
@@ -174,23 +273,36 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   }
 
   @Override
+  public void membersApplied(MemberList members) throws IOException {
+    record(own -> own.withMembers(members));
+  }
+
+  @Override
   public void leaderReady() {
     leaderStores.wake();
   }
 
   @Override
   public void notLeader() {
+    withoutSuccessor = false;
     leaderStores.fence("it no longer leads the cluster");
   }
 
   @Override
-  public void snapshotNeeded(Peer leader) {
-    snapshotSource = leader;
+  public void snapshotNeeded(long oldest) {
+    neededSnapshot = OptionalLong.of(oldest);
   }
 
   @Override
   public void failed(String what, Throwable cause) {
-    onFailure.accept(what, cause);
+    Optional<String> damage = DamageReportingEngine.damageIn(cause);
+    if (damage.isPresent()) {
+      cannotApply = true;
+      readDamage(damage.get());
+    } else {
+      failed = true;
+      onFailure.accept(what, cause);
+    }
   }
 
   @Override
@@ -200,8 +312,38 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     snapshots.stop();
     try (store) {
       if (raft != null) {
-        raft.close();
+        try {
+          raft.close();
+        } finally {
+          watchdog.stop();
+        }
+        recordStop();
       }
+    } catch (EngineException e) {
+      if (storeDamage.get() == null) {
+        throw e;
+      }
+      log.warn("Node {} could not close its damaged store: {}", node.self().id(), e.getMessage());
+    }
+  }
+
+  /** With this record, the next start notices if the log has become shorter. */
+  private void recordStop() {
+    if (failed) {
+      return;
+    }
+    try {
+      files.sync();
+      List<RaftFiles.Segment> segments = files.segments();
+      RaftLogScan end =
+          RaftLogScan.of(segments.subList(Math.max(0, segments.size() - 2), segments.size()));
+      EntryId last = end.entry(end.lastIndex()).orElse(store.applied());
+      record(own -> own.stoppedAt(Collections.max(List.of(last, raft.syncedAtClose()))));
+    } catch (IOException e) {
+      log.warn(
+          "Node {} could not record its stop, so its next start counts as one after a crash: {}",
+          node.self().id(),
+          e.toString());
     }
   }
 }

@@ -4,6 +4,7 @@ import io.levee.ratis.control.Control;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.SnapshotReceiver;
+import io.levee.ratis.directory.MemberList;
 import io.levee.ratis.log.Command;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.Verification.Digest;
@@ -11,11 +12,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Answers the control calls of other nodes and of admin commands. */
 record NodeControl(
-    NodeContext node, Supplier<NodeReport> reports, Supplier<Optional<Member>> members)
+    NodeContext node,
+    Supplier<NodeReport> reports,
+    Supplier<Optional<Member>> members,
+    Consumer<MemberList> offers)
     implements Control {
 
   @Override
@@ -40,6 +45,29 @@ record NodeControl(
     return RaftNode.await(
         raft.submit(new Command.Verify(raft.term())),
         node.options().electionTimeout().multipliedBy(4));
+  }
+
+  @Override
+  public long confirm(UUID cluster) {
+    RaftNode raft = member(cluster).raft();
+    return RaftNode.await(
+        raft.submit(new Command.Probe(raft.term())),
+        node.options().electionTimeout().plusSeconds(1));
+  }
+
+  @Override
+  public void keepLog(UUID cluster, String nodeId, long after) {
+    member(cluster).holds().renew(nodeId, after);
+  }
+
+  @Override
+  public void offerMembers(UUID cluster, byte[] members) {
+    MemberList offered = MemberList.parse(members);
+    if (offered.index() > member(cluster).raft().membersIndex()
+        && offered.peers().contains(node.self())) {
+      offered.peers().forEach(node.security()::requireAllowed);
+      offers.accept(offered);
+    }
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.levee.ratis.node;
 
-import io.levee.ratis.control.ControlException;
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.ratis.control.NodeReport;
-import io.levee.store.Scrubber;
+import io.levee.ratis.control.Survey;
+import io.levee.ratis.directory.MemberList;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.cluster.Peer;
@@ -10,7 +12,6 @@ import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread that owns a node's life: it joins the cluster, starts and stops Ratis, installs
- * snapshots and purges the log. It is never interrupted, because that would close the log's files.
+ * snapshots, heals damage and purges the log. It is never interrupted, because that would close the
+ * log's files.
  */
 final class NodeLoop {
 
@@ -33,6 +35,8 @@ final class NodeLoop {
   private final NodeContext node;
   private final LeaderStores leaderStores;
   private final SnapshotDownload download;
+  private final LogHoldRenewal holds;
+  private final Recovery recovery;
   private final Joining joining;
   private final NodeControl control;
   private final HealthCheck healthCheck;
@@ -42,23 +46,53 @@ final class NodeLoop {
   private RaftServer controlOnly;
   private volatile Member member;
 
+  /** Why Ratis may not start; null while it runs, and during an ordinary install. */
+  private volatile StartCheck.RecoveryNeeded unfit;
+
+  /** What Ratis last showed, for the time in which it is stopped to install a snapshot. */
+  private volatile NodeStatus.Resting resting = NodeStatus.Resting.UNKNOWN;
+
+  private final AtomicReference<MemberList> offered = new AtomicReference<>(MemberList.NONE);
+  private String reportedDamage = "";
+
   NodeLoop(NodeContext node, LeaderStores leaderStores) throws IOException {
     this.node = node;
     this.leaderStores = leaderStores;
     this.download = new SnapshotDownload(node);
-    this.joining = new Joining(node, download);
-    this.control = new NodeControl(node, this::report, () -> Optional.ofNullable(member));
+    this.holds = new LogHoldRenewal(node);
+    this.recovery = new Recovery(node, download, holds);
+    this.joining = new Joining(node, recovery);
+    this.control =
+        new NodeControl(
+            node,
+            this::report,
+            this::member,
+            list -> offered.accumulateAndGet(list, MemberList::orNewer));
     this.healthCheck = new HealthCheck(node, joining, leaderStores);
   }
 
   /** Returns when the node listens. */
   void start() throws IOException {
     if (joining.identity().formatted()) {
-      startMember();
+      startMember(Optional.empty(), Optional.of(joining.firstSurvey()));
     } else {
       controlOnly = RaftServers.startForControl(node, control);
     }
     node.threads("replica").execute(this::run);
+    if (node.options().cluster().tls().isPresent()) {
+      node.threads("tls-reload").execute(this::reloadCertificates);
+    }
+  }
+
+  /** Has its own thread, because a copy of the store can occupy the loop for hours. */
+  private void reloadCertificates() {
+    try {
+      do {
+        node.security().refresh();
+      } while (!stop.await(1, TimeUnit.SECONDS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void run() {
@@ -69,6 +103,7 @@ final class NodeLoop {
     } catch (IOException | InterruptedException | RuntimeException | Error e) {
       fail(NodeErrors.of(e));
     }
+    holds.release();
     try {
       stopRatis();
     } catch (IOException | RuntimeException | Error e) {
@@ -79,50 +114,205 @@ final class NodeLoop {
   }
 
   private void step() throws IOException {
-    if (member == null) {
+    if (!joining.identity().formatted()) {
       joining.advance();
       if (joining.identity().formatted()) {
         restartRatis();
       }
+    } else if (member == null) {
+      recover();
+    } else if (member.cannotApply()) {
+      String damage = member.storeDamage().orElseThrow();
+      stopRatis();
+      awaitRecovery(readFiles().withoutStore(damage));
+    } else if (!member.raft().isAlive()) {
+      restartAfterRatisStopped();
+    } else if (member.neededSnapshot().isPresent()) {
+      catchUpByCopy(member.neededSnapshot().getAsLong());
+    } else if (offered.get().index() > member.raft().membersIndex()
+        && member.raft().leaderId().isEmpty()) {
+      log.info(
+          "Node {} has missed a change of members. They are now {}.",
+          node.self().id(),
+          offered.get().peers());
+      restartRatis();
+    } else {
+      maintain();
+    }
+  }
+
+  private void maintain() throws IOException {
+    RaftNode raft = member.raft();
+    member.checkTail();
+    holds.follow(raft);
+    member.followerSpace().update(raft);
+    try {
+      member.purgeLog();
+    } catch (EngineException e) {
+      member.failed("cannot sync its store", e);
       return;
     }
-    if (!member.raft().isAlive()) {
+    healthCheck.run(member);
+    Optional<String> forgotten = healthCheck.findForgotten(raft);
+    if (forgotten.isPresent()) {
+      member.recordForgotten(forgotten.get());
+      restartRatis();
+    } else if (member.storeDamage().isPresent() && raft.members().size() > 1) {
+      healWhileRunning(member.storeDamage().get());
+    }
+  }
+
+  /** The log and the vote are intact, so the node keeps counting towards a majority meanwhile. */
+  private void healWhileRunning(String damage) throws IOException {
+    reportDamage(damage);
+    Optional<Replacement> copy =
+        recovery.fetchStore(cluster(), member.raft().members(), member.store().snapshot().index());
+    if (copy.isPresent()) {
+      install(copy.get(), true);
+    }
+  }
+
+  /** Ratis is stopped meanwhile: it could commit nothing, and the leader would poll it nonstop. */
+  private void catchUpByCopy(long needed) throws IOException {
+    List<Peer> members = member.raft().members();
+    long oldest = Math.max(needed, member.store().applied().index());
+    boolean damaged = member.storeDamage().isPresent();
+    Member stopped = member;
+    resting = new NodeStatus.Resting(member.raft().term(), -1, Optional.empty());
+    stopRatis();
+    resting = NodeStatus.Resting.of(readFiles(), stopped.store().applied());
+    controlOnly = RaftServers.startForControl(node, control);
+    Optional<Replacement> copy = recovery.fetchStore(cluster(), members, oldest);
+    if (copy.isPresent()) {
+      install(copy.get(), damaged);
+    } else if (stop.getCount() > 0) {
+      restartRatis(); // the leader asks again
+    }
+  }
+
+  private void recover() throws IOException {
+    StartCheck own = unfit.files;
+    if (unfit.need == StartCheck.Need.LAST_ENTRIES) {
+      Optional<VoteGuard.Bound> bound = recovery.findBound(cluster(), own);
+      if (bound.isPresent()) {
+        stopRatis();
+        startMember(bound, Optional.empty());
+      }
+      return;
+    }
+    Optional<Replacement> copy =
+        unfit.need == StartCheck.Need.STORE
+            ? recovery.fetchStore(cluster(), own.peers(), own.oldestUsableCopy())
+            : recovery.fetchEverything(cluster(), own.peers());
+    if (copy.isPresent()) {
+      install(copy.get(), true);
+    }
+  }
+
+  private void install(Replacement copy, boolean setAside) throws IOException {
+    stopRatis();
+    if (copy.commit(node.directory(), joining.identity(), setAside) && setAside) {
+      node.directory().finishInstall(cluster());
+      reportedDamage = "";
+      log.warn(
+          "Node {} has healed itself. Its old files are in {}. Check the disk.",
+          node.self().id(),
+          node.directory().setAside());
+    }
+    if (stop.getCount() > 0) {
+      restartRatis();
+    }
+  }
+
+  /** Ratis also stops when it cannot read its log, and when its vote for itself is withheld. */
+  private void restartAfterRatisStopped() throws IOException {
+    boolean withheld = member.votes().hasWithheld();
+    stopRatis();
+    StartCheck own = readFiles();
+    if (!withheld && own.forgotten().isEmpty() && own.log().damageBeforeFirst().isEmpty()) {
       throw NodeErrors.refusal(
           ("Node %s was removed from its cluster, or Ratis has stopped it; see the log. To add a"
                   + " removed node again, start it on an empty directory.")
               .formatted(node.self().id()));
     }
-    Optional<Peer> source = member.snapshotSource();
-    if (source.isPresent()) {
-      install(source.get());
-    } else {
-      member.purgeLog();
-      member.followerSpace().update(member.raft());
-      healthCheck.run(member.raft());
-    }
-  }
-
-  /** Ratis is stopped meanwhile: it could commit nothing, and the leader would poll it nonstop. */
-  private void install(Peer leader) throws IOException {
-    stopRatis();
-    controlOnly = RaftServers.startForControl(node, control);
-    try {
-      download.run(leader, joining.identity().clusterId().orElseThrow());
-    } catch (ControlException e) {
-      log.warn("Node {} could not copy the store: {}", node.self().id(), e.getMessage());
-    }
-    if (stop.getCount() > 0) {
-      restartRatis(); // after a failure, the leader asks again
-    }
+    restartRatis();
   }
 
   private void restartRatis() throws IOException {
     stopRatis();
-    startMember();
+    startMember(Optional.empty(), Optional.empty());
   }
 
-  private void startMember() throws IOException {
-    member = Member.start(node, joining.identity(), control, leaderStores, this::failInRatis);
+  /**
+   * Starts Ratis, or only the control service if the node has to recover first.
+   *
+   * @param bound what the peers have told about a log whose end is in doubt
+   * @param peers their reports, if they are fresh
+   */
+  private void startMember(Optional<VoteGuard.Bound> bound, Optional<Survey> peers)
+      throws IOException {
+    node.directory().finishInstall(cluster());
+    StartCheck own = readFiles();
+    Engine engine;
+    try {
+      engine =
+          StoreOpening.open(
+              node,
+              cluster(),
+              own,
+              () -> {
+                peers
+                    .flatMap(all -> HealthCheck.forgotten(joining.identity(), all, own.lastIndex()))
+                    .ifPresent(own::forgot);
+                if (bound.isEmpty()) {
+                  own.requireWholeTail();
+                }
+              });
+    } catch (StartCheck.RecoveryNeeded e) {
+      awaitRecovery(e);
+      return;
+    }
+    Member next = new Member(node, engine, bound, leaderStores, this::failInRatis);
+    try {
+      joining.restoreIdentity();
+      next.start(own, offered.getAndSet(MemberList.NONE), control);
+    } catch (IOException | RuntimeException e) {
+      try (next) {
+        throw e;
+      }
+    }
+    member = next;
+    unfit = null;
+  }
+
+  private void awaitRecovery(StartCheck.RecoveryNeeded needed) throws IOException {
+    if (needed.need != StartCheck.Need.LAST_ENTRIES
+        && needed.files.peers().equals(List.of(node.self()))) {
+      throw NodeErrors.refusal(
+          ("The node's directory %s is unusable: %s. It is the only member, so run 'levee repair' or restore a backup.")
+              .formatted(node.directory().root(), needed.getMessage()));
+    }
+    joining.restoreIdentity();
+    needed.files.recordEvidence(node.directory().raftFiles(cluster()));
+    reportDamage(needed.getMessage());
+    resting = NodeStatus.Resting.of(needed);
+    unfit = needed;
+    controlOnly = RaftServers.startForControl(node, control);
+  }
+
+  private void reportDamage(String damage) {
+    if (!damage.equals(reportedDamage)) {
+      reportedDamage = damage;
+      log.warn("Node {} recovers from its peers, because {}.", node.self().id(), damage);
+    }
+  }
+
+  private StartCheck readFiles() throws IOException {
+    return new StartCheck(joining.identity(), node.directory().raftFiles(cluster()));
+  }
+
+  private UUID cluster() {
+    return joining.identity().clusterId().orElseThrow();
   }
 
   private void stopRatis() throws IOException {
@@ -177,21 +367,26 @@ final class NodeLoop {
   }
 
   private NodeReport report() {
+    Optional<Member> running = member();
     return new NodeReport(
         joining.identity(),
         node.options().cluster().peers(),
         joining.hasSingleStore(),
         leaderStores.isWanted(),
         node.directory().root().toFile().getUsableSpace(),
-        status());
+        status(),
+        running.isPresent() ? running.get().raft().lastEntryIfOpen() : resting.lastEntry());
   }
 
   ReplicaStatus status() {
     Optional<Member> running = member();
-    Optional<RaftNode> raft = running.map(Member::raft);
-    ReplicaRole role = raft.map(RaftNode::role).orElse(idleRole());
+    Optional<String> damage =
+        running.isPresent()
+            ? running.get().damage()
+            : Optional.ofNullable(unfit).map(Throwable::getMessage).or(joining::damage);
+    ReplicaRole role = running.map(each -> each.raft().role()).orElse(idleRole());
     String detail =
-        role == ReplicaRole.JOINING && raft.isPresent() ? toAdd() : joining.waitingFor();
+        role == ReplicaRole.JOINING && running.isPresent() ? toAdd() : joining.waitingFor();
     String copying = download.progress();
     if (failure().isPresent()) {
       role = ReplicaRole.FAILED;
@@ -200,26 +395,17 @@ final class NodeLoop {
       role = ReplicaRole.STOPPED;
       detail = "";
     } else if (!copying.isEmpty()) {
-      role = ReplicaRole.INSTALLING;
+      role = running.isPresent() ? role : ReplicaRole.INSTALLING;
       detail = copying;
+    } else if (damage.isPresent() && joining.identity().formatted()) {
+      detail =
+          ("It recovers from its peers, because " + damage.get() + ". " + recovery.waitingFor())
+              .strip();
     }
-    long applied = running.map(each -> each.store().applied().index()).orElse(-1L);
-    return new ReplicaStatus(
-        node.self().id(),
-        joining.identity().clusterId().map(UUID::toString),
-        role,
-        raft.map(RaftNode::term).orElse(0L),
-        raft.flatMap(RaftNode::leaderId),
-        Math.max(applied, raft.map(each -> each.log().getLastCommittedIndex()).orElse(-1L)),
-        applied,
-        raft.map(RaftNode::members).orElse(List.of()),
-        raft.map(RaftNode::followerLag).orElse(Map.of()),
-        running.map(Member::logBytes).orElse(0L),
-        detail,
-        running.flatMap(Member::scrubber).map(Scrubber::status));
+    return NodeStatus.of(node, joining.identity(), running, resting, role, detail, damage);
   }
 
-  /** A formatted node is without Ratis only while it installs a snapshot. */
+  /** A formatted node is without Ratis only while it recovers or installs a snapshot. */
   private ReplicaRole idleRole() {
     return joining.identity().formatted() ? ReplicaRole.INSTALLING : ReplicaRole.JOINING;
   }

@@ -2,9 +2,8 @@ package io.levee.ratis.node;
 
 import io.levee.ratis.control.Control;
 import io.levee.ratis.control.ControlException;
-import io.levee.ratis.directory.Identity;
 import io.levee.ratis.log.Command;
-import io.levee.ratis.log.ReplicaStore;
+import io.levee.ratis.log.EntryId;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
 import java.io.IOException;
@@ -16,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -32,7 +33,9 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +58,8 @@ final class RaftNode implements AutoCloseable {
   private final RaftGroupId group;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
+  private final ConcurrentNavigableMap<Long, Long> submittedNanos = new ConcurrentSkipListMap<>();
+  private volatile EntryId syncedAtClose = EntryId.NONE;
 
   private RaftNode(RaftServer server, RaftGroupId group) throws IOException {
     this.server = server;
@@ -63,32 +68,30 @@ final class RaftNode implements AutoCloseable {
     this.info = division.getInfo();
   }
 
+  /**
+   * Starts Ratis.
+   *
+   * @param initial the members while Ratis knows none from its log or {@code raft-meta.conf}
+   * @param campaignLate whether to leave the first election to the other nodes
+   */
   static RaftNode start(
       NodeContext node,
-      Identity identity,
-      ReplicaStore store,
+      List<Peer> initial,
+      StoreStateMachine stateMachine,
       Control control,
-      StoreStateMachine.Listener listener)
+      boolean campaignLate)
       throws IOException {
-    RaftGroupId group = RaftGroupId.valueOf(identity.clusterId().orElseThrow());
-    // These members count only until the log has its first entry.
-    List<Peer> first =
-        identity.asFounder().isPresent() ? identity.founding().orElseThrow().peers() : List.of();
-    long applied = store.applied().index();
-    StoreStateMachine stateMachine = new StoreStateMachine(store, listener);
+    RaftGroupId group = RaftGroupId.valueOf(stateMachine.cluster());
     RaftServer server =
         RaftServers.start(
-            node, control, RaftGroup.valueOf(group, RaftServers.toRatis(first)), stateMachine);
+            node,
+            control,
+            RaftGroup.valueOf(group, RaftServers.toRatis(initial)),
+            stateMachine,
+            campaignLate);
     try {
       RaftNode raft = new RaftNode(server, group);
-      RaftLog log = raft.log();
-      stateMachine.logOpened(log);
-      long needed = store.snapshot().index() + 1;
-      if (log.getNextIndex() <= applied || log.getStartIndex() > needed) {
-        throw new IOException(
-            "the Raft log has entries %d to %d, but needs %d to %d"
-                .formatted(log.getStartIndex(), log.getNextIndex() - 1, needed, applied));
-      }
+      stateMachine.logOpened(raft.log());
       return raft;
     } catch (IOException | RuntimeException e) {
       try (server) {
@@ -99,16 +102,19 @@ final class RaftNode implements AutoCloseable {
 
   /** Completes with the command's log index when it is applied here. Fails if that is unknown. */
   CompletableFuture<Long> submit(Command command) {
+    long call = calls.incrementAndGet();
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
             .setClientId(client)
             .setServerId(server.getId())
             .setGroupId(group)
-            .setCallId(calls.incrementAndGet())
+            .setCallId(call)
             .setType(RaftClientRequest.writeRequestType())
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command.toBytes())))
             .build();
+    submittedNanos.put(call, System.nanoTime());
     return send(() -> server.submitClientRequestAsync(request))
+        .whenComplete((reply, failure) -> submittedNanos.remove(call))
         .thenApply(
             reply -> {
               if (!StoreStateMachine.tookEffect(reply.getMessage())) {
@@ -116,6 +122,12 @@ final class RaftNode implements AutoCloseable {
               }
               return reply.getLogIndex();
             });
+  }
+
+  /** Zero if no command waits. */
+  Duration oldestCommitAge() {
+    Map.Entry<Long, Long> oldest = submittedNanos.firstEntry();
+    return oldest == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - oldest.getValue());
   }
 
   void transfer(String nodeId, Duration timeout) {
@@ -131,6 +143,7 @@ final class RaftNode implements AutoCloseable {
   /** Makes this node a follower, so that an election follows. */
   void stepDown(Duration timeout) {
     giveUpLeadership(null, timeout);
+    submittedNanos.clear(); // a command that Ratis never answers must not end the next term too
   }
 
   private void giveUpLeadership(RaftPeerId successor, Duration timeout) {
@@ -180,6 +193,20 @@ final class RaftNode implements AutoCloseable {
       }
     }
     return Optional.empty();
+  }
+
+  /** The match indexes of the followers that lack an entry, although they are running. */
+  Map<String, Long> laggingFollowers(Duration silence) {
+    List<ServerRpcProto> followers = followers();
+    long[] matched = info.getFollowerMatchIndices();
+    Map<String, Long> lagging = new HashMap<>();
+    for (int i = 0; hasOneEach(followers, matched) && i < matched.length; i++) {
+      if (matched[i] < log().getNextIndex() - 1
+          && followers.get(i).getLastRpcElapsedTimeMs() < silence.toMillis()) {
+        lagging.put(followers.get(i).getId().getId().toStringUtf8(), matched[i]);
+      }
+    }
+    return lagging;
   }
 
   private List<ServerRpcProto> followers() {
@@ -281,6 +308,51 @@ final class RaftNode implements AutoCloseable {
     return info.getLastAppliedIndex();
   }
 
+  long commitIndex() {
+    return log().getLastCommittedIndex();
+  }
+
+  /** The entry by which an election judges this node. */
+  EntryId lastEntry() {
+    return orSnapshot(log().getLastEntryTermIndex());
+  }
+
+  /** For threads that can meet a node while it stops. */
+  Optional<EntryId> lastEntryIfOpen() {
+    try {
+      return Optional.of(lastEntry());
+    } catch (IllegalArgumentException | IllegalStateException closed) {
+      return Optional.empty();
+    }
+  }
+
+  /** The last entry that is on disk. */
+  EntryId lastSynced() {
+    return orSnapshot(log().getTermIndex(log().getFlushIndex()));
+  }
+
+  private EntryId orSnapshot(TermIndex entry) {
+    SnapshotInfo snapshot = division.getStateMachine().getLatestSnapshot();
+    TermIndex known = entry == null && snapshot != null ? snapshot.getTermIndex() : entry;
+    return known == null ? EntryId.NONE : new EntryId(known.getTerm(), known.getIndex());
+  }
+
+  /** Whether this node has a leader, and nearly all that any node is known to have committed. */
+  boolean hasCaughtUp() {
+    long newest =
+        division.getCommitInfos().stream()
+            .filter(each -> !each.getServer().getId().equals(server.getId().toByteString()))
+            .mapToLong(each -> each.getCommitIndex())
+            .max()
+            .orElse(-1);
+    return leaderId().isPresent() && newest >= 0 && newest - lastEntry().index() < 100;
+  }
+
+  /** The index of the member list that Ratis uses. */
+  long membersIndex() {
+    return division.getRaftConf().getLogEntryIndex();
+  }
+
   RaftLog log() {
     return division.getRaftLog();
   }
@@ -306,8 +378,18 @@ final class RaftNode implements AutoCloseable {
     return lag;
   }
 
+  /** A lower bound on the end of the log, for the case that its files were damaged meanwhile. */
+  EntryId syncedAtClose() {
+    return syncedAtClose;
+  }
+
   @Override
   public void close() throws IOException {
+    try {
+      syncedAtClose = lastSynced();
+    } catch (IllegalArgumentException | IllegalStateException e) {
+      logger.debug("Ratis has closed the log of node {} already.", server.getId(), e);
+    }
     server.close();
   }
 }

@@ -38,18 +38,22 @@ final class RaftServers {
 
   /** A server without a Raft group, for a node that only answers control calls. */
   static RaftServer startForControl(NodeContext node, Control control) throws IOException {
-    return start(node, control, null, new BaseStateMachine());
+    return start(node, control, null, new BaseStateMachine(), false);
   }
 
   static RaftServer start(
-      NodeContext node, Control control, RaftGroup group, StateMachine stateMachine)
+      NodeContext node,
+      Control control,
+      RaftGroup group,
+      StateMachine stateMachine,
+      boolean campaignLate)
       throws IOException {
     requireBindable(node.options());
     // Ratis starts every group that it finds in its storage directory.
     Path raft = node.directory().raft();
     Path storage = group == null ? raft.resolve("none") : raft;
     Parameters parameters = new Parameters();
-    RaftProperties properties = RatisSettings.of(node.options(), storage);
+    RaftProperties properties = RatisSettings.of(node.options(), storage, campaignLate);
     node.security().configure(properties, parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters, (builder, types) -> builder.addService(ControlService.of(control)));

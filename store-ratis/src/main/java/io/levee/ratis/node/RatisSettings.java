@@ -20,12 +20,16 @@ final class RatisSettings {
 
   private RatisSettings() {}
 
-  static RaftProperties of(ReplicaOptions options, Path storage) {
+  static RaftProperties of(ReplicaOptions options, Path storage, boolean campaignLate) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
     GrpcConfigKeys.Server.setHost(properties, options.bindAddress());
     GrpcConfigKeys.Server.setPort(properties, options.self().port());
     setTimeouts(properties, options.electionTimeout());
+    if (campaignLate) {
+      Rpc.setFirstElectionTimeoutMin(properties, time(options.electionTimeout().multipliedBy(5)));
+      Rpc.setFirstElectionTimeoutMax(properties, time(options.electionTimeout().multipliedBy(6)));
+    }
     setLog(properties, options.logRetentionBytes());
     // The committer batches already, so a pause between two appends only adds latency.
     Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
@@ -63,7 +67,7 @@ final class RatisSettings {
     Log.setSegmentCacheNumMax(properties, 2);
     Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(32 * MIB));
     Log.setQueueByteLimit(properties, SizeInBytes.valueOf(16 * MIB));
-    // A power cut can tear the last entry. RaftNode refuses a log that has lost applied entries.
+    // A power cut can tear the last entry. StartCheck has ruled out all other damage.
     Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.WARN_AND_RETURN);
     // LogPurger decides when to purge, and a follower fetches its snapshot itself.
     Log.setPurgeGap(properties, 1);

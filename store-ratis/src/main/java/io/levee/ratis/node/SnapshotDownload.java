@@ -8,13 +8,16 @@ import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.ratis.control.ControlClient;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.SnapshotReceiver;
+import io.levee.ratis.directory.MemberList;
 import io.levee.ratis.directory.ReplicaDirectory;
 import io.levee.ratis.log.AppliedRecord;
 import io.levee.ratis.log.EntryId;
 import io.levee.store.cluster.Peer;
 import java.io.IOException;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +26,12 @@ import org.slf4j.LoggerFactory;
 final class SnapshotDownload {
 
   private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
+
+  /** Well below the time after which the sender gives up on a receiver. */
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A downloaded store: its last entry, and the members at that entry. */
+  record Copy(EntryId entry, MemberList members) {}
 
   private final NodeContext node;
   private final AtomicLong bytes = new AtomicLong();
@@ -35,21 +44,23 @@ final class SnapshotDownload {
   }
 
   /**
-   * Leaves a complete snapshot for {@link ReplicaDirectory#finishInstall}, or nothing.
+   * Leaves a complete snapshot for a {@link Replacement}, or nothing.
    *
+   * @param oldest an index that the snapshot must contain
    * @throws ControlException if the transfer failed and can be tried again
    */
-  void run(Peer from, UUID cluster) throws IOException {
+  Copy run(Peer from, UUID cluster, long oldest) throws IOException {
     ReplicaDirectory directory = node.directory();
     log.info("Node {} is copying the store from {}.", node.self().id(), from);
     bytes.set(0);
     source = from;
+    boolean done = false;
     try (ControlClient connection = node.connect(from)) {
       client = connection;
       if (cancelled) {
         throw new ControlException("The node was stopped.");
       }
-      Receiver receiver = new Receiver(cluster);
+      Receiver receiver = new Receiver(cluster, oldest);
       StoreCopier.writeReserved(
           directory.beginInstall(),
           engineOptions(),
@@ -57,11 +68,14 @@ final class SnapshotDownload {
             receiver.target = target;
             connection.snapshot(cluster, receiver);
           });
-      directory.commitInstall(receiver.configuration);
       log.info("Node {} has copied {} bytes from {}.", node.self().id(), bytes, from);
+      done = true;
+      return receiver.copy;
     } finally {
       source = null;
-      directory.abortInstall();
+      if (!done) {
+        directory.abortInstall();
+      }
     }
   }
 
@@ -92,16 +106,27 @@ final class SnapshotDownload {
 
   private final class Receiver implements SnapshotReceiver {
     BiConsumer<byte[], byte[]> target;
-    byte[] configuration;
+    Copy copy;
     private final UUID cluster;
+    private final long oldest;
+    private long dueNanos = System.nanoTime();
 
-    Receiver(UUID cluster) {
+    Receiver(UUID cluster, long oldest) {
+      this.oldest = oldest;
       this.cluster = cluster;
     }
 
     @Override
     public void begin(EntryId entry, byte[] members) {
-      configuration = members;
+      if (entry.index() < oldest) {
+        throw new ControlException(
+            "The copy ends with " + entry + ", but entry " + oldest + " is needed.");
+      }
+      try {
+        copy = new Copy(entry, MemberList.parse(members));
+      } catch (IllegalArgumentException e) {
+        throw new ControlException("The sender's member list is damaged: " + e.getMessage(), e);
+      }
       target.accept(ReplicaKey.bytes(), AppliedRecord.at(cluster, entry).toBytes());
     }
 
@@ -111,6 +136,16 @@ final class SnapshotDownload {
         target.accept(entry.key(), entry.value());
       }
       bytes.addAndGet(batch.sizeBytes());
+      throttle(batch.sizeBytes());
+    }
+
+    /** Flow control passes the pause on to the sender. */
+    private void throttle(long size) {
+      long pause = TimeUnit.SECONDS.toNanos(1) * size / node.options().copyBytesPerSecond();
+      dueNanos = Math.max(dueNanos + Math.min(pause, MAX_PAUSE_NANOS), System.nanoTime());
+      while (!cancelled && dueNanos - System.nanoTime() > 0) {
+        LockSupport.parkNanos(Math.min(dueNanos - System.nanoTime(), 100_000_000));
+      }
     }
   }
 }

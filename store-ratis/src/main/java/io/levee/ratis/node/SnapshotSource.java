@@ -3,53 +3,46 @@ package io.levee.ratis.node;
 import io.levee.engine.Batch;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.SnapshotReceiver;
-import io.levee.ratis.directory.RaftFiles;
-import io.levee.ratis.log.EntryId;
+import io.levee.ratis.directory.MemberList;
 import io.levee.ratis.log.ReplicaStore;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** Streams the store to another node from one scan, so it needs no disk space here. */
 final class SnapshotSource {
 
   private static final int MESSAGE_BYTES = 512 << 10;
 
-  /** How long a receiver has to restart and catch up before its part of the log may go. */
-  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(60);
-
-  /** A transfer that keeps the log after its entry from being purged. */
-  private static final class Transfer {
-    volatile long index = -1;
-    volatile boolean done;
-    volatile long doneNanos;
-  }
-
   private final ReplicaStore store;
-  private final RaftFiles files;
-  private final Set<Transfer> transfers = ConcurrentHashMap.newKeySet();
+  private final Supplier<MemberList> members;
+  private final LogHolds holds;
   private volatile boolean stopped;
 
-  SnapshotSource(ReplicaStore store, RaftFiles files) {
+  SnapshotSource(ReplicaStore store, Supplier<MemberList> members, LogHolds holds) {
     this.store = store;
-    this.files = files;
+    this.members = members;
+    this.holds = holds;
   }
 
+  /** Holds the log too, because a receiver of replication format 1 does not ask for that. */
   void send(SnapshotReceiver receiver) {
-    Transfer transfer = new Transfer();
-    transfers.add(transfer);
+    AtomicLong index = new AtomicLong();
+    boolean done = false;
     try {
       Batch batch = new Batch();
       boolean whole =
           store.scanAll(
-              entry -> begin(entry, transfer, receiver),
+              entry -> {
+                index.set(entry.index());
+                holds.renew(receiver, entry.index());
+                receiver.begin(entry, members.get().toBytes());
+              },
               (key, value) -> {
                 batch.put(key, value);
                 if (batch.sizeBytes() >= MESSAGE_BYTES) {
                   receiver.entries(batch);
                   batch.clear();
+                  holds.renew(receiver, index.get());
                 }
                 return !stopped;
               });
@@ -57,28 +50,12 @@ final class SnapshotSource {
         throw new ControlException("The node was stopped.");
       }
       receiver.entries(batch);
-      transfer.doneNanos = System.nanoTime();
-      transfer.done = true;
+      done = true;
     } finally {
-      if (!transfer.done) {
-        transfers.remove(transfer);
+      if (!done) {
+        holds.release(receiver);
       }
     }
-  }
-
-  private void begin(EntryId entry, Transfer transfer, SnapshotReceiver receiver) {
-    transfer.index = entry.index();
-    try {
-      receiver.begin(entry, files.readConfiguration());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** The last log index that no receiver needs. */
-  long purgeLimit() {
-    transfers.removeIf(each -> each.done && System.nanoTime() - each.doneNanos > CATCH_UP_NANOS);
-    return transfers.stream().mapToLong(each -> each.index).min().orElse(Long.MAX_VALUE);
   }
 
   void stop() {

@@ -1,21 +1,24 @@
 package io.levee.ratis.node;
 
+import io.levee.ratis.directory.MemberList;
 import io.levee.ratis.log.Command;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
-import io.levee.store.cluster.Peer;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.LeveeVoteFile;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -38,12 +41,15 @@ final class StoreStateMachine extends BaseStateMachine {
     /** The command was valid and not applied before. */
     void applied(EntryId entry, Command command);
 
+    /** Called before any later entry is applied. */
+    void membersApplied(MemberList members) throws IOException;
+
     void leaderReady();
 
     void notLeader();
 
-    /** The leader no longer has the entries that this node needs. */
-    void snapshotNeeded(Peer leader);
+    /** This node needs entries that the leader has purged, up to index {@code oldest}. */
+    void snapshotNeeded(long oldest);
 
     void failed(String what, Throwable cause);
   }
@@ -52,14 +58,20 @@ final class StoreStateMachine extends BaseStateMachine {
   private static final Message APPLIED = Message.valueOf("applied");
 
   private final ReplicaStore store;
+  private final VoteGuard votes;
   private final Listener listener;
   private boolean broken; // used by Ratis's one applying thread
   private volatile AwaitToRun cacheEviction;
 
-  StoreStateMachine(ReplicaStore store, Listener listener) {
+  StoreStateMachine(ReplicaStore store, VoteGuard votes, Listener listener) {
+    this.votes = votes;
     this.store = store;
     this.listener = listener;
     setLastAppliedTermIndex(toRatis(store.snapshot()));
+  }
+
+  UUID cluster() {
+    return store.cluster();
   }
 
   static boolean tookEffect(Message reply) {
@@ -69,6 +81,7 @@ final class StoreStateMachine extends BaseStateMachine {
   @Override
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
+    LeveeVoteFile.install(storage, votes);
     getLifeCycle().startAndTransition(() -> super.initialize(server, group, storage));
   }
 
@@ -108,15 +121,34 @@ final class StoreStateMachine extends BaseStateMachine {
       listener.applied(entry, command);
       return CompletableFuture.completedFuture(APPLIED);
     } catch (RuntimeException | Error e) {
-      broken = true;
-      listener.failed("cannot apply Raft log entry " + entry.index(), e);
+      fail(entry.index(), e);
       return CompletableFuture.completedFuture(Message.EMPTY);
     }
   }
 
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
-    apply(new EntryId(term, index), Optional.empty());
+    try {
+      apply(new EntryId(term, index), Optional.empty());
+    } catch (RuntimeException e) {
+      fail(index, e);
+    }
+  }
+
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+    try {
+      if (!broken) {
+        listener.membersApplied(MemberList.of(term, index, members));
+      }
+    } catch (IOException | RuntimeException e) {
+      fail(index, e);
+    }
+  }
+
+  private void fail(long index, Throwable cause) {
+    broken = true;
+    listener.failed("cannot apply Raft log entry " + index, cause);
   }
 
   private boolean apply(EntryId entry, Optional<Command> command) {
@@ -144,14 +176,8 @@ final class StoreStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLeadersLog) {
-    var leader = role.getFollowerInfo().getLeaderInfo().getId();
-    try {
-      listener.snapshotNeeded(
-          Peer.parse(leader.getId().toStringUtf8() + "=" + leader.getAddress()));
-      return new CompletableFuture<>(); // the node restarts Ratis on the snapshot instead
-    } catch (IllegalArgumentException e) {
-      return CompletableFuture.failedFuture(e);
-    }
+    listener.snapshotNeeded(firstInLeadersLog.getIndex() - 1);
+    return new CompletableFuture<>(); // the node restarts Ratis on the snapshot instead
   }
 
   private static TermIndex toRatis(EntryId entry) {

@@ -12,6 +12,7 @@ import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.ratis.TestCluster;
 import io.levee.ratis.directory.FileTrees;
 import io.levee.ratis.directory.RaftFiles;
+import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.directory.ReplicaDirectory;
 import io.levee.ratis.log.ReplicaStore;
 import io.levee.store.MessageStore;
@@ -100,13 +101,12 @@ final class DetachTest {
     files.unformat();
     try (Engine engine = openEngine()) {
       ReplicaStore store = ReplicaStore.of(engine).orElseThrow();
-      long end = LogTail.read(files, store.applied().index(), (entry, command) -> {});
-      LogTail.read(
-          files,
-          store.applied().index(),
-          (entry, command) -> {
-            if (entry.index() < end - 2) { // stops inside the split batch
-              store.apply(entry, command);
+      long end = RaftLogScan.of(files.segments()).lastIndex();
+      RaftLogScan.of(
+          files.segments(),
+          entry -> {
+            if (entry.getIndex() < end - 2) { // stops inside the split batch
+              Detach.apply(store, entry);
             }
           });
     }
@@ -139,7 +139,9 @@ final class DetachTest {
         ReplicaStore store = ReplicaStore.of(engine).orElseThrow();
         store.takeSnapshot(store.applied());
       }
-      directory.commitInstall(new byte[0]);
+      // As a node of replication format 1 leaves it.
+      Files.createFile(received.resolveSibling("configuration"));
+      directory.commitInstall(false);
     }
     FileTrees.delete(node.resolve("store"));
 

@@ -8,6 +8,7 @@ import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.ratis.Queues;
 import io.levee.ratis.TestCluster;
 import io.levee.store.ScrubStatus;
+import io.levee.store.cluster.ReplicaRole;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FollowerScrubTest {
 
   @Test
-  void aFollowerFindsDamageInItsOwnCopy(@TempDir Path root) throws Exception {
+  void aFollowerHealsDamageThatItsScrubberFinds(@TempDir Path root) throws Exception {
     try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
       TestCluster.Leader leader = cluster.awaitLeader();
       Queues.send(leader.store(), "orders", "payload ".repeat(100));
@@ -37,10 +38,16 @@ class FollowerScrubTest {
 
       assertThat(status.findings()).hasSize(1);
       assertThat(status.findings().get(0).message())
-          .contains(segment.getFileName().toString(), "queue://orders", "levee cluster remove")
+          .contains(segment.getFileName().toString(), "queue://orders", "levee cluster status")
           .doesNotContain("levee repair");
-      assertThat(follower.status().scrub().orElseThrow().liveDamageCount()).isOne();
+      assertThat(status.liveDamageCount()).isOne();
       assertThat(leader.store().scrubber().orElseThrow().startPass().get().findings()).isEmpty();
+
+      Path setAside = cluster.directory(id).resolve("damaged/store").resolve(segment.getFileName());
+      cluster.awaitStatus(
+          id, node -> Files.exists(setAside) && node.role() == ReplicaRole.FOLLOWER);
+      assertThat(follower.scrubber().orElseThrow().startPass().get().findings()).isEmpty();
+      cluster.assertEqualStores();
     }
   }
 }

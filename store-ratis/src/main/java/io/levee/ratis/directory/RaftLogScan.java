@@ -1,0 +1,269 @@
+package io.levee.ratis.directory;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.levee.ratis.directory.RaftFiles.Segment;
+import io.levee.ratis.log.EntryId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+
+/**
+ * Verifies a Raft log without changing it. Ratis's own reader truncates the log at the first
+ * damage, and does not look for entries after it.
+ *
+ * <pre>
+ *   segment = "RaftLog1", frame*, zeros
+ *   frame   = length varint, LogEntryProto, CRC-32C u32 of both
+ * </pre>
+ */
+public final class RaftLogScan {
+  /** How the newest segment ends, from the least to the most suspect. */
+  public enum Tail {
+    WHOLE,
+    /** As an interrupted write leaves it: cut short, or with unwritten sectors. */
+    TORN,
+    /** The last entry has all its bytes, but a wrong checksum. */
+    DAMAGED;
+
+    public Tail orWorse(Tail other) {
+      return compareTo(other) >= 0 ? this : other;
+    }
+  }
+
+  private static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
+  private static final int SECTOR = 512;
+  private static final byte TERM_TAG = 0x08;
+  private static final byte INDEX_TAG = 0x10;
+
+  private final Consumer<LogEntryProto> visitor;
+  private final NavigableMap<Long, Long> termStarts = new TreeMap<>();
+  private final NavigableMap<Long, MemberList> memberLists = new TreeMap<>();
+  private long first = -1;
+  private long next = -1;
+  private String damageBeforeFirst = "";
+  private String damageAfterLast = "";
+  private Tail tail = Tail.WHOLE;
+  private boolean open;
+  private boolean padded;
+
+  private RaftLogScan(Consumer<LogEntryProto> visitor) {
+    this.visitor = visitor;
+  }
+
+  public static RaftLogScan of(List<Segment> segments) throws IOException {
+    return of(segments, entry -> {});
+  }
+
+  /** {@code visitor} gets the intact entries in order, also those before a gap. */
+  public static RaftLogScan of(List<Segment> segments, Consumer<LogEntryProto> visitor)
+      throws IOException {
+    RaftLogScan scan = new RaftLogScan(visitor);
+    for (int i = 0; i < segments.size(); i++) {
+      scan.read(segments.get(i), i == segments.size() - 1);
+    }
+    return scan;
+  }
+
+  /** Whether the log has no segment. */
+  public boolean isEmpty() {
+    return first < 0;
+  }
+
+  /** The index from which the log is intact, up to {@link #lastIndex}. */
+  public long firstIndex() {
+    return first;
+  }
+
+  public long lastIndex() {
+    return next - 1;
+  }
+
+  /** Empty unless the entry is in the intact part. */
+  public Optional<EntryId> entry(long index) {
+    return index >= first && index < next
+        ? Optional.of(new EntryId(termStarts.floorEntry(index).getValue(), index))
+        : Optional.empty();
+  }
+
+  /** The newest member list in the intact part, up to {@code index}. */
+  public MemberList members(long index) {
+    return memberLists.floorKey(index) == null
+        ? MemberList.NONE
+        : memberLists.floorEntry(index).getValue();
+  }
+
+  /** Why the segments before {@link #firstIndex} are unusable; empty if there are none. */
+  public String damageBeforeFirst() {
+    return damageBeforeFirst;
+  }
+
+  /** Describes damage after {@link #lastIndex} that whole entries follow; empty if none. */
+  public String damageAfterLast() {
+    return damageAfterLast;
+  }
+
+  public Tail tail() {
+    return tail;
+  }
+
+  /** Whether the newest segment is open, as it is except for a moment between two segments. */
+  public boolean isOpen() {
+    return open;
+  }
+
+  /** Whether zeros follow the last entry. Ratis preallocates them before it appends. */
+  public boolean isPadded() {
+    return padded;
+  }
+
+  private void read(Segment segment, boolean newest) throws IOException {
+    String name = segment.file().getFileName().toString();
+    if (isEmpty()) {
+      restartAt(segment.firstIndex(), "");
+    } else if (segment.firstIndex() != next) {
+      restartAt(segment.firstIndex(), "the entries before " + name + " are missing");
+    }
+    open = segment.lastIndex().isEmpty();
+    Optional<byte[]> content = RaftFiles.readUnlessUnreadable(segment.file());
+    byte[] bytes = content.orElse(new byte[0]);
+    int end = readEntries(bytes);
+    int used = usedLength(bytes);
+    String damage = name + " is damaged at entry " + next;
+    if (!open) {
+      if (used > end || lastIndex() != segment.lastIndex().getAsLong()) {
+        restartAt(segment.lastIndex().getAsLong() + 1, damage);
+      }
+    } else if (!newest) {
+      restartAt(Long.MAX_VALUE, name + " was not closed");
+    } else if (content.isEmpty() || hasEntryAfter(bytes, end, used)) {
+      damageAfterLast = damage;
+    } else if (used > end) {
+      tail = isTorn(bytes, end, used) ? Tail.TORN : Tail.DAMAGED;
+    } else {
+      padded = end > 0 && bytes.length > end;
+    }
+  }
+
+  private void restartAt(long index, String damage) {
+    first = index;
+    next = index;
+    damageBeforeFirst = damage;
+    termStarts.clear();
+    memberLists.clear();
+  }
+
+  /** Returns the offset after the last intact entry. */
+  private int readEntries(byte[] bytes) throws IOException {
+    if (bytes.length < HEADER.length
+        || !Arrays.equals(bytes, 0, HEADER.length, HEADER, 0, HEADER.length)) {
+      return 0;
+    }
+    int at = HEADER.length;
+    for (Frame frame; (frame = Frame.at(bytes, at)) != null && frame.isIntact(bytes); ) {
+      LogEntryProto entry =
+          LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, frame.body(), frame.bodyLength()));
+      if (entry.getIndex() != next) {
+        break;
+      }
+      if (termStarts.isEmpty() || termStarts.lastEntry().getValue() != entry.getTerm()) {
+        termStarts.put(next, entry.getTerm());
+      }
+      if (entry.hasConfigurationEntry()) {
+        memberLists.put(next, new MemberList(entry));
+      }
+      visitor.accept(entry);
+      next++;
+      at = frame.end();
+    }
+    return at;
+  }
+
+  /** The index is checked before the checksum, which keeps the search linear. */
+  private boolean hasEntryAfter(byte[] bytes, int from, int used) {
+    for (int at = from; at < used; at++) {
+      Frame frame = Frame.at(bytes, at);
+      if (frame != null) {
+        long index = frame.index(bytes);
+        if (index >= next && index - next <= at - from + 1L && frame.isIntact(bytes)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean isTorn(byte[] bytes, int from, int used) {
+    if (from == 0) {
+      return used < HEADER.length;
+    }
+    Frame frame = Frame.at(bytes, from);
+    // An entry that is cut short ends in zeros; one zero byte may be part of a checksum.
+    if (frame == null || frame.end() - used > 1) {
+      return true;
+    }
+    for (int at = from; at < used; at = (at / SECTOR + 1) * SECTOR) {
+      int end = Math.min(used, (at / SECTOR + 1) * SECTOR);
+      if (usedLength(Arrays.copyOfRange(bytes, at, end)) == 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The length without trailing zeros. */
+  private static int usedLength(byte[] bytes) {
+    int length = bytes.length;
+    while (length > 0 && bytes[length - 1] == 0) {
+      length--;
+    }
+    return length;
+  }
+
+  private record Frame(int start, int body, int bodyLength) {
+    /** Null if no frame that starts here fits into the file. */
+    static Frame at(byte[] bytes, int start) {
+      ByteBuffer in = ByteBuffer.wrap(bytes).position(start);
+      long length = varint(in);
+      return length > 0 && length <= in.remaining() - Integer.BYTES
+          ? new Frame(start, in.position(), (int) length)
+          : null;
+    }
+
+    int end() {
+      return body + bodyLength + Integer.BYTES;
+    }
+
+    /** Returns -1 unless the body starts with a term and an index. */
+    long index(byte[] bytes) {
+      ByteBuffer in = ByteBuffer.wrap(bytes, body, bodyLength);
+      return varint(in) == TERM_TAG && varint(in) > 0 && varint(in) == INDEX_TAG ? varint(in) : -1;
+    }
+
+    boolean isIntact(byte[] bytes) {
+      CRC32C crc = new CRC32C();
+      crc.update(bytes, start, body + bodyLength - start);
+      return ByteBuffer.wrap(bytes).getInt(body + bodyLength) == (int) crc.getValue();
+    }
+
+    /** Returns -1 for a number that does not end. */
+    private static long varint(ByteBuffer in) {
+      long value = 0;
+      for (int shift = 0; shift < Long.SIZE - 1 && in.hasRemaining(); shift += 7) {
+        byte part = in.get();
+        value |= (part & 0x7fL) << shift;
+        if (part >= 0) {
+          return value;
+        }
+      }
+      return -1;
+    }
+  }
+}
