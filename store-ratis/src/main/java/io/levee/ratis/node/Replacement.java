@@ -37,7 +37,7 @@ record Replacement(SnapshotDownload.Copy copy, Optional<Vote> spentVote) {
       boolean keepLog =
           own.log().lastIndex() > copy.entry().index() && own.conflictWith(copy.entry()).isEmpty();
       next.format(
-          own.vote(),
+          atLeastTheCopysTerm(own.vote()),
           state
               .withMembers(own.state().members())
               .stoppedAt(keepLog ? own.last().orElse(copy.entry()) : copy.entry())
@@ -58,12 +58,18 @@ record Replacement(SnapshotDownload.Copy copy, Optional<Vote> spentVote) {
     return true;
   }
 
+  /** A vote that is older than the node's data would look like a lost one. */
+  private Vote atLeastTheCopysTerm(Vote own) {
+    return own.term() >= copy.entry().term() ? own : Vote.of(copy.entry().term(), "");
+  }
+
   /** As {@link #commit}, for a node that has no files yet. */
   void commitFirst(ReplicaDirectory directory, Identity identity) throws IOException {
     directory
         .incomingRaftFiles(identity.clusterId().orElseThrow())
         .format(
-            spentVote.orElse(Vote.of(0, "")), NodeState.of(identity, copy.members(), copy.entry()));
+            spentVote.orElse(Vote.of(copy.entry().term(), "")),
+            NodeState.of(identity, copy.members(), copy.entry()));
     directory.commitInstall(false);
   }
 }
