@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** Checks that bad input is refused and that no file is changed by it. */
-final class Refusals {
+public final class Refusals {
 
   /** Locking a directory writes these files. They hold no data. */
   private static final String LOCK_FILES = "levee\\.(lock|epoch\\..*)";
@@ -23,7 +23,8 @@ final class Refusals {
   private Refusals() {}
 
   /** Returns the message of the refusal. */
-  static String refusal(Code code, Path unchanged, ThrowingCallable call) throws IOException {
+  public static String refusal(Code code, Path unchanged, ThrowingCallable call)
+      throws IOException {
     Map<Path, Integer> before = hashes(unchanged);
     StoreException refusal = catchThrowableOfType(StoreException.class, call);
     assertThat(refusal).as("a refusal").isNotNull();

@@ -221,6 +221,18 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  /** Waits until every running node follows the leader, has caught up and knows of no damage. */
+  public void awaitHealthy() {
+    awaitLeader();
+    for (String id : running.keySet()) {
+      awaitStatus(
+          id,
+          status ->
+              status.leaderId().isPresent() && status.health().orElseThrow().damage().isEmpty());
+    }
+    awaitCaughtUp();
+  }
+
   /** Makes {@code id} the leader, and returns its store. */
   public Leader transferTo(String id) {
     awaitCaughtUp();

@@ -204,6 +204,9 @@ public final class RaftLogScan {
     if (from == 0) {
       return used < HEADER.length;
     }
+    if (isIntactButForItsLength(bytes, from, used)) {
+      return false;
+    }
     Frame frame = Frame.at(bytes, from);
     // An entry that is cut short ends in zeros; one zero byte may be part of a checksum.
     if (frame == null || frame.end() - used > 1) {
@@ -213,6 +216,25 @@ public final class RaftLogScan {
       int end = Math.min(used, (at / SECTOR + 1) * SECTOR);
       if (usedLength(Arrays.copyOfRange(bytes, at, end)) == 0) {
         return true;
+      }
+    }
+    return false;
+  }
+
+  /** A damaged length makes a whole entry look cut short. Its checksum may end in zeros. */
+  private static boolean isIntactButForItsLength(byte[] bytes, int from, int used) {
+    for (int end = used; end <= Math.min(bytes.length, used + Integer.BYTES); end++) {
+      for (int lengthBytes = 1; lengthBytes <= 4; lengthBytes++) {
+        int length = end - from - lengthBytes - Integer.BYTES;
+        byte[] frame = Arrays.copyOfRange(bytes, from, end);
+        if (length > 0 && length >>> (7 * lengthBytes) == 0) {
+          for (int i = 0; i < lengthBytes; i++) {
+            frame[i] = (byte) ((length >>> (7 * i) & 0x7f) | (i < lengthBytes - 1 ? 0x80 : 0));
+          }
+          if (new Frame(0, lengthBytes, length).isIntact(frame)) {
+            return true;
+          }
+        }
       }
     }
     return false;

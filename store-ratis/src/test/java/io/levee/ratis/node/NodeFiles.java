@@ -1,0 +1,86 @@
+package io.levee.ratis.node;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.levee.ratis.directory.FileTrees;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Damages the directory of a node. */
+record NodeFiles(Path root) {
+  /** The one file below the directory with this name. */
+  Path file(String name) throws IOException {
+    return matching(Pattern.quote(name)).get(0);
+  }
+
+  /** Leaves out the files that a heal has set aside. */
+  List<Path> matching(String regex) throws IOException {
+    try (Stream<Path> files = Files.walk(root)) {
+      return files
+          .filter(file -> !file.startsWith(root.resolve("damaged")))
+          .filter(file -> file.getFileName().toString().matches(regex))
+          .sorted()
+          .toList();
+    }
+  }
+
+  Path openSegment() throws IOException {
+    return matching("log_inprogress_.*").get(0);
+  }
+
+  static void flip(Path file, long offset) throws IOException {
+    try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+      bytes.seek(offset);
+      int value = bytes.read();
+      bytes.seek(offset);
+      bytes.write(value ^ 1);
+    }
+  }
+
+  /** Flips a bit in the first file of {@code part} that contains {@code text}. */
+  void flip(String part, String text) throws IOException {
+    for (Path file : new NodeFiles(root.resolve(part)).matching("(?i)(?!.*lock).*")) {
+      int at = Files.isRegularFile(file) ? offset(file, text) : -1;
+      if (at >= 0) {
+        flip(file, at + text.length() - 1L);
+        return;
+      }
+    }
+    throw new AssertionError(text + " is not in " + root.resolve(part));
+  }
+
+  /** Zeroes the Raft log from {@code text} on, as if its write had not finished. */
+  void tear(String text) throws IOException {
+    byte[] bytes = Files.readAllBytes(openSegment());
+    Arrays.fill(bytes, offset(openSegment(), text), bytes.length, (byte) 0);
+    Files.write(openSegment(), bytes);
+  }
+
+  private static int offset(Path file, String text) throws IOException {
+    return Files.readString(file, ISO_8859_1).indexOf(text);
+  }
+
+  /** Copies {@code part}. The copy of an idle node's files is what a kill would leave. */
+  Path save(String part, Path target) throws IOException {
+    Path source = root.resolve(part);
+    try (Stream<Path> files = Files.walk(source)) {
+      for (Path file : files.toList()) {
+        if (!file.getFileName().toString().matches("(?i).*lock")) {
+          Files.copy(file, target.resolve(source.relativize(file)));
+        }
+      }
+    }
+    return target;
+  }
+
+  void restore(String part, Path saved) throws IOException {
+    FileTrees.delete(root.resolve(part));
+    Files.move(saved, root.resolve(part));
+  }
+}
