@@ -3,7 +3,10 @@ package io.levee.activemq;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
 import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaStatus;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -79,6 +82,46 @@ final class ReplicationView implements ReplicationViewMBean, ScrubView {
   @Override
   public String getDetail() {
     return status.get().detail();
+  }
+
+  @Override
+  public String getVersion() {
+    return status.get().health().map(ReplicaHealth::version).orElse("");
+  }
+
+  @Override
+  public int getFormat() {
+    return status.get().health().map(ReplicaHealth::format).orElse(0);
+  }
+
+  @Override
+  public boolean isDamaged() {
+    return status.get().health().flatMap(ReplicaHealth::damage).isPresent();
+  }
+
+  @Override
+  public String getDamage() {
+    return status.get().health().flatMap(ReplicaHealth::damage).orElse("");
+  }
+
+  @Override
+  public long getOldestCommitAgeMillis() {
+    return status.get().health().map(health -> health.oldestCommitAge().toMillis()).orElse(0L);
+  }
+
+  @Override
+  public long getDiskStallMillis() {
+    return status.get().health().map(health -> health.diskStall().toMillis()).orElse(0L);
+  }
+
+  @Override
+  public long getCertificateExpirySeconds() {
+    return status
+        .get()
+        .health()
+        .flatMap(ReplicaHealth::certificateExpiry)
+        .map(end -> Duration.between(Instant.now(), end).toSeconds())
+        .orElse(Long.MAX_VALUE);
   }
 
   @Override

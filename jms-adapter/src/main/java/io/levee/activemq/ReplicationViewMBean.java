@@ -55,4 +55,50 @@ public interface ReplicationViewMBean extends ScrubAttributes {
   /** What the node waits for, or why it has failed; otherwise empty. */
   @MBeanInfo("What the node waits for, or why it has failed")
   String getDetail();
+
+  /** The Levee version that this node runs. */
+  @MBeanInfo("The Levee version that this node runs")
+  default String getVersion() {
+    throw unsupported();
+  }
+
+  /** The newest replication format that this node understands. */
+  @MBeanInfo("The newest replication format that this node understands")
+  default int getFormat() {
+    throw unsupported();
+  }
+
+  /** Whether this node has found damage that it has not healed yet. */
+  @MBeanInfo("Whether this node has found damage that it has not healed yet")
+  default boolean isDamaged() {
+    throw unsupported();
+  }
+
+  /** The damage that this node has not healed yet; empty if there is none. */
+  @MBeanInfo("The damage that this node has not healed yet; empty if there is none")
+  default String getDamage() {
+    throw unsupported();
+  }
+
+  /** On the leader, how long the oldest unconfirmed commit has waited. */
+  @MBeanInfo("On the leader, how long the oldest unconfirmed commit has waited")
+  default long getOldestCommitAgeMillis() {
+    throw unsupported();
+  }
+
+  /** How long this node has waited for its disk without progress. */
+  @MBeanInfo("How long this node has waited for its disk without progress")
+  default long getDiskStallMillis() {
+    throw unsupported();
+  }
+
+  /** Seconds until this node's certificate expires; {@link Long#MAX_VALUE} without TLS. */
+  @MBeanInfo("Seconds until this node's certificate expires; Long.MAX_VALUE without TLS")
+  default long getCertificateExpirySeconds() {
+    throw unsupported();
+  }
+
+  private static UnsupportedOperationException unsupported() {
+    return new UnsupportedOperationException("This view does not report the node's health.");
+  }
 }

@@ -111,7 +111,7 @@ final class Binding<T> {
     return this;
   }
 
-  private void nanos(String name, ToDoubleFunction<T> value, Tag... tags) {
+  void nanos(String name, ToDoubleFunction<T> value, Tag... tags) {
     TimeGauge.builder(PREFIX + name, this, TimeUnit.NANOSECONDS, any -> now(value))
         .description(description)
         .tags(ofNew(name, Tags.of(tags)))

@@ -1,11 +1,14 @@
 package io.levee.micrometer;
 
+import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -69,5 +72,31 @@ public final class ReplicaMeters implements MeterBinder {
     ScrubMeters.bind(
         new Binding<>(registry, () -> source.get().flatMap(ReplicaStatus::scrub), tags),
         "replica.scrub.");
+    bindHealth(registry);
+  }
+
+  private void bindHealth(MeterRegistry registry) {
+    Supplier<Optional<ReplicaHealth>> health = () -> source.get().flatMap(ReplicaStatus::health);
+    Binding<ReplicaHealth> levee = new Binding<>(registry, health, tags);
+    levee
+        .about("1 if the node has found damage that it has not healed yet")
+        .gauge("replica.damaged", node -> node.damage().isPresent() ? 1 : 0);
+    levee
+        .about("The newest replication format that the node understands")
+        .gauge("replica.format", ReplicaHealth::format);
+    levee
+        .about("On the leader, how long the oldest unconfirmed commit has waited")
+        .nanos("replica.commit.oldest.age", node -> nanos(node.oldestCommitAge()));
+    levee
+        .about("How long the node has waited for its disk without progress")
+        .nanos("replica.disk.stall", node -> nanos(node.diskStall()));
+    new Binding<>(registry, () -> health.get().flatMap(ReplicaHealth::certificateExpiry), tags)
+        .about("Time until the node's certificate expires; negative once it has")
+        .nanos("replica.certificate.expiry", end -> nanos(Duration.between(Instant.now(), end)));
+  }
+
+  /** {@link Duration#toNanos} overflows for a certificate that is valid until the year 9999. */
+  private static double nanos(Duration duration) {
+    return duration.getSeconds() * 1e9 + duration.getNano();
   }
 }

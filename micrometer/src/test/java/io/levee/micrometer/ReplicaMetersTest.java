@@ -1,8 +1,10 @@
 package io.levee.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,6 +13,9 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -61,6 +66,46 @@ final class ReplicaMetersTest {
     assertThat(gauge("role", "role", "candidate")).isOne();
     assertThat(gauge("leader.known")).isZero();
     assertThat(gauge("lag")).isEqualTo(4);
+  }
+
+  @Test
+  void theHealthGaugesHaveValuesOnlyForWhatTheNodeReports() {
+    AtomicReference<ReplicaStatus> node =
+        new AtomicReference<>(status(ReplicaRole.FOLLOWER, "b", Map.of()));
+    new ReplicaMeters(node::get).bindTo(registry);
+    assertThat(gauge("damaged")).isNaN();
+
+    node.set(withHealth(Optional.empty(), Optional.empty()));
+    assertThat(gauge("damaged")).isZero();
+    assertThat(gauge("format")).isEqualTo(2);
+    assertThat(gauge("commit.oldest.age")).isEqualTo(1.5);
+    assertThat(gauge("disk.stall")).isEqualTo(4);
+    assertThat(gauge("certificate.expiry")).isNaN();
+
+    for (long seconds : new long[] {3600, -3600, 250_000_000_000L}) {
+      node.set(withHealth(Optional.of("bad log"), Optional.of(Instant.now().plusSeconds(seconds))));
+      assertThat(gauge("certificate.expiry")).isCloseTo((double) seconds, within(60.0));
+    }
+    assertThat(gauge("damaged")).isOne();
+  }
+
+  private static ReplicaStatus withHealth(Optional<String> damage, Optional<Instant> expiry) {
+    ReplicaHealth health =
+        new ReplicaHealth("1.0", 2, Duration.ofMillis(1500), Duration.ofSeconds(4), damage, expiry);
+    return new ReplicaStatus(
+        "a",
+        Optional.empty(),
+        ReplicaRole.LEADER,
+        1,
+        Optional.empty(),
+        0,
+        0,
+        List.of(),
+        Map.of(),
+        0,
+        "",
+        Optional.empty(),
+        Optional.of(health));
   }
 
   @Test
