@@ -52,7 +52,9 @@ final class RaftServers {
     RaftProperties properties = RatisSettings.of(node.options(), storage);
     node.security().configure(properties, parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
-        parameters, (builder, types) -> builder.addService(ControlService.of(control)));
+        parameters,
+        (builder, types) ->
+            PeerWatchdog.pingClients(builder).addService(ControlService.of(control)));
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(node.self().id()))
@@ -64,6 +66,9 @@ final class RaftServers {
             .build();
     try {
       server.start();
+      if (group != null) {
+        PeerWatchdog.start(node, server, group.getGroupId());
+      }
       return server;
     } catch (IOException | RuntimeException e) {
       try (server) {

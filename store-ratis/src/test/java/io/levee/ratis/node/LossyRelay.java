@@ -6,6 +6,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,6 +25,7 @@ final class LossyRelay implements AutoCloseable {
   private final ServerSocket listener;
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
+  private final Set<Socket> muted = ConcurrentHashMap.newKeySet();
   private volatile BooleanSupplier losing = () -> false;
 
   LossyRelay(int port) throws IOException {
@@ -32,6 +35,10 @@ final class LossyRelay implements AutoCloseable {
 
   void loseRepliesWhile(BooleanSupplier condition) {
     losing = condition;
+  }
+
+  void loseRepliesOnOpenConnections() {
+    muted.addAll(sockets);
   }
 
   /** Breaks the connections. New ones lose nothing. */
@@ -56,7 +63,8 @@ final class LossyRelay implements AutoCloseable {
       sockets.add(client);
       sockets.add(server);
       threads.execute(() -> copy(client, server, () -> true));
-      threads.execute(() -> copy(server, client, () -> !losing.getAsBoolean()));
+      threads.execute(
+          () -> copy(server, client, () -> !muted.contains(server) && !losing.getAsBoolean()));
     } catch (IOException e) {
       try (client) {
         throw e;
