@@ -63,6 +63,9 @@
         <!-- The Raft log that is kept for nodes that are behind. A node that needs more copies the whole store. -->
         <!-- <property name="raftLogRetention" value="256mb"/> -->
 
+        <!-- Lets this node rejoin with an empty directory, after its disk was replaced. -->
+        <!-- <property name="rejoinEmpty" value="true"/> -->
+
         <!-- Free disk space below which sends are refused. Give all nodes disks of the same size. -->
         <property name="diskReserve" value="1gb"/>
       </bean>

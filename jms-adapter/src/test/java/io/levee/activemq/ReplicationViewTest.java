@@ -40,7 +40,14 @@ final class ReplicationViewTest {
   private static StandardMBean view(Optional<String> damage, Optional<Instant> expiry)
       throws JMException {
     ReplicaHealth health =
-        new ReplicaHealth("1.0", 2, Duration.ofMillis(1500), Duration.ofSeconds(4), damage, expiry);
+        new ReplicaHealth(
+            "1.0",
+            2,
+            Duration.ofMillis(1500),
+            Duration.ofSeconds(4),
+            damage,
+            expiry,
+            Optional.empty());
     ReplicaStatus status =
         new ReplicaStatus(
             "a",

@@ -91,7 +91,14 @@ final class ReplicaMetersTest {
 
   private static ReplicaStatus withHealth(Optional<String> damage, Optional<Instant> expiry) {
     ReplicaHealth health =
-        new ReplicaHealth("1.0", 2, Duration.ofMillis(1500), Duration.ofSeconds(4), damage, expiry);
+        new ReplicaHealth(
+            "1.0",
+            2,
+            Duration.ofMillis(1500),
+            Duration.ofSeconds(4),
+            damage,
+            expiry,
+            Optional.empty());
     return new ReplicaStatus(
         "a",
         Optional.empty(),

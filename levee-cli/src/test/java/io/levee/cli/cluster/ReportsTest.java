@@ -10,11 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import io.levee.store.cluster.Verification;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,68 @@ final class ReportsTest {
         .containsExactly("node b is installing a snapshot", "node c has failed");
     assertThat(problems(member("a", CANDIDATE, 7), down("b")))
         .containsExactly("there is no leader", "node b is down");
+  }
+
+  @Test
+  void aMemberThatIsDamagedOrStalledOrDoesNotApplyIsAProblem() {
+    ClusterStatus.Node leader = member("a", LEADER, 7);
+    Duration brief = Duration.ofMillis(2999);
+    Duration minute = Duration.ofMinutes(1);
+
+    assertThat(problems(withHealth(leader, brief, brief, null))).isEmpty();
+    assertThat(problems(withHealth(leader, minute, Duration.ZERO, null)))
+        .containsExactly("node a has waited 60 s for a commit");
+    assertThat(problems(leader, withHealth(member("b", FOLLOWER, 7), Duration.ZERO, minute, null)))
+        .containsExactly("node b has waited 60 s for its disk");
+    assertThat(problems(leader, withHealth(member("b", FOLLOWER, 7), brief, brief, "a bad block")))
+        .containsExactly("node b is recovering from damage");
+    assertThat(StatusReport.of(new ClusterStatus(List.of(leader)), 9).healthy()).isTrue();
+    assertThat(StatusReport.of(new ClusterStatus(List.of(leader)), 10).problems())
+        .containsExactly("node a has not applied entry 10");
+  }
+
+  @Test
+  void mixedReleasesAreShownButHealthy() {
+    StatusReport report =
+        StatusReport.of(
+            new ClusterStatus(
+                List.of(
+                    member("a", LEADER, 7),
+                    withHealth(member("b", FOLLOWER, 7), Duration.ZERO, Duration.ZERO, null))));
+
+    assertThat(text(report::print))
+        .contains("unknown (format 1)", ESCAPED + " (format 2)", "different releases", "Healthy.")
+        .doesNotContain("\u001b");
+  }
+
+  private static ClusterStatus.Node withHealth(
+      ClusterStatus.Node node, Duration commit, Duration disk, String damage) {
+    ReplicaStatus own = node.status().orElseThrow();
+    ReplicaHealth health =
+        new ReplicaHealth(
+            HOSTILE,
+            2,
+            commit,
+            disk,
+            Optional.ofNullable(damage),
+            Optional.empty(),
+            Optional.empty());
+    ReplicaStatus status =
+        new ReplicaStatus(
+            own.nodeId(),
+            own.clusterId(),
+            own.role(),
+            own.term(),
+            own.leaderId(),
+            9,
+            9,
+            List.of(),
+            Map.of(),
+            0,
+            "",
+            Optional.empty(),
+            Optional.of(health));
+    return new ClusterStatus.Node(node.peer(), true, Optional.of(status), "");
   }
 
   @Test
