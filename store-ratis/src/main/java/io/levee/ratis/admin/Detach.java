@@ -10,6 +10,7 @@ import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.directory.NodeState;
 import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.directory.ReplicaDirectory;
@@ -152,18 +153,37 @@ public final class Detach {
             ? "entries %d to %d are missing or unreadable"
                 .formatted(applied + 1, scan.firstIndex() - 1)
             : scan.damageAfterLast();
-    if (damage.isEmpty() && scan.tail() == RaftLogScan.Tail.DAMAGED) {
-      damage = "entry " + (scan.lastIndex() + 1) + " has a wrong checksum";
+    Optional<NodeState> state = readState(files);
+    if (damage.isEmpty()
+        && scan.tail().orWorse(state.map(NodeState::tail).orElse(scan.tail()))
+            == RaftLogScan.Tail.DAMAGED) {
+      damage = "its last entry had a wrong checksum";
+    }
+    if (damage.isEmpty()) {
+      damage = state.map(NodeState::forgotten).orElse("");
     }
     if (!damage.isEmpty()) {
       throw unusable(directory, "its Raft log is damaged (" + damage + ")", null);
     }
+    long stoppedAt = state.filter(NodeState::stopped).map(own -> own.last().index()).orElse(-1L);
     if (!Files.exists(directory.raft())
-        || Math.max(scan.lastIndex(), store.snapshot().index()) < applied) {
+        || Math.max(scan.lastIndex(), store.snapshot().index()) < Math.max(applied, stoppedAt)) {
       throw unusable(directory, "its Raft log is missing or ends too early", null);
     }
     if (scan.tail() == RaftLogScan.Tail.TORN) {
       log.warn("Dropping entry {} of the Raft log, which a crash has torn.", scan.lastIndex() + 1);
+    }
+  }
+
+  private static Optional<NodeState> readState(RaftFiles files) {
+    try {
+      return files.readState();
+    } catch (IOException | IllegalArgumentException e) {
+      log.warn(
+          "Cannot read {}, so a shortened Raft log may go unnoticed: {}",
+          RaftFiles.STATE,
+          e.toString());
+      return Optional.empty();
     }
   }
 

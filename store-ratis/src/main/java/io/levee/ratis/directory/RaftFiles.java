@@ -116,8 +116,17 @@ public final class RaftFiles {
 
   /** Whether {@code failure} or a cause is an EIO, which Java reports only as text. */
   public static boolean isMediaError(Throwable failure) {
+    return mentions(failure, "Input/output error");
+  }
+
+  /** As {@link #isMediaError}, for ENOSPC. */
+  public static boolean isDiskFull(Throwable failure) {
+    return mentions(failure, "No space left on device");
+  }
+
+  private static boolean mentions(Throwable failure, String text) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (String.valueOf(cause.getMessage()).contains("Input/output error")) {
+      if (String.valueOf(cause.getMessage()).contains(text)) {
         return true;
       }
     }

@@ -30,7 +30,7 @@ public final class RaftLogScan {
     WHOLE,
     /** As an interrupted write leaves it: cut short, or with unwritten sectors. */
     TORN,
-    /** The last entry has all its bytes, but a wrong checksum. */
+    /** The last entry has all its bytes but a wrong checksum, or whole entries follow a hole. */
     DAMAGED;
 
     public Tail orWorse(Tail other) {
@@ -40,6 +40,10 @@ public final class RaftLogScan {
 
   private static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
   private static final int SECTOR = 512;
+
+  /** On a node that keeps up, one fsync covers a batch and at most a few empty commands. */
+  private static final int MAX_UNSYNCED = 3;
+
   private static final byte TERM_TAG = 0x08;
   private static final byte INDEX_TAG = 0x10;
 
@@ -143,10 +147,18 @@ public final class RaftLogScan {
       }
     } else if (!newest) {
       restartAt(Long.MAX_VALUE, name + " was not closed");
-    } else if (content.isEmpty() || hasEntryAfter(bytes, end, used)) {
+    } else if (content.isEmpty()) {
       damageAfterLast = damage;
     } else if (used > end) {
-      tail = isTorn(bytes, end, used) ? Tail.TORN : Tail.DAMAGED;
+      int following = findEntry(bytes, end, used, next);
+      if (following < 0) {
+        tail = isTorn(bytes, end, used) ? Tail.TORN : Tail.DAMAGED;
+      } else if (hasZeroSector(bytes, end, following)
+          && findEntry(bytes, end, used, next + MAX_UNSYNCED) < 0) {
+        tail = Tail.DAMAGED; // a power cut may have kept a later sector of one write
+      } else {
+        damageAfterLast = damage;
+      }
     } else {
       padded = end > 0 && bytes.length > end;
     }
@@ -186,18 +198,19 @@ public final class RaftLogScan {
     return at;
   }
 
-  /** The index is checked before the checksum, which keeps the search linear. */
-  private boolean hasEntryAfter(byte[] bytes, int from, int used) {
+  /** The offset of the first whole entry from index {@code least} on; -1 if there is none. */
+  private int findEntry(byte[] bytes, int from, int used, long least) {
     for (int at = from; at < used; at++) {
       Frame frame = Frame.at(bytes, at);
       if (frame != null) {
         long index = frame.index(bytes);
-        if (index >= next && index - next <= at - from + 1L && frame.isIntact(bytes)) {
-          return true;
+        // The index is checked before the checksum, which keeps the search linear.
+        if (index >= least && index - next <= at - from + 1L && frame.isIntact(bytes)) {
+          return at;
         }
       }
     }
-    return false;
+    return -1;
   }
 
   private static boolean isTorn(byte[] bytes, int from, int used) {
@@ -209,11 +222,15 @@ public final class RaftLogScan {
     }
     Frame frame = Frame.at(bytes, from);
     // An entry that is cut short ends in zeros; one zero byte may be part of a checksum.
-    if (frame == null || frame.end() - used > 1) {
+    if (frame == null || frame.end() - used > (used % SECTOR == 0 ? 0 : 1)) {
       return true;
     }
-    for (int at = from; at < used; at = (at / SECTOR + 1) * SECTOR) {
-      int end = Math.min(used, (at / SECTOR + 1) * SECTOR);
+    return hasZeroSector(bytes, from, used);
+  }
+
+  private static boolean hasZeroSector(byte[] bytes, int from, int to) {
+    for (int at = from; at < to; at = (at / SECTOR + 1) * SECTOR) {
+      int end = Math.min(to, (at / SECTOR + 1) * SECTOR);
       if (usedLength(Arrays.copyOfRange(bytes, at, end)) == 0) {
         return true;
       }

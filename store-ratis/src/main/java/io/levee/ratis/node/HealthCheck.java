@@ -5,11 +5,14 @@ import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.directory.RaftFiles;
+import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.node.RaftNode.Unconfirmed;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -63,7 +66,6 @@ final class HealthCheck {
     boolean unusedLeader = role == ReplicaRole.LEADER && !leaderStores.isWanted();
     checkMembers(raft.members());
     checkReplies(raft);
-    checkFollowers(member);
     if (role != ReplicaRole.CANDIDATE && !unusedLeader) {
       healthyNanos = System.nanoTime();
       report(
@@ -100,27 +102,32 @@ final class HealthCheck {
     }
   }
 
-  /** Ratis retries forever if it cannot read the entries that a follower needs. */
-  private void checkFollowers(Member member) throws IOException {
+  /** Verifies the log if a follower is stuck. Ratis retries forever if it cannot read an entry. */
+  boolean findsLogDamage(Member member) throws IOException {
     long now = System.nanoTime();
     if (now - laggingNanos < CHECK_NANOS) {
-      return;
+      return false;
     }
     Map<String, Long> before = lagging;
     lagging = member.raft().laggingFollowers(node.options().electionTimeout().multipliedBy(3));
     laggingNanos = now;
-    if (now - verifyAfterNanos >= 0
-        && !Collections.disjoint(before.entrySet(), lagging.entrySet())) {
-      verifyAfterNanos = now + VERIFY_PAUSE_NANOS;
-      member
-          .purger()
-          .findDamage(member.raft().log())
-          .ifPresent(
-              damage ->
-                  log.warn(
-                      "Node {} purges a damaged part of its Raft log: {}. Check the disk.",
-                      node.self().id(),
-                      damage));
+    if (now - verifyAfterNanos < 0 || Collections.disjoint(before.entrySet(), lagging.entrySet())) {
+      return false;
+    }
+    verifyAfterNanos = now + VERIFY_PAUSE_NANOS;
+    List<RaftFiles.Segment> segments =
+        node.directory().raftFiles(member.store().cluster()).segments();
+    try {
+      long intactFrom = RaftLogScan.of(segments).firstIndex();
+      if (intactFrom <= Math.max(0, member.raft().log().getStartIndex())
+          || member.raft().role() != ReplicaRole.LEADER) {
+        return false;
+      }
+      log.warn("Node {} cannot read its Raft log before entry {}.", node.self().id(), intactFrom);
+      return true;
+    } catch (NoSuchFileException renamed) {
+      verifyAfterNanos = now;
+      return false;
     }
   }
 
@@ -151,6 +158,7 @@ final class HealthCheck {
     return others
         .leader()
         .filter(leader -> leader.identity().clusterId().equals(self.clusterId()))
+        .filter(NodeReport::hasRecoveryCalls) // format 1 also reports lags before they are valid
         .map(NodeReport::status)
         .filter(leader -> leader.followerLag().containsKey(id))
         .map(leader -> leader.commitIndex() - leader.followerLag().get(id))

@@ -87,6 +87,11 @@ final class LogHoldRenewal {
     }
   }
 
+  /** Whether the node has installed a copy, and has not yet caught up. */
+  boolean isCatchingUp() {
+    return catchingUp && released.getCount() > 0;
+  }
+
   void release() {
     released.countDown();
   }

@@ -2,13 +2,10 @@ package io.levee.ratis.node;
 
 import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftFiles.Segment;
-import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.util.List;
-import java.util.Optional;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -29,7 +26,6 @@ final class LogPurger {
   private final RaftFiles files;
   private final long retentionBytes;
   private volatile long logBytes;
-  private long damagedThrough = -1;
 
   LogPurger(ReplicaStore store, RaftFiles files, long retentionBytes) {
     this.store = store;
@@ -40,31 +36,6 @@ final class LogPurger {
   /** As of the last {@link #run}. */
   long logBytes() {
     return logBytes;
-  }
-
-  /**
-   * Verifies the log, and has {@link #run} purge damaged segments. A follower that needs them then
-   * gets a snapshot.
-   *
-   * @return the damage, if it is new
-   */
-  Optional<String> findDamage(RaftLog log) throws IOException {
-    long start = log.getStartIndex();
-    RaftLogScan scan;
-    try {
-      scan = RaftLogScan.of(files.segments());
-    } catch (NoSuchFileException e) {
-      return Optional.empty(); // Ratis has just renamed a segment; the caller asks again
-    }
-    long through = scan.firstIndex() - 1;
-    if (through < start || through <= damagedThrough || through >= log.getNextIndex()) {
-      return Optional.empty();
-    }
-    damagedThrough = through;
-    return Optional.of(
-        scan.damageBeforeFirst().isEmpty()
-            ? "its oldest segment is missing"
-            : scan.damageBeforeFirst());
   }
 
   /**
@@ -79,8 +50,7 @@ final class LogPurger {
     logBytes = bytes;
     long newest = log.getNextIndex() - 1;
     long allowed = Math.min(limit, store.applied().index());
-    long purge =
-        damagedThrough <= allowed && damagedThrough >= log.getStartIndex() ? damagedThrough : -1;
+    long purge = -1;
     allowed = Math.min(allowed, Math.max(held, newest - MAX_HELD_ENTRIES));
     for (Segment segment : segments.subList(0, Math.max(0, segments.size() - 1))) {
       long last = segment.lastIndex().orElse(Long.MAX_VALUE);
@@ -88,7 +58,7 @@ final class LogPurger {
       if (last > allowed || (bytes < retentionBytes && newest - last < MAX_ENTRIES)) {
         break;
       }
-      purge = Math.max(purge, last);
+      purge = last;
     }
     TermIndex entry = purge < 0 ? null : log.getTermIndex(purge);
     if (entry != null) {

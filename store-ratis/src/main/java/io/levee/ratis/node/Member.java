@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
 final class Member implements StoreStateMachine.Listener, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
 
+  private static final long MIN_FREE_FOR_HOLDS = 32 << 20;
+
   private final NodeContext node;
   private final ReplicaStore store;
   private final RaftFiles files;
@@ -176,8 +178,14 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   }
 
   void purgeLog() throws IOException {
+    // Holds must not fill the disk of a healthy node.
+    long floor = Math.max(MIN_FREE_FOR_HOLDS, node.storeOptions().diskReserveBytes() / 2);
+    long held = holds.purgeLimit();
+    if (held != Long.MAX_VALUE && node.directory().root().toFile().getUsableSpace() < floor) {
+      held = Long.MAX_VALUE;
+    }
     // After a start Ratis reads the log from the snapshot on, also what the store contains already.
-    purger.run(raft.log(), raft.lastRead(), holds.purgeLimit());
+    purger.run(raft.log(), raft.lastRead(), held);
   }
 
   /** Lets the node vote freely once its log has all that it may have confirmed. */

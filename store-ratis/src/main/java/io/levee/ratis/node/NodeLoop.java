@@ -5,6 +5,7 @@ import io.levee.engine.EngineException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
 import io.levee.ratis.directory.MemberList;
+import io.levee.ratis.directory.RaftLogScan;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.cluster.Peer;
@@ -54,6 +55,7 @@ final class NodeLoop {
 
   private final AtomicReference<MemberList> offered = new AtomicReference<>(MemberList.NONE);
   private String reportedDamage = "";
+  private Optional<VoteGuard.Bound> earlierBound = Optional.empty();
 
   NodeLoop(NodeContext node, LeaderStores leaderStores) throws IOException {
     this.node = node;
@@ -127,7 +129,10 @@ final class NodeLoop {
       awaitRecovery(readFiles().withoutStore(damage));
     } else if (!member.raft().isAlive()) {
       restartAfterRatisStopped();
-    } else if (member.neededSnapshot().isPresent()) {
+    } else if (member.votes().hasWithheld()) {
+      earlierBound = member.votes().bound(); // its holders may have changed
+      restartRatis();
+    } else if (member.neededSnapshot().isPresent() && recovery.isDue()) {
       catchUpByCopy(member.neededSnapshot().getAsLong());
     } else if (offered.get().index() > member.raft().membersIndex()
         && member.raft().leaderId().isEmpty()) {
@@ -137,7 +142,14 @@ final class NodeLoop {
           offered.get().peers());
       restartRatis();
     } else {
-      maintain();
+      try {
+        maintain();
+      } catch (IllegalArgumentException | IllegalStateException e) {
+        if (member == null || member.raft().isAlive()) {
+          throw e;
+        }
+        log.debug("Ratis has stopped node {} meanwhile.", node.self().id(), e);
+      }
     }
   }
 
@@ -156,6 +168,9 @@ final class NodeLoop {
     Optional<String> forgotten = healthCheck.findForgotten(raft);
     if (forgotten.isPresent()) {
       member.recordForgotten(forgotten.get());
+      restartRatis();
+    } else if (healthCheck.findsLogDamage(member)) {
+      Handover.run(node, raft, false);
       restartRatis();
     } else if (member.storeDamage().isPresent() && raft.members().size() > 1) {
       healWhileRunning(member.storeDamage().get());
@@ -178,7 +193,6 @@ final class NodeLoop {
     long oldest = Math.max(needed, member.store().applied().index());
     boolean damaged = member.storeDamage().isPresent();
     Member stopped = member;
-    resting = new NodeStatus.Resting(member.raft().term(), -1, Optional.empty());
     stopRatis();
     resting = NodeStatus.Resting.of(readFiles(), stopped.store().applied());
     controlOnly = RaftServers.startForControl(node, control);
@@ -193,7 +207,7 @@ final class NodeLoop {
   private void recover() throws IOException {
     StartCheck own = unfit.files;
     if (unfit.need == StartCheck.Need.LAST_ENTRIES) {
-      Optional<VoteGuard.Bound> bound = recovery.findBound(cluster(), own);
+      Optional<VoteGuard.Bound> bound = recovery.findBound(cluster(), own, earlierBound);
       if (bound.isPresent()) {
         stopRatis();
         startMember(bound, Optional.empty());
@@ -224,12 +238,11 @@ final class NodeLoop {
     }
   }
 
-  /** Ratis also stops when it cannot read its log, and when its vote for itself is withheld. */
+  /** Ratis also stops when it cannot read its log. */
   private void restartAfterRatisStopped() throws IOException {
-    boolean withheld = member.votes().hasWithheld();
     stopRatis();
     StartCheck own = readFiles();
-    if (!withheld && own.forgotten().isEmpty() && own.log().damageBeforeFirst().isEmpty()) {
+    if (own.forgotten().isEmpty() && own.log().damageBeforeFirst().isEmpty()) {
       throw NodeErrors.refusal(
           ("Node %s was removed from its cluster, or Ratis has stopped it; see the log. To add a"
                   + " removed node again, start it on an empty directory.")
@@ -282,11 +295,14 @@ final class NodeLoop {
       }
     }
     member = next;
+    resting = NodeStatus.Resting.UNKNOWN;
+    earlierBound = Optional.empty();
     unfit = null;
   }
 
   private void awaitRecovery(StartCheck.RecoveryNeeded needed) throws IOException {
-    if (needed.need != StartCheck.Need.LAST_ENTRIES
+    if ((needed.need != StartCheck.Need.LAST_ENTRIES
+            || needed.files.tail() == RaftLogScan.Tail.DAMAGED)
         && needed.files.peers().equals(List.of(node.self()))) {
       throw NodeErrors.refusal(
           ("The node's directory %s is unusable: %s. It is the only member, so run 'levee repair' or restore a backup.")
@@ -374,12 +390,15 @@ final class NodeLoop {
         joining.hasSingleStore(),
         leaderStores.isWanted(),
         node.directory().root().toFile().getUsableSpace(),
-        status(),
+        status(running),
         running.isPresent() ? running.get().raft().lastEntryIfOpen() : resting.lastEntry());
   }
 
   ReplicaStatus status() {
-    Optional<Member> running = member();
+    return status(member());
+  }
+
+  private ReplicaStatus status(Optional<Member> running) {
     Optional<String> damage =
         running.isPresent()
             ? running.get().damage()

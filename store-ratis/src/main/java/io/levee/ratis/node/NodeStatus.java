@@ -64,7 +64,10 @@ final class NodeStatus {
         Math.max(applied, raft.map(RaftNode::commitIndex).orElse(-1L)),
         applied,
         raft.map(RaftNode::members).orElse(List.of()),
-        raft.map(RaftNode::followerLag).orElse(Map.of()),
+        // Before its first commit, a leader's lags refer to a lower index than the one above.
+        raft.filter(each -> each.readyTerm().isPresent())
+            .map(RaftNode::followerLag)
+            .orElse(Map.of()),
         running.map(each -> each.purger().logBytes()).orElse(0L),
         detail,
         scrub,

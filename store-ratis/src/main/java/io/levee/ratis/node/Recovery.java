@@ -5,12 +5,16 @@ import io.levee.ratis.control.ControlClient;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
+import io.levee.ratis.directory.FileTrees;
+import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.directory.Vote;
 import io.levee.ratis.log.EntryId;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -66,17 +70,26 @@ final class Recovery {
   /**
    * Learns up to which entry this node may have confirmed commits. Ratis must be stopped.
    *
+   * @param earlier the bound with which this node has run until now, if it has
    * @return empty if the peers cannot tell yet
    */
-  Optional<VoteGuard.Bound> findBound(UUID cluster, StartCheck own) {
+  Optional<VoteGuard.Bound> findBound(
+      UUID cluster, StartCheck own, Optional<VoteGuard.Bound> earlier) {
     Survey others = node.askCluster(cluster, own.peers());
     try {
       VoteGuard.Bound bound;
       try {
         bound = boundFromAll(own, others);
       } catch (Blocked e) {
-        NodeReport leader = others.leader().orElseThrow(() -> e);
-        bound = new VoteGuard.Bound(confirm(cluster, leader), Set.of(leader.status().nodeId()));
+        Optional<NodeReport> leader = others.leader();
+        bound =
+            leader.isPresent()
+                ? new VoteGuard.Bound(
+                    confirm(cluster, leader.get()), Set.of(leader.get().status().nodeId()))
+                : earlier
+                    .map(known -> withHolders(known.entry(), others))
+                    .filter(known -> !known.holders().isEmpty())
+                    .orElseThrow(() -> e);
       }
       waitingFor = "";
       return Optional.of(bound);
@@ -84,6 +97,16 @@ final class Recovery {
       waitFor(e.getMessage());
       return Optional.empty();
     }
+  }
+
+  private static VoteGuard.Bound withHolders(EntryId entry, Survey others) {
+    return new VoteGuard.Bound(
+        entry,
+        others.reports().values().stream()
+            .filter(
+                report -> report.lastEntry().filter(last -> last.compareTo(entry) >= 0).isPresent())
+            .map(report -> report.status().nodeId())
+            .collect(Collectors.toSet()));
   }
 
   /** Every commit is intact on some node, so the most current of all logs has them all. */
@@ -98,6 +121,10 @@ final class Recovery {
       applied = Math.max(applied, report.status().appliedIndex());
       if (report.lastEntry().isPresent()) {
         ends.put(id, report.lastEntry().get());
+      } else if (!report.hasRecoveryCalls()) {
+        throw new Blocked(
+            "There is no leader, and the release of node %s cannot tell its last entry. Upgrade it."
+                .formatted(id));
       } else if (!report.isDamaged() || own.tail() == RaftLogScan.Tail.DAMAGED) {
         throw new Blocked(
             "Node %s cannot tell its last entry, and there is no leader.".formatted(id));
@@ -147,8 +174,13 @@ final class Recovery {
     Replacement run() throws Blocked, IOException;
   }
 
+  /** False during the pause after a failed attempt. */
+  boolean isDue() {
+    return System.nanoTime() - notBeforeNanos >= 0;
+  }
+
   private Optional<Replacement> attempt(Fetch fetch) throws IOException {
-    if (System.nanoTime() - notBeforeNanos < 0) {
+    if (!isDue()) {
       return Optional.empty();
     }
     try {
@@ -184,14 +216,20 @@ final class Recovery {
           "No healthy node has applied entry %d. %s"
               .formatted(Math.max(0, oldest), problems(others)));
     }
+    if (holds.isCatchingUp()) {
+      download.doubleRate();
+    }
     String failure = "";
     for (NodeReport source : sources) {
       holds.start(cluster, others, source.status().appliedIndex());
       try {
         return download.run(source.identity().node(), cluster, oldest);
       } catch (ControlException | EngineException e) {
-        if (e instanceof EngineException own && own.code() != EngineException.Code.DISK_FULL) {
-          throw e;
+        if (e instanceof EngineException own) {
+          if (own.code() != EngineException.Code.DISK_FULL && !RaftFiles.isDiskFull(own)) {
+            throw e;
+          }
+          makeRoom();
         }
         failure = e.getMessage();
         log.warn("Node {} could not copy the store: {}", node.self().id(), failure);
@@ -199,6 +237,15 @@ final class Recovery {
     }
     pauseNanos = Math.min(MAX_PAUSE_NANOS, Math.max(TimeUnit.SECONDS.toNanos(1), 2 * pauseNanos));
     throw new Blocked("Could not copy the store; trying again. " + failure);
+  }
+
+  /** An earlier heal has replaced these files, and a healthy node is known to exist. */
+  private void makeRoom() throws IOException {
+    Path old = node.directory().setAside();
+    if (Files.exists(old)) {
+      log.warn("Node {} deletes {} to make room for a copy of the store.", node.self().id(), old);
+      FileTrees.delete(old);
+    }
   }
 
   /** The healthy nodes, best first. A leader of format 1 keeps its log only for its own copies. */
@@ -226,8 +273,12 @@ final class Recovery {
   private List<NodeReport> answersOf(Collection<Peer> members, Survey others) throws Blocked {
     List<NodeReport> reports = new ArrayList<>();
     for (Peer member : members) {
-      if (others.reports().containsKey(member)) {
-        reports.add(others.reports().get(member));
+      NodeReport report = others.reports().get(member);
+      if (report != null) {
+        if (!report.isRunning() && !report.isDamaged() && report.lastEntry().isEmpty()) {
+          throw new Blocked("Node %s cannot tell its term yet.".formatted(member.id()));
+        }
+        reports.add(report);
       } else if (!member.equals(node.self())) {
         throw new Blocked(
             "All other members must answer. Start node %s, or remove it. %s"

@@ -35,12 +35,23 @@ final class SnapshotDownload {
 
   private final NodeContext node;
   private final AtomicLong bytes = new AtomicLong();
+  private long bytesPerSecond;
   private volatile Peer source;
   private volatile ControlClient client;
   private volatile boolean cancelled;
 
   SnapshotDownload(NodeContext node) {
     this.node = node;
+    this.bytesPerSecond = node.options().copyBytesPerSecond();
+  }
+
+  /** For a copy that took so long that the others have purged the entries after it. */
+  void doubleRate() {
+    bytesPerSecond = Math.min(bytesPerSecond, Long.MAX_VALUE / 2) * 2;
+    log.warn(
+        "Node {} has fallen behind its last copy, so it now copies up to {} MiB/s.",
+        node.self().id(),
+        bytesPerSecond >> 20);
   }
 
   /**
@@ -141,7 +152,7 @@ final class SnapshotDownload {
 
     /** Flow control passes the pause on to the sender. */
     private void throttle(long size) {
-      long pause = TimeUnit.SECONDS.toNanos(1) * size / node.options().copyBytesPerSecond();
+      long pause = TimeUnit.SECONDS.toNanos(1) * size / bytesPerSecond;
       dueNanos = Math.max(dueNanos + Math.min(pause, MAX_PAUSE_NANOS), System.nanoTime());
       while (!cancelled && dueNanos - System.nanoTime() > 0) {
         LockSupport.parkNanos(Math.min(dueNanos - System.nanoTime(), 100_000_000));

@@ -39,15 +39,16 @@ final class VoteGuard implements LeveeVoteFile.Writer {
     if (failure != null) {
       throw new IOException("An earlier vote could not be written", failure);
     }
+    Optional<Bound> unmet =
+        bound.filter(each -> !votedFor.isEmpty() && !each.holders().contains(votedFor));
     try {
-      files.writeVote(Vote.of(term, votedFor));
+      files.writeVote(Vote.of(term, unmet.isPresent() ? "" : votedFor));
     } catch (IOException e) {
       failure = e;
       onFailure.accept("cannot write its vote", e);
       throw e;
     }
-    Optional<Bound> unmet = bound.filter(each -> !each.holders().contains(votedFor));
-    if (!votedFor.isEmpty() && unmet.isPresent()) {
+    if (unmet.isPresent()) {
       withheld = true;
       throw new IOException(
           "No vote for node %s, because it may lack %s.".formatted(votedFor, unmet.get().entry()));
@@ -63,7 +64,7 @@ final class VoteGuard implements LeveeVoteFile.Writer {
     bound = Optional.empty();
   }
 
-  /** Whether a vote was withheld. Ratis stops if that was the node's vote for itself. */
+  /** Whether a vote was withheld. After its vote for itself, Ratis does not campaign again. */
   boolean hasWithheld() {
     return withheld;
   }

@@ -162,6 +162,11 @@ final class DetachTest {
     Files.delete(middle);
     assertRefusedUnchanged("are missing");
 
+    for (RaftFiles.Segment segment : segments.subList(2, segments.size())) {
+      Files.delete(segment.file());
+    }
+    assertRefusedUnchanged("ends too early");
+
     FileTrees.delete(node.resolve("raft"));
     assertRefusedUnchanged("Raft log is missing");
   }

@@ -95,6 +95,17 @@ class DamageDetectionTest {
   }
 
   @Test
+  void aHoleIsATailOnlyIfOneFsyncCanCoverWhatFollows() throws IOException {
+    byte[] late = Arrays.copyOf(segment, 4096);
+    Arrays.fill(late, ends.get(1), ends.get(2), (byte) 0);
+    assertThat(scan(late, OptionalLong.empty()).tail()).isEqualTo(Tail.DAMAGED);
+
+    byte[] early = Arrays.copyOf(segment, 4096);
+    Arrays.fill(early, 8, ends.get(0), (byte) 0);
+    assertThat(scan(early, OptionalLong.empty()).damageAfterLast()).isNotEmpty();
+  }
+
+  @Test
   void noPartOfADamagedClosedSegmentCounts() throws IOException {
     OptionalLong last = OptionalLong.of(FIRST + ENTRIES - 1);
     assertThat(scan(segment, last).entry(FIRST)).contains(new EntryId(3, FIRST));

@@ -41,7 +41,7 @@ class VoteGuardTest {
           .isThrownBy(() -> guard.write(3, "c"))
           .withMessageContaining("entry 9");
       assertThatIOException().isThrownBy(() -> guard.write(4, "b"));
-      assertThat(files.readVote().orElseThrow().term()).isEqualTo(4);
+      assertThat(files.readVote()).contains(Vote.of(4, ""));
       guard.write(5, "a");
       guard.lift();
       guard.write(6, "c");
