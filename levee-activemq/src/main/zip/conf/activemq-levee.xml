@@ -93,7 +93,7 @@
         <!-- Milliseconds between a standby broker's attempts to take the lock. Keep this after "directory". -->
         <!--
         <property name="locker">
-          <bean class="org.apache.activemq.store.SharedFileLocker">
+          <bean class="io.levee.activemq.LeveeFileLocker">
             <property name="lockAcquireSleepInterval" value="1000"/>
           </bean>
         </property>

@@ -154,7 +154,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
 
   @Override
   public Locker createDefaultLocker() throws IOException {
-    SharedFileLocker locker = new SharedFileLocker();
+    SharedFileLocker locker = new LeveeFileLocker();
     locker.configure(this);
     locker.setLockAcquireSleepInterval(LOCK_ACQUIRE_MILLIS);
     defaultLocker = locker;

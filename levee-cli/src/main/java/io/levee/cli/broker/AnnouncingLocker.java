@@ -1,12 +1,12 @@
 package io.levee.cli.broker;
 
+import io.levee.activemq.LeveeFileLocker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import org.apache.activemq.store.SharedFileLocker;
 
 /** The lock of a broker's directory. Somebody at a terminal is told why nothing goes on. */
-final class AnnouncingLocker extends SharedFileLocker {
+final class AnnouncingLocker extends LeveeFileLocker {
 
   private static final long ASK_AGAIN_MILLIS = 1_000;
 
@@ -26,20 +26,11 @@ final class AnnouncingLocker extends SharedFileLocker {
   }
 
   @Override
-  public void doStart() throws Exception {
-    setFailIfLocked(true);
-    try {
-      super.doStart();
-    } catch (IOException locked) {
-      String why = place + " is locked by another broker";
-      if (whenLocked == null) {
-        throw new IOException(why + ". Stop that broker, or omit --no-wait.", locked);
-      }
-      whenLocked.accept(why);
-      // The file that could not be locked is still in place, and would pass for a locked one.
-      doStop(null);
-      setFailIfLocked(false);
-      super.doStart();
+  protected void beforeWait(IOException refusal) throws IOException {
+    String why = place + " is locked by another broker";
+    if (whenLocked == null) {
+      throw new IOException(why + ". Stop that broker, or omit --no-wait.", refusal);
     }
+    whenLocked.accept(why);
   }
 }

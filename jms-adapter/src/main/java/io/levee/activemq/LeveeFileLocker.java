@@ -1,0 +1,134 @@
+package io.levee.activemq;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.Optional;
+import org.apache.activemq.store.SharedFileLocker;
+import org.apache.activemq.util.LockFile;
+import org.apache.activemq.util.ServiceStopper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The adapter's default locker. It fails the start if the file {@code lock} cannot be written or
+ * synced, where a plain {@link SharedFileLocker} waits forever for its own lock.
+ */
+public class LeveeFileLocker extends SharedFileLocker {
+
+  // Operators know the standby's message under this name.
+  private static final Logger log = LoggerFactory.getLogger(SharedFileLocker.class);
+
+  private volatile LockFile held;
+
+  /** A locker with the settings of a {@link SharedFileLocker}. */
+  public LeveeFileLocker() {}
+
+  @Override
+  public void doStart() throws Exception {
+    if (held != null) {
+      return;
+    }
+    File file = new File(directory, "lock");
+    boolean waited = false;
+    while (!isStopped() && !isStopping()) {
+      Optional<IOException> refusal = tryLock(file);
+      if (refusal.isEmpty()) {
+        if (waited && lockable != null) {
+          // The previous owner needs up to one period to notice that it has lost the lock.
+          pause(lockable.getLockKeepAlivePeriod());
+        }
+        if (keepAlive() && !isStopped() && !isStopping()) {
+          return;
+        }
+        doStop(null);
+        break;
+      }
+      if (!waited) {
+        beforeWait(refusal.get());
+        log.info(
+            "Database {} is locked by another server. This broker is now in slave mode waiting a"
+                + " lock to be acquired",
+            file);
+        waited = true;
+      }
+      log.debug("Database {} is locked: {}", file, refusal.get().toString());
+      pause(lockAcquireSleepInterval);
+    }
+    throw new IOException("attempt to obtain lock aborted due to shutdown");
+  }
+
+  /**
+   * Called once if the lock is not free.
+   *
+   * @throws IOException to fail the start; by default {@code refusal}, with {@code failIfLocked}
+   */
+  protected void beforeWait(IOException refusal) throws IOException {
+    if (failIfLocked) {
+      throw refusal;
+    }
+  }
+
+  /** Returns why the lock is not free, or empty if this locker now has it. */
+  private Optional<IOException> tryLock(File file) throws IOException {
+    LockFile attempt = new LockFile(file, false);
+    try {
+      attempt.lock();
+      held = attempt;
+      return Optional.empty();
+    } catch (IOException e) {
+      if (releaseIfLocked(attempt, e)) {
+        throw new IOException(
+            "Cannot write and sync the lock file %s: %s. Check the disk, then start the broker again."
+                .formatted(file, e.getMessage()),
+            e);
+      }
+      return Optional.of(e);
+    }
+  }
+
+  /** After a failed write or sync, a LockFile keeps its lock but does not count it. */
+  private static boolean releaseIfLocked(LockFile attempt, IOException failure) {
+    try {
+      if (field("lock").get(attempt) == null) {
+        return false;
+      }
+      field("lockCounter").setInt(attempt, 1);
+      attempt.unlock();
+      return true;
+    } catch (ReflectiveOperationException e) {
+      // Another version of ActiveMQ. A standby must still be able to wait.
+      log.debug("Cannot tell a held lock from a disk error: {}", failure, e);
+      return false;
+    }
+  }
+
+  private static Field field(String name) throws NoSuchFieldException {
+    Field field = LockFile.class.getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+
+  /** As in SharedFileLocker, only a stop ends the wait for the lock. */
+  private static void pause(long millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException e) {
+      log.debug("Interrupted while waiting for the lock.", e);
+    }
+  }
+
+  @Override
+  public boolean keepAlive() {
+    LockFile lock = held;
+    return lock != null && lock.keepAlive();
+  }
+
+  @Override
+  public synchronized void doStop(ServiceStopper stopper) {
+    if (held != null) {
+      held.unlock();
+      held = null;
+    }
+  }
+}
