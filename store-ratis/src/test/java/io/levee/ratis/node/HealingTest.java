@@ -233,6 +233,7 @@ class HealingTest {
   @Test
   void aThrottledCopyFinishesAlthoughTheLogTurnsOverMeanwhile() throws IOException {
     blocks(leader.store(), "backlog", 32).commit();
+    cluster.awaitCaughtUp();
     cluster.stop(victim);
     FileTrees.delete(files.root().resolve("store"));
     cluster.withReplicaOptions(own -> options(own).withCopyBytesPerSecond(1 << 20));
