@@ -51,8 +51,8 @@ public record Damage(Operation operation, Path file, int offset, int length, int
     return file.toString().replaceAll("\\d+", "N");
   }
 
-  /** Empty if the drawn operation would not change the file. */
-  private static Optional<Damage> draw(Path store, Path file, SplittableRandom random)
+  /** Draws damage to one file. Empty if the drawn operation would not change it. */
+  public static Optional<Damage> draw(Path store, Path file, SplittableRandom random)
       throws IOException {
     int draw = random.nextInt(10);
     if (draw == 0) {

@@ -1,8 +1,6 @@
 package io.levee.faults;
 
-import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,20 +42,6 @@ final class DiskFullCampaign implements Campaign {
     StoreUnderTest store =
         new StoreUnderTest(testbed, disk.resolve("store"), settings, Ledger.Guarantee.ALL);
     return new Fills(store, directory, disk);
-  }
-
-  /** Appends blocks of a given size until the disk is full. */
-  private static void fill(Path file, int bytesPerWrite) throws IOException {
-    byte[] block = new byte[bytesPerWrite];
-    try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
-      while (true) {
-        out.write(block);
-      }
-    } catch (IOException e) {
-      if (!String.valueOf(e.getMessage()).contains("No space left")) {
-        throw e;
-      }
-    }
   }
 
   private static final class Fills extends StoreSeries {
@@ -104,9 +88,9 @@ final class DiskFullCampaign implements Campaign {
     private void keepFull(SplittableRandom random) throws IOException, InterruptedException {
       Path filler = disk.resolve("filler");
       // Small writes give the store time to notice; large ones take the reserve at once.
-      fill(filler, random.nextBoolean() ? BLOCK_BYTES : 16 << 20);
+      ScratchFileSystem.fill(filler, random.nextBoolean() ? BLOCK_BYTES : 16 << 20);
       for (int left = random.nextInt(10, 60); left > 0; left--) {
-        fill(filler, BLOCK_BYTES); // takes what the store has freed
+        ScratchFileSystem.fill(filler, BLOCK_BYTES); // takes what the store has freed
         Thread.sleep(10);
       }
       Files.delete(filler);

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -38,6 +39,7 @@ public final class BrokerCluster implements AutoCloseable {
   private final List<BrokerProcess> nodes;
   private final List<Peer> peers;
   private ClusterAdmin admin;
+  private Consumer<BrokerProcess> exitHandler = BrokerCluster::failOnExit;
 
   BrokerCluster(List<BrokerProcess> nodes, List<Peer> peers) {
     this.nodes = List.copyOf(nodes);
@@ -124,7 +126,7 @@ public final class BrokerCluster implements AutoCloseable {
         () -> status().filter(status -> hasCaughtUp(status, committed)));
   }
 
-  private static boolean hasCaughtUp(ClusterStatus status, long index) {
+  static boolean hasCaughtUp(ClusterStatus status, long index) {
     Optional<ReplicaStatus> leader = status.leader();
     return leader.isPresent()
         && status.nodes().stream()
@@ -175,11 +177,20 @@ public final class BrokerCluster implements AutoCloseable {
     poll(() -> what, POLL_MILLIS, () -> Optional.of(true).filter(x -> condition.getAsBoolean()));
   }
 
-  /** Throws if a node has ended by itself. */
+  /** Has each wait pass a node that has ended by itself to {@code handler}, instead of failing. */
+  public void onExit(Consumer<BrokerProcess> handler) {
+    exitHandler = handler;
+  }
+
+  private static void failOnExit(BrokerProcess node) {
+    throw new CampaignFailure("Node " + node + " ended by itself. See " + node.log());
+  }
+
+  /** Throws if a node has ended by itself, unless {@link #onExit} has set a handler. */
   public void checkNotCrashed() {
     for (BrokerProcess node : nodes) {
       if (node.hasCrashed()) {
-        throw new CampaignFailure("Node " + node + " ended by itself. See " + node.log());
+        exitHandler.accept(node);
       }
     }
   }

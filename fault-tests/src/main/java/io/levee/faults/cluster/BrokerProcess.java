@@ -98,6 +98,11 @@ public final class BrokerProcess {
     return paused ? 0 : activation;
   }
 
+  /** Returns whether the node was started, and not killed or stopped since. */
+  public synchronized boolean isStarted() {
+    return process != null;
+  }
+
   /** Returns whether the process has ended without {@link #kill} or {@link #stop}. */
   public synchronized boolean hasCrashed() {
     return process != null && !process.isAlive();

@@ -81,14 +81,20 @@ public final class FaultCampaign implements ClusterCampaign {
         load.start(run.seed());
         cluster.awaitCaughtUp();
         Map<String, Integer> variants = runRounds(run, fault, cluster, load);
-        // The first comparison includes the backlogs.
-        long keys = cluster.verify().nodes().get(0).digest().orElseThrow().keys();
-        String counts = load.finish();
-        cluster.verify();
-        requireNothingLeft(cluster);
-        return "rounds=%d %s %s equal-keys=%d".formatted(run.rounds(), variants, counts, keys);
+        return "rounds=%d %s %s".formatted(run.rounds(), variants, finish(cluster, load));
       }
     }
+  }
+
+  /** Consumes the backlogs, checks the history and the replicas, and kills the nodes. */
+  public static String finish(BrokerCluster cluster, Load load)
+      throws InterruptedException, JMSException {
+    // The first comparison includes the backlogs.
+    long keys = cluster.verify().nodes().get(0).digest().orElseThrow().keys();
+    String counts = load.finish();
+    cluster.verify();
+    requireNothingLeft(cluster);
+    return counts + " equal-keys=" + keys;
   }
 
   /** The broker silently skips the second copy of a topic's message, so no client would see it. */

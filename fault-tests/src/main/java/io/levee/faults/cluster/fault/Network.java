@@ -2,6 +2,7 @@ package io.levee.faults.cluster.fault;
 
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,19 +14,20 @@ import java.util.Map;
  * A network namespace for each node, joined by a bridge in this process's namespace. Each namespace
  * belongs to a child process that ends with this one, so none outlives a crash.
  */
-final class Network implements AutoCloseable {
+public final class Network implements AutoCloseable {
 
   /** Reserved for documentation by RFC 5737. */
   private static final String SUBNET = "192.0.2.";
 
   private static final String BRIDGE = "levee";
+  private static final String UNUSED_HARDWARE_ADDRESS = "02:00:00:00:00:01";
   private static final String CHAIN = "inet levee input";
 
   private final Map<String, ChildProcess> holders = new HashMap<>();
   private final Map<String, String> hosts = new HashMap<>();
 
   /** Throws unless this process has a network namespace of its own, with nothing configured. */
-  static void requireEmptyNamespace() throws IOException {
+  public static void requireEmptyNamespace() throws IOException {
     // A new namespace has no route, not even to loopback.
     if (!Files.readAllLines(Path.of("/proc/self/net/fib_trie")).isEmpty()) {
       throw new IOException(
@@ -34,7 +36,8 @@ final class Network implements AutoCloseable {
     }
   }
 
-  void create(List<String> ids) throws IOException {
+  /** Creates a namespace for each node. */
+  public void create(List<String> ids) throws IOException {
     requireEmptyNamespace();
     run(List.of(), "ip link set lo up");
     run(List.of(), "ip link add name " + BRIDGE + " type bridge");
@@ -62,16 +65,23 @@ final class Network implements AutoCloseable {
     run(enter(id), "ip link set lo up");
     run(enter(id), "ip address add " + host(id) + "/24 dev eth0");
     run(enter(id), "ip link set eth0 up");
-    run(enter(id), "nft add table inet levee");
-    run(enter(id), "nft add chain " + CHAIN + " { type filter hook input priority 0 ; }");
   }
 
-  String host(String id) {
+  /** Prepares {@link #drop} and {@link #heal}, which need nftables. */
+  void createFilters() throws IOException {
+    for (String id : holders.keySet()) {
+      run(enter(id), "nft add table inet levee");
+      run(enter(id), "nft add chain " + CHAIN + " { type filter hook input priority 0 ; }");
+    }
+  }
+
+  /** Returns the address of node {@code id}. */
+  public String host(String id) {
     return hosts.get(id);
   }
 
   /** The words that run a command in the namespace of node {@code id}. */
-  List<String> enter(String id) {
+  public List<String> enter(String id) {
     return List.of("nsenter", "--net", "--target", Long.toString(holders.get(id).handle().pid()));
   }
 
@@ -90,6 +100,24 @@ final class Network implements AutoCloseable {
   void heal() throws IOException {
     for (String id : holders.keySet()) {
       run(enter(id), "nft flush chain " + CHAIN);
+    }
+  }
+
+  /**
+   * Loses all packets between node {@code id} and the other nodes until the result is closed. They
+   * go to a hardware address that no node has, so the sender sees no error.
+   */
+  public Closeable isolate(String id) throws IOException {
+    changeNeighbours(id, "ip neighbour replace %s dev eth0 lladdr " + UNUSED_HARDWARE_ADDRESS);
+    return () -> changeNeighbours(id, "ip neighbour delete %s dev eth0");
+  }
+
+  private void changeNeighbours(String id, String command) throws IOException {
+    for (String other : holders.keySet()) {
+      if (!other.equals(id)) {
+        run(enter(id), command.formatted(host(other)));
+        run(enter(other), command.formatted(host(id)));
+      }
     }
   }
 

@@ -49,6 +49,7 @@ final class Partition implements Fault {
   @Override
   public void prepare(ClusterBuilder cluster, Path directory) throws IOException {
     network.create(ClusterBuilder.NODE_IDS);
+    network.createFilters();
     cluster.hosts(network::host).wrappers(network::enter).adapter("allowPlaintext", true);
   }
 

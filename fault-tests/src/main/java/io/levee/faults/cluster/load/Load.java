@@ -6,6 +6,7 @@ import io.levee.faults.cluster.CampaignFailure;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import java.util.stream.Collectors;
  * subscription. A client's error, other than a rolled-back commit, fails the campaign.
  */
 public final class Load implements AutoCloseable {
+
+  static final int THROTTLED_PAUSE_MILLIS = 250;
 
   private static final int PRODUCERS = 4;
   private static final int PROGRESS = 5;
@@ -76,17 +79,39 @@ public final class Load implements AutoCloseable {
 
   /** Sets whether producers pause between sends. Without pauses a fault hits more commits. */
   public void throttle(boolean on) {
-    producers.forEach(producer -> producer.throttle(on));
+    pauseUpTo(on ? THROTTLED_PAUSE_MILLIS : 0);
+  }
+
+  /** Sets the longest pause of a producer between two sends, and ends the current pauses. */
+  public void pauseUpTo(int millis) {
+    producers.forEach(producer -> producer.pauseUpTo(millis));
+  }
+
+  /** Returns the number of sends and commits that were confirmed so far. */
+  public long confirmations() {
+    return clients.stream().mapToLong(Client::confirmations).sum();
   }
 
   /** Waits until each client has had new confirmations, and checks the history so far. */
   public void awaitProgress() throws InterruptedException {
+    awaitProgress(BrokerCluster.TIMEOUT);
+  }
+
+  /** As {@link #awaitProgress()}, but fails after {@code limit}. */
+  public void awaitProgress(Duration limit) throws InterruptedException {
+    long start = System.nanoTime();
     Map<Client, Long> before =
         clients.stream().collect(Collectors.toMap(client -> client, Client::confirmations));
     for (Client client : clients) {
       await(
           "confirmations to client " + client,
-          () -> client.confirmations() >= before.get(client) + PROGRESS);
+          () -> {
+            if (System.nanoTime() - start > limit.toNanos()) {
+              throw new CampaignFailure(
+                  "Client %s did not resume within %d s".formatted(client, limit.toSeconds()));
+            }
+            return client.confirmations() >= before.get(client) + PROGRESS;
+          });
     }
     requireNone(history.oracle().violationsSoFar());
   }

@@ -12,13 +12,12 @@ import java.util.SplittableRandom;
 final class Producer extends Client {
 
   private static final int MAX_TRANSACTION_SIZE = 5;
-  private static final int MAX_PAUSE_MILLIS = 250;
 
   private final boolean transacted;
   private final History history;
   private final SplittableRandom random;
   private long sequence;
-  private volatile boolean throttled = true;
+  private int maxPauseMillis = Load.THROTTLED_PAUSE_MILLIS;
   private volatile boolean stopping;
 
   Producer(String name, String url, boolean transacted, History history, SplittableRandom random)
@@ -37,9 +36,14 @@ final class Producer extends Client {
     MessageProducer producer = session.createProducer(null);
     while (!stopping) {
       send(session, producer);
-      if (throttled) {
-        Thread.sleep(random.nextInt(MAX_PAUSE_MILLIS));
-      }
+      pause();
+    }
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // an early wake-up only shortens a random pause
+  private synchronized void pause() throws InterruptedException {
+    if (maxPauseMillis > 0) {
+      wait(1L + random.nextInt(maxPauseMillis));
     }
   }
 
@@ -59,8 +63,9 @@ final class Producer extends Client {
     history.endSend(number, transacted ? commit(session) : confirmed());
   }
 
-  void throttle(boolean on) {
-    throttled = on;
+  synchronized void pauseUpTo(int millis) {
+    maxPauseMillis = millis;
+    notifyAll();
   }
 
   void stop() {

@@ -9,6 +9,9 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.apache.activemq.ActiveMQConnectionFactory;
@@ -29,6 +32,18 @@ final class Backlog {
 
   long size() {
     return tail - head;
+  }
+
+  /** Fills a single store, and makes it the store of {@code node}. */
+  void seed(BrokerProcess node, long count, Path directory)
+      throws IOException, InterruptedException, JMSException {
+    try (BrokerCluster single = BrokerCluster.in(directory).unreplicated().defaultJvm().build()) {
+      BrokerProcess broker = single.start();
+      append(broker, count, () -> {});
+      broker.stop();
+      Files.createDirectories(node.directory());
+      Files.move(broker.directory().resolve("store"), node.directory().resolve("store"));
+    }
   }
 
   /** Sends {@code count} messages, and calls {@code afterCommit} after each transaction. */

@@ -7,8 +7,6 @@ import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.load.DuplicatesToDeadLetters;
 import io.levee.faults.cluster.load.Load;
 import io.levee.store.cluster.Verification;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -76,7 +74,7 @@ public final class SnapshotCampaign implements ClusterCampaign {
             .adapter("raftLogRetention", retentionBytes)
             .customizer(DuplicatesToDeadLetters.class)
             .build()) {
-      seed(cluster.nodes().get(0), backlog, run.directory().resolve("seed"));
+      backlog.seed(cluster.nodes().get(0), waiting, run.directory().resolve("seed"));
       run.out().println("  seeded node a with " + backlog.size() + " messages");
       cluster.start();
       cluster.awaitCaughtUp();
@@ -101,17 +99,6 @@ public final class SnapshotCampaign implements ClusterCampaign {
       cluster.verify();
       return "installs=%d waiting=%d largest-log-mib=%d %s"
           .formatted(run.rounds(), waiting, logBytes.getMax() / MIB, loadCounts);
-    }
-  }
-
-  /** Fills a single store, and makes it the store of {@code node}. */
-  private void seed(BrokerProcess node, Backlog backlog, Path directory) throws Exception {
-    try (BrokerCluster single = BrokerCluster.in(directory).unreplicated().defaultJvm().build()) {
-      BrokerProcess broker = single.start();
-      backlog.append(broker, waiting, () -> {});
-      broker.stop();
-      Files.createDirectories(node.directory());
-      Files.move(broker.directory().resolve("store"), node.directory().resolve("store"));
     }
   }
 

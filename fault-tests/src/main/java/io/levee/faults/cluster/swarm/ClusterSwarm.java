@@ -1,0 +1,130 @@
+package io.levee.faults.cluster.swarm;
+
+import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.cluster.DamagedFiles;
+import io.levee.faults.cluster.fault.FaultCampaign;
+import io.levee.faults.cluster.fault.Network;
+import io.levee.faults.cluster.load.Load;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Runs seeded {@link Plan}s on one aged cluster under one {@link Load}, whose backlogs are the live
+ * data that the damage hits. The run ends at its first bad round.
+ */
+public final class ClusterSwarm implements ClusterCampaign {
+
+  static final int STALL_TIMEOUT_MILLIS = 2_000;
+
+  /** Enough for several Raft segments, store segments and index tables. */
+  private static final int AGEING_CONFIRMATIONS = 600;
+
+  @Override
+  public String name() {
+    return "swarm";
+  }
+
+  @Override
+  public int fullRounds() {
+    return 300;
+  }
+
+  @Override
+  public void checkPrerequisites() throws IOException {
+    Machines.requirePrograms();
+    Network.requireEmptyNamespace();
+  }
+
+  @Override
+  public String run(Run run) throws IOException, InterruptedException, JMSException {
+    ClusterBuilder builder =
+        BrokerCluster.in(run.directory())
+            .customizer(LogOnDataDisk.class)
+            .jvmOptions("-Xms128m")
+            .adapter("electionTimeoutMillis", Rig.ELECTION_TIMEOUT_MILLIS)
+            .adapter("stallTimeoutMillis", STALL_TIMEOUT_MILLIS)
+            .adapter("rejoinEmpty", true)
+            .adapter("raftLogRetention", "1mb")
+            .adapter("writeBufferSize", "1mb")
+            .adapter("scrubIntervalMillis", 5_000)
+            .adapter("scrubRate", "32mb");
+    ClassArchive classes = new ClassArchive(builder, run.directory().resolve("classes"));
+    try (Machines machines = new Machines()) {
+      machines.create(builder, run.directory());
+      try (BrokerCluster cluster = builder.build();
+          Load load = new Load(cluster)) {
+        Rig rig = new Rig(cluster, machines, load, new Tally(), run.out());
+        age(rig, classes, run.seed());
+        long start = System.nanoTime();
+        try {
+          runRounds(rig, Plan.draw(run.seed(), run.rounds()));
+        } finally {
+          rig.tally().printDiskFaults(run.out());
+        }
+        return String.format(
+            Locale.ROOT,
+            "rounds=%d seconds-per-round=%.1f %s %s",
+            run.rounds(),
+            secondsSince(start) / run.rounds(),
+            rig.tally(),
+            FaultCampaign.finish(cluster, load));
+      }
+    }
+  }
+
+  private static void age(Rig rig, ClassArchive classes, long seed)
+      throws IOException, InterruptedException, JMSException {
+    long start = System.nanoTime();
+    rig.cluster().start();
+    rig.load().start(seed);
+    rig.load().throttle(false);
+    rig.cluster().await("a backlog", () -> rig.load().confirmations() >= AGEING_CONFIRMATIONS);
+    rig.idle();
+    classes.createFrom(rig.cluster().awaitActive());
+    rig.startStoppedNodes();
+    rig.recovery().await();
+    rig.out().printf(Locale.ROOT, "  aged the cluster in %.1f s%n", secondsSince(start));
+  }
+
+  private static void runRounds(Rig rig, List<Plan> plans)
+      throws IOException, InterruptedException {
+    ServiceManager services = new ServiceManager();
+    rig.cluster().onExit(services::restart);
+    List<BrokerProcess> nodes = rig.cluster().nodes();
+    for (int index = 0; index < plans.size(); index++) {
+      Plan plan = plans.get(index);
+      String title = "round " + (index + 1) + ": " + String.join(" ", plan.labels());
+      rig.out().println("  " + title);
+      nodes.forEach(node -> node.note(title));
+      long start = System.nanoTime();
+      long startMillis = System.currentTimeMillis();
+      new SwarmRound(rig, plan).run();
+      int heals = 0;
+      for (BrokerProcess node : nodes) {
+        DamagedFiles.requireAtMostOneSet(node.directory());
+        heals += DamagedFiles.setAsideMillis(node) >= startMillis ? 1 : 0;
+      }
+      rig.burst(Recovery.LIMIT);
+      rig.idle();
+      int restarts = services.endRound();
+      rig.tally().addRound(plan, heals);
+      rig.tally().add("restarts-after-exit", restarts);
+      rig.out()
+          .printf(
+              Locale.ROOT,
+              "    good after %.1f s, heals=%d exits=%d%n",
+              secondsSince(start),
+              heals,
+              restarts);
+    }
+  }
+
+  private static double secondsSince(long startNanos) {
+    return (System.nanoTime() - startNanos) / 1e9;
+  }
+}

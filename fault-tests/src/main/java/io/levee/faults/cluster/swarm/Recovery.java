@@ -1,0 +1,108 @@
+package io.levee.faults.cluster.swarm;
+
+import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.CampaignFailure;
+import io.levee.faults.cluster.ClusterHealth;
+import io.levee.store.StoreException;
+import io.levee.store.cluster.ClusterStatus;
+import io.levee.store.cluster.ReplicaStatus;
+import io.levee.store.cluster.Verification;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Waits for the cluster to recover by itself. It only asks for the status and for verify. */
+record Recovery(BrokerCluster cluster) {
+
+  static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private static final Duration VERIFY_LIMIT = Duration.ofSeconds(20);
+  private static final long POLL_MILLIS = 150;
+
+  /**
+   * Waits until all nodes are healthy and equal. It repeats a failed verify, which may be the first
+   * read of damaged data and so start a heal.
+   */
+  void await() throws InterruptedException {
+    long start = System.nanoTime();
+    long committed = Long.MAX_VALUE;
+    String verifyProblem = "none has run";
+    while (true) {
+      cluster.checkNotCrashed();
+      Optional<ClusterStatus> status = cluster.status();
+      Optional<Long> current =
+          status.flatMap(ClusterStatus::leader).map(ReplicaStatus::commitIndex);
+      // Under load the commit index keeps moving, so that of the previous poll is enough.
+      long index = Math.min(committed, current.orElse(Long.MAX_VALUE));
+      if (isHealthy(status, index)) {
+        Optional<String> problem = verify();
+        if (problem.isEmpty() && isHealthy(cluster.status(), index)) {
+          return;
+        }
+        verifyProblem = problem.orElse("equal");
+      }
+      if (System.nanoTime() - start > LIMIT.toNanos()) {
+        throw new CampaignFailure(
+            "The cluster did not recover within %d s:%s\n  Last verify: %s"
+                .formatted(LIMIT.toSeconds(), describe(status), verifyProblem));
+      }
+      committed = current.orElse(Long.MAX_VALUE);
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  private static boolean isHealthy(Optional<ClusterStatus> status, long index) {
+    return status.isPresent() && ClusterHealth.isHealthy(status.get(), index);
+  }
+
+  private Optional<String> verify() {
+    try {
+      Verification result = cluster.admin().verify(VERIFY_LIMIT);
+      return result.equal() && result.nodes().size() == cluster.nodes().size()
+          ? Optional.empty()
+          : Optional.of(result.toString());
+    } catch (StoreException e) {
+      if (e.code() != StoreException.Code.CLUSTER_UNAVAILABLE) {
+        throw e;
+      }
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  /** Waits until each of {@code nodes} has started far enough to report its status. */
+  void awaitAnswers(List<BrokerProcess> nodes) throws InterruptedException {
+    awaitStatus(
+        "an answer from " + nodes,
+        status -> nodes.stream().allMatch(node -> statusOf(node, status).isPresent()));
+  }
+
+  ClusterStatus awaitStatus(String what, Predicate<ClusterStatus> condition)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      cluster.checkNotCrashed();
+      Optional<ClusterStatus> status = cluster.status();
+      if (status.filter(condition).isPresent()) {
+        return status.get();
+      }
+      if (System.nanoTime() - start > LIMIT.toNanos()) {
+        throw new CampaignFailure(
+            "Waited %d s for %s:%s".formatted(LIMIT.toSeconds(), what, describe(status)));
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  static Optional<ReplicaStatus> statusOf(BrokerProcess node, ClusterStatus status) {
+    return status.nodes().stream()
+        .filter(each -> each.peer().id().equals(node.id()))
+        .findFirst()
+        .flatMap(ClusterStatus.Node::status);
+  }
+
+  private static String describe(Optional<ClusterStatus> status) {
+    return status.map(ClusterHealth::describe).orElse(" no node answers");
+  }
+}
