@@ -45,12 +45,11 @@ record RunningFaults(Rig rig, BrokerProcess victim, SplittableRandom random) {
   }
 
   private void hang() throws IOException, InterruptedException {
-    long start = System.nanoTime();
     Closeable frozen = rig.machines().disk(victim).freeze();
     try (frozen) {
+      long start = System.nanoTime();
       victim.note("disk hangs");
-
-      rig.burst(RESUME_LIMIT.minusNanos(System.nanoTime() - start));
+      rig.burst(RESUME_LIMIT);
       long resumedMillis = (System.nanoTime() - start) / 1_000_000;
       rig.idle();
       // The clients must also get through the time at which the node notices the stall.
