@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
@@ -37,18 +38,23 @@ final class RaftServers {
 
   /** A server without a Raft group, for a node that only answers control calls. */
   static RaftServer startForControl(NodeContext node, Control control) throws IOException {
-    return start(node, control, null, new BaseStateMachine());
+    return start(node, control, null, new BaseStateMachine(), false);
   }
 
   static RaftServer start(
-      NodeContext node, Control control, RaftGroup group, StateMachine stateMachine)
+      NodeContext node,
+      Control control,
+      RaftGroup group,
+      StateMachine stateMachine,
+      boolean campaignLate)
       throws IOException {
     requireBindable(node.options());
     // Ratis starts every group that it finds in its storage directory.
     Path raft = node.directory().raft();
     Path storage = group == null ? raft.resolve("none") : raft;
     Parameters parameters = new Parameters();
-    node.security().configure(parameters);
+    RaftProperties properties = RatisSettings.of(node.options(), storage, campaignLate);
+    node.security().configure(properties, parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters, (builder, types) -> builder.addService(ControlService.of(control)));
     RaftServer server =
@@ -57,7 +63,7 @@ final class RaftServers {
             .setGroup(group)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachine(stateMachine)
-            .setProperties(RatisSettings.of(node.options(), storage))
+            .setProperties(properties)
             .setParameters(parameters)
             .build();
     try {
