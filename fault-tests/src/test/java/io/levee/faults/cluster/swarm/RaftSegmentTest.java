@@ -20,7 +20,8 @@ class RaftSegmentTest {
 
   /** Two entries of 10 bytes each, and preallocated space. */
   private RaftSegment segment() throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(100).put("RaftLog1".getBytes(StandardCharsets.UTF_8));
+    ByteBuffer bytes = ByteBuffer.allocate(100);
+    bytes.put("RaftLog1".getBytes(StandardCharsets.UTF_8));
     for (byte[] entry : List.of(new byte[] {5, 1, 2, 3, 4, 5}, new byte[] {5, 6, 7, 8, 9, 10})) {
       CRC32C checksum = new CRC32C();
       checksum.update(entry);
