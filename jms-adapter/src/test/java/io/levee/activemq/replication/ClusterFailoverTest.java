@@ -350,7 +350,8 @@ final class ClusterFailoverTest {
     first.close();
 
     assertThatThrownBy(client::close).isInstanceOf(JMSException.class);
-    assertThat(deposed).isCompleted();
+    // The broker drops its clients when its leadership ends, which is before the transfer returns.
+    assertThat(deposed).succeedsWithin(PATIENCE);
   }
 
   @Test

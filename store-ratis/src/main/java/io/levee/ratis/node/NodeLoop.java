@@ -305,7 +305,8 @@ final class NodeLoop {
             || needed.files.tail() == RaftLogScan.Tail.DAMAGED)
         && needed.files.peers().equals(List.of(node.self()))) {
       throw NodeErrors.refusal(
-          ("The node's directory %s is unusable: %s. It is the only member, so run 'levee repair' or restore a backup.")
+          ("The node's directory %s is unusable: %s. It is the only member, so run"
+                  + " 'levee repair' or restore a backup.")
               .formatted(node.directory().root(), needed.getMessage()));
     }
     joining.restoreIdentity();
