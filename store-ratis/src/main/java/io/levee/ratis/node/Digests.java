@@ -68,6 +68,8 @@ final class Digests {
 
   /** Empty while the result is still to come. */
   Optional<Digest> at(long index) {
+    // Read first, because a run starts before the next entry is applied.
+    boolean passed = store.snapshot().index() >= index || store.applied().index() > index;
     Run run = last;
     if (run != null && run.index() == index) {
       try {
@@ -78,6 +80,9 @@ final class Digests {
     }
     if (run != null && run.index() > index) {
       throw new ControlException("A later verification has replaced this one. Run it again.");
+    }
+    if (passed) {
+      throw new ControlException("It has restarted or copied the store meanwhile. Run it again.");
     }
     return Optional.empty();
   }
