@@ -21,7 +21,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -37,6 +40,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -144,6 +148,36 @@ final class RaftNode implements AutoCloseable {
   void stepDown(Duration timeout) {
     giveUpLeadership(null, timeout);
     submittedNanos.clear(); // a command that Ratis never answers must not end the next term too
+  }
+
+  /** Has the most current follower start an election. This takes none of Ratis's locks here. */
+  void callElection() {
+    List<ServerRpcProto> followers = followers();
+    long[] matched = info.getFollowerMatchIndices();
+    if (!hasOneEach(followers, matched) || matched.length == 0) {
+      return;
+    }
+    int best =
+        IntStream.range(0, matched.length)
+            .boxed()
+            .max(
+                Comparator.<Integer>comparingLong(i -> matched[i])
+                    .thenComparingLong(i -> -followers.get(i).getLastRpcElapsedTimeMs()))
+            .orElseThrow();
+    StartLeaderElectionRequestProto request =
+        StartLeaderElectionRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(server.getId().toByteString())
+                    .setReplyId(followers.get(best).getId().getId())
+                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group)))
+            .setLeaderLastEntry(TermIndex.valueOf(term(), Math.max(0, matched[best])).toProto())
+            .build();
+    try {
+      server.getServerRpc().startLeaderElection(request);
+    } catch (IOException e) {
+      throw new ControlException("No follower could be asked to start an election: " + e, e);
+    }
   }
 
   private void giveUpLeadership(RaftPeerId successor, Duration timeout) {

@@ -1,5 +1,6 @@
 package io.levee.ratis.node;
 
+import io.levee.ratis.control.ControlException;
 import io.levee.store.cluster.ReplicaRole;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -28,6 +29,7 @@ final class Watchdog {
   private volatile long probeSinceNanos = NOT_WAITING;
   private volatile long applySinceNanos = NOT_WAITING;
   private long lastRead;
+  private long endedTerm = -1;
   private long nextHandoverNanos = System.nanoTime();
 
   Watchdog(NodeContext node, Member member, LeaderStores leaderStores) {
@@ -122,12 +124,23 @@ final class Watchdog {
     }
   }
 
-  /** Logs on another thread, because the log file may be on the disk that hangs. */
+  /** The log file may be on the disk that hangs. That blocks Ratis too, as soon as it logs. */
   private void stepDown(RaftNode raft, String reason) {
     leaderStores.fence(reason);
-    raft.stepDown(node.options().electionTimeout());
-    node.threads("watchdog-log")
-        .execute(() -> log.warn("Node {} has stepped down, because {}.", node.self().id(), reason));
+    long term = raft.term();
+    if (term != endedTerm) {
+      endedTerm = term;
+      node.threads("watchdog-log")
+          .execute(() -> log.warn("Node {} steps down, because {}.", node.self().id(), reason));
+      try {
+        raft.stepDown(node.options().electionTimeout());
+        return;
+      } catch (ControlException blocked) {
+        // The followers end the term instead.
+      }
+    }
+    raft.callElection();
+    stopsWithin(node.options().electionTimeout().multipliedBy(2).toMillis());
   }
 
   private boolean stopsWithin(long millis) {
