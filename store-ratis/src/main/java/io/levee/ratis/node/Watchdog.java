@@ -124,23 +124,33 @@ final class Watchdog {
     }
   }
 
-  /** The log file may be on the disk that hangs. That blocks Ratis too, as soon as it logs. */
+  /**
+   * The log file may be on the disk that hangs. That blocks Ratis as soon as it logs, so the
+   * step-down runs on another thread. If it has no effect, a follower ends the term.
+   */
   private void stepDown(RaftNode raft, String reason) {
     leaderStores.fence(reason);
     long term = raft.term();
-    if (term != endedTerm) {
+    if (term == endedTerm) {
+      raft.callElection();
+    } else {
       endedTerm = term;
-      node.threads("watchdog-log")
-          .execute(() -> log.warn("Node {} steps down, because {}.", node.self().id(), reason));
-      try {
-        raft.stepDown(node.options().electionTimeout());
-        return;
-      } catch (ControlException blocked) {
-        // The followers end the term instead.
-      }
+      node.threads("step-down").execute(() -> stepDownAndLog(raft, reason));
     }
-    raft.callElection();
-    stopsWithin(node.options().electionTimeout().multipliedBy(2).toMillis());
+    stopsWithin(node.options().electionTimeout().toMillis());
+  }
+
+  private void stepDownAndLog(RaftNode raft, String reason) {
+    try {
+      raft.stepDown(node.options().electionTimeout());
+      log.warn("Node {} steps down, because {}.", node.self().id(), reason);
+    } catch (ControlException e) {
+      log.warn(
+          "Node {} steps down, because {}. Ratis has not confirmed it: {}",
+          node.self().id(),
+          reason,
+          e.getMessage());
+    }
   }
 
   private boolean stopsWithin(long millis) {
