@@ -51,7 +51,11 @@ final class RatisSettings {
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, time(longest));
     // a JVM pause of a minute closes the node, and a follower is retried only every 5 s.
     RaftServerConfigKeys.setCloseThreshold(properties, time(Duration.ofDays(365)));
-    Log.Appender.setRetryPolicy(properties, "10ms,5, 500ms," + (Integer.MAX_VALUE - 5));
+    // After a pause of half a timeout, Ratis sends only heartbeats. A follower whose snapshot is
+    // ahead rejects those, and the leader would go back through its log, one entry per pause.
+    long retryMillis = Math.min(500, election.toMillis() / 5);
+    Log.Appender.setRetryPolicy(
+        properties, "10ms,5, " + retryMillis + "ms," + (Integer.MAX_VALUE - 5));
     // A new member may have to catch up for a while before it counts.
     RaftServerConfigKeys.setStagingTimeout(properties, time(longest.plusSeconds(30)));
     // Growing from one node to two adds half of the new membership.
