@@ -155,8 +155,7 @@ public final class Detach {
             : scan.damageAfterLast();
     Optional<NodeState> state = readState(files);
     if (damage.isEmpty()
-        && scan.tail().orWorse(state.map(NodeState::tail).orElse(scan.tail()))
-            == RaftLogScan.Tail.DAMAGED) {
+        && state.map(own -> own.tailOf(scan)).orElse(scan.tail()) == RaftLogScan.Tail.DAMAGED) {
       damage = "its last entry had a wrong checksum";
     }
     if (damage.isEmpty()) {

@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -57,6 +58,12 @@ public record NodeState(
 
   public NodeState withForgotten(String evidence) {
     return new NodeState(identity, members, last, stopped, tail, evidence);
+  }
+
+  /** The tail of {@code log}. What follows the last entry of a clean stop is no entry. */
+  public RaftLogScan.Tail tailOf(RaftLogScan log) {
+    boolean complete = stopped && log.entry(log.lastIndex()).equals(Optional.of(last));
+    return complete ? tail : tail.orWorse(log.tail());
   }
 
   /** Throws an {@link IllegalArgumentException} if the bytes are damaged. */

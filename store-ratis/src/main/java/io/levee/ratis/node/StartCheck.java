@@ -196,9 +196,10 @@ final class StartCheck {
             && !state.get().stopped()
             && !log.isPadded()
             && !(log.isOpen() && last().equals(Optional.of(state.get().last())));
-    return log.tail()
-        .orWorse(mayBeCut || endsEarly() ? RaftLogScan.Tail.TORN : RaftLogScan.Tail.WHOLE)
-        .orWorse(state.map(NodeState::tail).orElse(RaftLogScan.Tail.WHOLE));
+    return state
+        .map(own -> own.tailOf(log))
+        .orElse(log.tail())
+        .orWorse(mayBeCut || endsEarly() ? RaftLogScan.Tail.TORN : RaftLogScan.Tail.WHOLE);
   }
 
   /** The last entry in the log, or else in the store. Empty if neither tells it. */

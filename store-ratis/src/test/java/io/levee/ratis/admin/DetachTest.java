@@ -14,10 +14,12 @@ import io.levee.ratis.directory.FileTrees;
 import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.directory.RaftLogScan;
 import io.levee.ratis.directory.ReplicaDirectory;
+import io.levee.ratis.log.EntryId;
 import io.levee.ratis.log.ReplicaStore;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -141,6 +143,7 @@ final class DetachTest {
       }
       // As a node of replication format 1 leaves it.
       Files.createFile(received.resolveSibling("configuration"));
+      Files.delete(raftFiles().segments().get(0).file().resolveSibling(RaftFiles.STATE));
       directory.commitInstall(false);
     }
     FileTrees.delete(node.resolve("store"));
@@ -172,17 +175,45 @@ final class DetachTest {
   }
 
   @Test
-  void aTornLastEntryIsRefusedUntilTheNodeHasDroppedIt() throws IOException {
-    List<RaftFiles.Segment> segments = raftFiles().segments();
-    Path open = segments.get(segments.size() - 1).file();
-    Files.write(open, new byte[] {3, 1, 2, 3, 9, 9, 9, 9}, StandardOpenOption.APPEND);
-    assertRefusedUnchanged("start and stop the node");
+  void garbageAfterTheLastEntryOfACleanStopIsIgnored() throws IOException {
+    appendToLog(3, 1, 2, 3, 9, 9, 9, 9);
 
-    cluster.start("a");
-    cluster.stop("a");
     detach();
 
     assertSingleStore();
+  }
+
+  @Test
+  void afterACrashATornLastEntryIsDropped() throws IOException {
+    forgetTheCleanStop();
+    appendToLog(30, 1, 2, 3);
+
+    detach();
+
+    assertSingleStore();
+  }
+
+  @Test
+  void afterACrashAWrongChecksumIsRefusedByDetachAndByTheOnlyMember() throws IOException {
+    forgetTheCleanStop();
+    appendToLog(3, 1, 2, 3, 9, 9, 9, 9);
+
+    assertRefusedUnchanged("wrong checksum");
+    assertFails(Code.CLUSTER_CONFIGURATION, () -> cluster.start("a"), "only member");
+  }
+
+  private void forgetTheCleanStop() throws IOException {
+    raftFiles().writeState(raftFiles().readState().orElseThrow().runningFrom(EntryId.NONE));
+  }
+
+  private void appendToLog(int... bytes) throws IOException {
+    List<RaftFiles.Segment> segments = raftFiles().segments();
+    Path open = segments.get(segments.size() - 1).file();
+    try (OutputStream out = Files.newOutputStream(open, StandardOpenOption.APPEND)) {
+      for (int each : bytes) {
+        out.write(each);
+      }
+    }
   }
 
   @Test
