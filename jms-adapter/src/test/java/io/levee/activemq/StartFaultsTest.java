@@ -17,6 +17,7 @@ import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.testkit.ForkedJvm;
 import jakarta.jms.JMSException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +110,18 @@ final class StartFaultsTest extends FaultCase {
 
     adapter.setOtherBroker("refuse");
     assertNothingIsLost();
+  }
+
+  @Test
+  void aDamagedBrokerNameCountsAsAnotherBrokers() throws Exception {
+    sendBefore();
+    Files.write(place().resolve("broker"), new byte[] {(byte) 0xff, 0x1b, 'x'});
+    adapter.setOtherBroker("refuse");
+
+    assertThat(refusal()).hasStackTraceContaining("?x', not to 'fault'");
+
+    assertNothingIsLost();
+    assertThat(place().resolve("broker")).hasContent("fault");
   }
 
   @Test

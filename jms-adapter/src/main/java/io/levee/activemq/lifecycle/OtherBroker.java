@@ -2,6 +2,7 @@ package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.access.AdapterLog;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -50,7 +51,13 @@ public enum OtherBroker {
 
   private static String lastIn(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
-    return Files.exists(file) ? Files.readString(file).strip() : "";
+    if (!Files.exists(file)) {
+      return "";
+    }
+    // A damaged name counts as another broker's, which is refused or adopted with a warning.
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+        .strip()
+        .replaceAll("\\p{Cc}", "?");
   }
 
   /** On a full disk the broker starts all the same, and is told of next time. */

@@ -20,7 +20,7 @@ record DamageReportingEngine(Engine engine, Consumer<String> onDamage) implement
         // The engine's advice is to repair, but the other nodes have a whole copy.
         return Optional.of(
             "its store is damaged ("
-                + e.detail().replaceFirst("(?s)[.;]? [Rr]un 'levee repair'.*", "")
+                + e.detail().replaceFirst("(?s)[.;]? (put it back|[Rr]un 'levee repair').*", "")
                 + ")");
       }
     }

@@ -183,14 +183,14 @@ final class Joining {
             .leader()
             .filter(report -> report.identity().clusterId().equals(identity.clusterId()))
             .map(NodeReport::status);
-    if (!founder && leader.isEmpty()) {
+    if (!founder && leader.isEmpty() && !node.options().rejoinEmpty()) {
       waitFor(admission.waitingFor());
       return Optional.empty();
     }
     Optional<Replacement> copy;
     if (founder) {
       copy = recovery.fetchStore(cluster, List.of(), -1);
-    } else if (leader.get().members().contains(node.self())) {
+    } else if (leader.isEmpty() || leader.get().members().contains(node.self())) {
       copy =
           recovery.fetchEverything(cluster, List.of()); // an earlier disk has voted under this id
     } else {

@@ -20,7 +20,11 @@ final class NodeErrors {
     }
     return failure instanceof IOException
         ? new StoreException(
-            Code.DIRECTORY_UNUSABLE, "Cannot use the node's directory: " + failure, failure)
+            Code.DIRECTORY_UNUSABLE,
+            "Cannot use the node's directory: "
+                + failure
+                + ". Check the disk, its free space, and that the node's user owns all files.",
+            failure)
         : new StoreException(Code.STORE_FAILED, "The node has failed: " + failure, failure);
   }
 

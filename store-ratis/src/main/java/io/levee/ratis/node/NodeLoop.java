@@ -306,7 +306,7 @@ final class NodeLoop {
         && needed.files.peers().equals(List.of(node.self()))) {
       throw NodeErrors.refusal(
           ("The node's directory %s is unusable: %s. It is the only member, so run"
-                  + " 'levee repair' or restore a backup.")
+                  + " 'levee cluster detach'. If that refuses, run 'levee repair' or restore a backup.")
               .formatted(node.directory().root(), needed.getMessage()));
     }
     joining.restoreIdentity();
@@ -416,8 +416,8 @@ final class NodeLoop {
       detail = "";
     } else if (!copying.isEmpty()) {
       role = running.isPresent() ? role : ReplicaRole.INSTALLING;
-      detail = copying;
-    } else if (damage.isPresent() && joining.identity().formatted()) {
+      detail = (copying + " " + recovery.lastFailure()).strip();
+    } else if (damage.isPresent()) {
       detail =
           ("It recovers from its peers, because " + damage.get() + ". " + recovery.waitingFor())
               .strip();

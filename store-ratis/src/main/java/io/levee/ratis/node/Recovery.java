@@ -58,6 +58,7 @@ final class Recovery {
   private final SnapshotDownload download;
   private final LogHoldRenewal holds;
   private volatile String waitingFor = "";
+  private volatile String lastFailure = "";
   private long pauseNanos;
   private long notBeforeNanos = System.nanoTime();
 
@@ -186,6 +187,7 @@ final class Recovery {
     try {
       Replacement result = fetch.run();
       waitingFor = "";
+      lastFailure = "";
       pauseNanos = 0;
       return Optional.of(result);
     } catch (Blocked e) {
@@ -231,7 +233,14 @@ final class Recovery {
           }
           makeRoom();
         }
-        failure = e.getMessage();
+        if (download.isCancelled()) {
+          throw new Blocked(waitingFor);
+        }
+        failure =
+            e instanceof EngineException
+                ? "The disk has no room for the copy (" + e.getMessage() + ")"
+                : e.getMessage();
+        lastFailure = "The last attempt failed: " + failure;
         log.warn("Node {} could not copy the store: {}", node.self().id(), failure);
       }
     }
@@ -281,8 +290,11 @@ final class Recovery {
         reports.add(report);
       } else if (!member.equals(node.self())) {
         throw new Blocked(
-            "All other members must answer. Start node %s, or remove it. %s"
-                .formatted(member.id(), problems(others)));
+            "All other members must answer. Start node %s%s. %s"
+                .formatted(
+                    member.id(),
+                    others.leader().isPresent() ? ", or remove it" : "",
+                    problems(others)));
       }
     }
     return reports;
@@ -302,6 +314,11 @@ final class Recovery {
       waitingFor = what.strip();
       log.warn("Node {} cannot recover yet. {}", node.self().id(), waitingFor);
     }
+  }
+
+  /** Empty unless a copy has failed since the last one that succeeded. */
+  String lastFailure() {
+    return lastFailure;
   }
 
   /** Empty unless the last attempt was blocked. */

@@ -106,6 +106,10 @@ final class SnapshotDownload {
         : "Copying the store from %s: %d MiB so far.".formatted(from, bytes.get() >> 20);
   }
 
+  boolean isCancelled() {
+    return cancelled;
+  }
+
   /** Ends the running download and all later ones. */
   void cancel() {
     cancelled = true;

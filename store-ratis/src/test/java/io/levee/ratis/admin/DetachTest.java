@@ -143,7 +143,8 @@ final class DetachTest {
       }
       // As a node of replication format 1 leaves it.
       Files.createFile(received.resolveSibling("configuration"));
-      Files.delete(raftFiles().segments().get(0).file().resolveSibling(RaftFiles.STATE));
+      Files.delete(
+          directory.raftFiles(clusterId).segments().get(0).file().resolveSibling(RaftFiles.STATE));
       directory.commitInstall(false);
     }
     FileTrees.delete(node.resolve("store"));

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,6 +144,21 @@ class ForgettingTest {
     cluster.awaitStatus("b", own -> own.detail().contains("Node a is damaged too"));
     assertThat(cluster.node("c").status().leaderId()).isEmpty();
     assertThat(b.root().resolve("damaged")).doesNotExist();
+  }
+
+  @Test
+  void twoEmptyDisksSayWhatTheyWaitFor() throws IOException {
+    cluster.wipe("a");
+    cluster.wipe("b");
+    cluster.start("c");
+    try {
+      cluster.withReplicaOptions(own -> own.withRejoinEmpty(true)).startAll();
+    } finally {
+      cluster.withReplicaOptions(UnaryOperator.identity());
+    }
+
+    assertThat(cluster.awaitStatus("a", own -> own.detail().contains("b is damaged too")).detail())
+        .contains("directory is empty", "no leader");
   }
 
   /** A disk that is rolled back while the leader is down cannot be told from a node that lags. */
