@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  *
  * @param identity a copy of {@code replica.properties}
  * @param members the newest member list that the node has applied
- * @param last the end of the Raft log at the last start or clean stop
+ * @param last the end of the Raft log at the last start or clean stop, or its first entries since
  * @param stopped whether that was a clean stop
  * @param tail how the log ended before Ratis truncated it, until the node has caught up
  * @param forgotten how the node learned that it has lost confirmed entries; empty if it has not

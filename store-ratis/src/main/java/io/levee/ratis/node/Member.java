@@ -49,6 +49,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   private final FollowerSpace followerSpace;
   private final Watchdog watchdog;
   private final AtomicReference<String> storeDamage = new AtomicReference<>();
+  private boolean logWasEmpty;
   private volatile NodeState state;
   private volatile boolean withoutSuccessor;
   private volatile boolean cannotApply;
@@ -91,6 +92,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     Optional<VoteGuard.Bound> unmet =
         votes.bound().filter(each -> each.entry().compareTo(last) > 0);
     state = check.state().runningFrom(last);
+    logWasEmpty = check.log().entry(last.index()).isEmpty();
     if (unmet.isEmpty()) {
       votes.lift();
       state = state.withTail(RaftLogScan.Tail.WHOLE);
@@ -190,6 +192,10 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
 
   /** Lets the node vote freely once its log has all that it may have confirmed. */
   void checkTail() throws IOException {
+    if (logWasEmpty && raft.lastSynced().compareTo(state.last()) > 0) {
+      logWasEmpty = false; // from now on, a missing log is a loss
+      record(own -> own.runningFrom(raft.lastSynced()));
+    }
     Optional<VoteGuard.Bound> bound = votes.bound();
     if (bound.isPresent() && raft.lastSynced().compareTo(bound.get().entry()) >= 0) {
       record(own -> own.withTail(RaftLogScan.Tail.WHOLE));

@@ -195,7 +195,7 @@ final class StartCheck {
         state.isPresent()
             && !state.get().stopped()
             && !log.isPadded()
-            && !(log.isOpen() && last().equals(Optional.of(state.get().last())));
+            && !((log.isOpen() || log.isEmpty()) && last().equals(Optional.of(state.get().last())));
     return state
         .map(own -> own.tailOf(log))
         .orElse(log.tail())

@@ -181,6 +181,19 @@ class HealingTest {
   }
 
   @Test
+  void aNodeThatIsKilledRightAfterACopyNeedsNoPeer() throws IOException {
+    cluster.stop(victim);
+    Files.delete(files.file("raft-meta"));
+    cluster.start(victim);
+    cluster.awaitHealthy();
+    Path killed = files.save("raft", scratch.resolve("raft"));
+    cluster.stop(victim);
+    files.restore("raft", killed);
+
+    assertThat(cluster.start(victim).status().role()).isNotEqualTo(ReplicaRole.INSTALLING);
+  }
+
+  @Test
   void aRolledBackDiskIsNoticedBeforeRatisStarts() throws IOException {
     cluster.stop(victim);
     Path old = files.save("", scratch.resolve("old"));
