@@ -19,7 +19,7 @@ record Recovery(BrokerCluster cluster) {
   static final Duration LIMIT = Duration.ofMinutes(2);
 
   private static final Duration VERIFY_LIMIT = Duration.ofSeconds(20);
-  private static final long POLL_MILLIS = 150;
+  private static final long POLL_MILLIS = 400;
 
   /**
    * Waits until all nodes are healthy and equal. It repeats a failed verify, which may be the first
