@@ -154,10 +154,6 @@ public final class Detach {
                 .formatted(applied + 1, scan.firstIndex() - 1)
             : scan.damageAfterLast();
     Optional<NodeState> state = readState(files);
-    if (damage.isEmpty()
-        && state.map(own -> own.tailOf(scan)).orElse(scan.tail()) == RaftLogScan.Tail.DAMAGED) {
-      damage = "its last entry had a wrong checksum";
-    }
     if (damage.isEmpty()) {
       damage = state.map(NodeState::forgotten).orElse("");
     }
@@ -169,8 +165,12 @@ public final class Detach {
         || Math.max(scan.lastIndex(), store.snapshot().index()) < Math.max(applied, stoppedAt)) {
       throw unusable(directory, "its Raft log is missing or ends too early", null);
     }
-    if (scan.tail() == RaftLogScan.Tail.TORN) {
-      log.warn("Dropping entry {} of the Raft log, which a crash has torn.", scan.lastIndex() + 1);
+    // Refusing would leave only a repair, which also drops the intact entries before this one.
+    if (state.map(own -> own.tailOf(scan)).orElse(scan.tail()) != RaftLogScan.Tail.WHOLE) {
+      log.warn(
+          "The Raft log is unreadable after entry {}. A power cut does that to an unconfirmed entry,"
+              + " but if the disk has failed, the last confirmed commit is lost.",
+          scan.lastIndex());
     }
   }
 

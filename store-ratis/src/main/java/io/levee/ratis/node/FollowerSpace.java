@@ -1,8 +1,10 @@
 package io.levee.ratis.node;
 
 import io.levee.ratis.control.NodeReport;
+import io.levee.ratis.directory.RaftFiles;
 import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.Peer;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +33,7 @@ final class FollowerSpace {
   private long askedNanos = System.nanoTime() - FOLLOWER_INTERVAL_NANOS;
   private volatile long usableBytes = Long.MAX_VALUE;
   private volatile int loggedFormat;
+  private Map<Peer, Integer> savedFormats = Map.of();
 
   FollowerSpace(NodeContext node) {
     this.node = node;
@@ -45,6 +48,27 @@ final class FollowerSpace {
   /** The format that this node may use. It falls as soon as an unknown node becomes a member. */
   int format(RaftNode raft) {
     return formats.common(raft.members());
+  }
+
+  /** Remembers the members' formats across a restart, for the case that one of them is down. */
+  void restoreFormats(RaftFiles files) throws IOException {
+    savedFormats = files.readFormats();
+    formats.update(savedFormats.keySet(), savedFormats);
+  }
+
+  void saveFormats(RaftFiles files) {
+    Map<Peer, Integer> known = formats.known();
+    if (!known.equals(savedFormats)) {
+      savedFormats = known;
+      try {
+        files.writeFormats(known);
+      } catch (IOException e) {
+        log.warn(
+            "Node {} could not record the formats of the members: {}",
+            node.self().id(),
+            e.toString());
+      }
+    }
   }
 
   /** Asks the other members in the background if that is due. */

@@ -103,6 +103,7 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     files.writeState(state);
     files.writeVote(check.vote());
     files.writeMembers(state.members().orNewer(offered));
+    followerSpace.restoreFormats(files);
     StoreStateMachine stateMachine = new StoreStateMachine(store, votes, this);
     raft = RaftNode.start(node, fallbackMembers(), stateMachine, control, unmet.isPresent());
     watchdog.start(files.probe());
@@ -177,6 +178,11 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
   /** The newest member list that this node has applied. */
   MemberList members() {
     return state.members();
+  }
+
+  void surveyMembers() {
+    followerSpace.update(raft);
+    followerSpace.saveFormats(files);
   }
 
   void purgeLog() throws IOException {

@@ -22,6 +22,10 @@ final class MemberFormats {
     known.keySet().retainAll(members);
   }
 
+  Map<Peer, Integer> known() {
+    return Map.copyOf(known);
+  }
+
   /** The newest format that all understand. A member that has never answered has the oldest. */
   int common(Collection<Peer> members) {
     return members.stream()

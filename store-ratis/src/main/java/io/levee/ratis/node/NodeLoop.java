@@ -157,7 +157,7 @@ final class NodeLoop {
     RaftNode raft = member.raft();
     member.checkTail();
     holds.follow(raft);
-    member.followerSpace().update(raft);
+    member.surveyMembers();
     try {
       member.purgeLog();
     } catch (EngineException e) {

@@ -220,6 +220,8 @@ final class Recovery {
     }
     if (holds.isCatchingUp()) {
       download.doubleRate();
+    } else if (lastFailure.isEmpty()) {
+      download.resetRate();
     }
     String failure = "";
     for (NodeReport source : sources) {

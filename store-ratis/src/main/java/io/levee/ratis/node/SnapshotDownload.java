@@ -45,6 +45,10 @@ final class SnapshotDownload {
     this.bytesPerSecond = node.options().copyBytesPerSecond();
   }
 
+  void resetRate() {
+    bytesPerSecond = node.options().copyBytesPerSecond();
+  }
+
   /** For a copy that took so long that the others have purged the entries after it. */
   void doubleRate() {
     bytesPerSecond = Math.min(bytesPerSecond, Long.MAX_VALUE / 2) * 2;

@@ -50,7 +50,8 @@ final class StartCheck {
   private final List<String> damage = new ArrayList<>();
   private final Optional<Vote> vote;
   private final Optional<NodeState> state;
-  private final MemberList members;
+  private final MemberList ratisMembers;
+  private MemberList members;
   private Optional<EntryId> applied = Optional.empty();
   private String peerEvidence = "";
 
@@ -64,6 +65,7 @@ final class StartCheck {
     vote = read(RaftFiles.VOTE, files::readVote, true);
     state = read(RaftFiles.STATE, files::readState, vote.filter(Vote::checksummed).isPresent());
     members = state.isPresent() ? state.get().members() : uncheckedMembers(files);
+    ratisMembers = readIfIntact(files);
     state.map(NodeState::forgotten).filter(text -> !text.isEmpty()).ifPresent(damage::add);
     if (!log.damageAfterLast().isEmpty()) {
       damage.add("its Raft log " + log.damageAfterLast());
@@ -80,6 +82,14 @@ final class StartCheck {
     } catch (IllegalArgumentException e) {
       damage.add(name + " is damaged (" + e.getMessage() + ")");
       return Optional.empty();
+    }
+  }
+
+  private static MemberList readIfIntact(RaftFiles files) throws IOException {
+    try {
+      return files.readMembers();
+    } catch (IllegalArgumentException e) {
+      return MemberList.NONE; // the start rewrites the file
     }
   }
 
@@ -104,6 +114,13 @@ final class StartCheck {
     applied = Optional.of(entry);
     if (lastIndex() < entry.index() || (log.isEmpty() && snapshot.index() < entry.index())) {
       damage.add("its Raft log ends before " + entry + ", which its store has applied");
+    }
+    // A release that the node was rolled back to has changed the members only in Ratis's files.
+    members = members.orNewer(log.members(entry.index()));
+    if (ratisMembers.index() > members.index()
+        && ratisMembers.index() <= entry.index()
+        && !ratisMembers.peers().equals(members.peers())) {
+      damage.add(RaftFiles.MEMBERS + " lists other members than " + RaftFiles.STATE);
     }
     if (members.index() < 0 && entry.index() >= 0 && (log.isEmpty() || log.firstIndex() > 0)) {
       damage.add("its member list is missing");
@@ -234,7 +251,10 @@ final class StartCheck {
 
   /** The recorded state, with the tail as it was found. */
   NodeState state() {
-    return state.orElse(NodeState.of(identity, members, EntryId.NONE)).withTail(tail());
+    return state
+        .orElse(NodeState.of(identity, members, EntryId.NONE))
+        .withMembers(members)
+        .withTail(tail());
   }
 
   /** The members as far as the files tell, also those of a change that may not be committed. */

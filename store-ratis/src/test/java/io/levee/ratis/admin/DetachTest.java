@@ -195,12 +195,14 @@ final class DetachTest {
   }
 
   @Test
-  void afterACrashAWrongChecksumIsRefusedByDetachAndByTheOnlyMember() throws IOException {
+  void afterACrashAWrongChecksumStopsTheOnlyMemberUntilItIsDetached() throws IOException {
     forgetTheCleanStop();
     appendToLog(3, 1, 2, 3, 9, 9, 9, 9);
 
-    assertRefusedUnchanged("wrong checksum");
-    assertFails(Code.CLUSTER_CONFIGURATION, () -> cluster.start("a"), "only member");
+    assertFails(Code.CLUSTER_CONFIGURATION, () -> cluster.start("a"), "levee cluster detach");
+    detach();
+
+    assertSingleStore();
   }
 
   private void forgetTheCleanStop() throws IOException {

@@ -4,18 +4,82 @@ import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
 import static io.levee.ratis.TestCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestCluster;
+import io.levee.ratis.directory.Identity;
+import io.levee.ratis.directory.MemberList;
+import io.levee.ratis.directory.NodeState;
+import io.levee.ratis.directory.RaftFiles;
+import io.levee.ratis.directory.ReplicaDirectory;
+import io.levee.ratis.directory.Vote;
+import io.levee.ratis.log.EntryId;
+import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 class MissedMembersTest {
+  @Test
+  void aMemberListThatAnOlderReleaseChangedIsNotOverwritten(@TempDir Path root) throws IOException {
+    Peer self = Peer.parse("a=localhost:1");
+    EntryId applied = new EntryId(3, 90);
+    try (ReplicaDirectory directory = ReplicaDirectory.lock(root)) {
+      RaftFiles files = directory.raftFiles(UUID.randomUUID());
+      Identity identity = Identity.fresh(self);
+      files.format(Vote.of(3, ""), NodeState.of(identity, members(10, "a", "b", "c"), applied));
+
+      files.writeMembers(members(50, "a", "b", "c"));
+      new StartCheck(identity, files).requireComplete(applied, applied);
+
+      files.writeMembers(members(50, "a", "b", "c", "d", "e"));
+      assertThatThrownBy(() -> new StartCheck(identity, files).requireComplete(applied, applied))
+          .hasMessageContaining("lists other members");
+    }
+  }
+
+  private static MemberList members(long index, String... ids) {
+    RaftConfigurationProto.Builder list = RaftConfigurationProto.newBuilder();
+    for (String id : ids) {
+      list.addPeers(
+          RaftPeer.newBuilder().setId(id).setAddress("localhost:1").build().getRaftPeerProto());
+    }
+    return MemberList.of(1, index, list.build());
+  }
+
+  @Test
+  void theFormatOfAMemberThatIsDownSurvivesARestart(@TempDir Path root) {
+    try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
+      cluster.awaitHealthy();
+      for (String id : List.of("a", "b")) {
+        NodeFiles files = new NodeFiles(cluster.directory(id));
+        await()
+            .atMost(LIMIT)
+            .ignoreExceptions()
+            .until(() -> Files.readAllLines(files.file("levee.formats")).size() == 2);
+      }
+      cluster.close();
+
+      cluster.start("a");
+      cluster.start("b");
+
+      assertThat(cluster.awaitLeader().store().replicationFormat())
+          .hasValue(ReplicationFormat.CURRENT);
+    }
+  }
+
   @Test
   void aNodeVotesForAMemberThatWasAddedWhileItWasDown(@TempDir Path root) {
     try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
