@@ -291,7 +291,7 @@ public final class CommitLogSalvage {
     SegmentHeader next = headers.get(segment + 1);
     SegmentRemains.Part part = remains.get(segment);
     if (part != null) {
-      long end = next == null ? part.end() : Math.min(part.end(), next.previousEnd());
+      long end = next == null ? part.end() : Math.min(part.limit(), next.previousEnd());
       return new SegmentSalvage.End(OptionalLong.of(end), true, Long.MAX_VALUE, false);
     }
     if (next != null) {

@@ -23,8 +23,11 @@ import java.util.function.LongPredicate;
  * Their headers are gone, so their numbers are found by trying which salt makes a checksum match.
  */
 final class SegmentRemains implements BatchScavenger.Format {
-  /** The bytes of {@code file} from {@code start} to {@code end} belong to {@code segment}. */
-  record Part(long segment, Path file, long start, long end) {}
+  /**
+   * The bytes of {@code file} from {@code start} to {@code end} belong to {@code segment}. Those up
+   * to {@code limit} may, or they are from an older segment that left no salted checksum.
+   */
+  record Part(long segment, Path file, long start, long end, long limit) {}
 
   /** A record header or a logged value of {@code segment}, and where the search continues. */
   private record Match(long segment, long end) {}
@@ -70,7 +73,7 @@ final class SegmentRemains implements BatchScavenger.Format {
         Optional<Match> match = search.match(at, segment);
         if (match.isPresent()) {
           if (match.get().segment() < segment) {
-            parts.add(new Part(segment, path, start, matchedEnd));
+            parts.add(new Part(segment, path, start, matchedEnd, matchedEnd));
             segment = match.get().segment();
             start = matchedEnd;
           }
@@ -82,7 +85,7 @@ final class SegmentRemains implements BatchScavenger.Format {
               .ifPresent(put -> smallValues.accept(search.key(put), search.value(put)));
         }
       }
-      parts.add(new Part(segment, path, start, file.size()));
+      parts.add(new Part(segment, path, start, matchedEnd, file.size()));
     }
     return parts.subList(1, parts.size()); // the first is the file's own segment
   }
