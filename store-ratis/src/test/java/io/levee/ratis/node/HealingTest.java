@@ -153,20 +153,25 @@ class HealingTest {
   }
 
   @Test
-  void aLeaderThatCannotReadItsLogSendsASnapshot() throws IOException {
+  void aLeaderThatCannotReadItsLogDoesNotBlockAFollower() throws IOException {
+    // Ratis itself offers a snapshot, but only a follower without a recent one takes it.
+    cluster.stop(victim);
+    Files.delete(files.file("raft-meta"));
+    cluster.start(victim);
+    cluster.awaitHealthy();
     cluster.stop(victim);
     send(leader.store(), "missed", "the victim needs this entry");
-    fillSegments(6);
-    // A restart empties Ratis's cache of entries.
-    String other = cluster.others(leader.id()).get(0);
-    cluster.restart(leader.id());
-    leader = cluster.transferTo(leader.id());
-    new NodeFiles(cluster.directory(leader.id())).flip("raft", "the victim needs this entry");
+    fillSegments(4);
+    // A follower evicts its older segments from Ratis's cache, so as the leader it must read them.
+    String damaged = cluster.others(leader.id()).get(0);
+    cluster.awaitCaughtUp();
+    Path segment =
+        new NodeFiles(cluster.directory(damaged)).flip("raft", "the victim needs this entry");
+    leader = cluster.transferTo(damaged);
 
     cluster.start(victim);
 
-    cluster.awaitHealthy();
-    assertThat(cluster.node(other).status().role()).isEqualTo(ReplicaRole.FOLLOWER);
+    cluster.awaitStatus(damaged, own -> !Files.exists(segment));
   }
 
   @Test
@@ -283,7 +288,7 @@ class HealingTest {
     cluster.restart(victim);
   }
 
-  /** Two blocks fill a segment. */
+  /** Each block takes a segment. */
   private void fillSegments(int blocks) {
     for (int i = 0; i < blocks; i++) {
       blocks(leader.store(), "filler", 1).commit();

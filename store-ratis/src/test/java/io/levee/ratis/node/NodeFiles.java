@@ -43,13 +43,13 @@ record NodeFiles(Path root) {
     }
   }
 
-  /** Flips a bit in the first file of {@code part} that contains {@code text}. */
-  void flip(String part, String text) throws IOException {
+  /** Flips a bit in the first file of {@code part} that contains {@code text}, and returns it. */
+  Path flip(String part, String text) throws IOException {
     for (Path file : new NodeFiles(root.resolve(part)).matching("(?i)(?!.*lock).*")) {
       int at = Files.isRegularFile(file) ? offset(file, text) : -1;
       if (at >= 0) {
         flip(file, at + text.length() - 1L);
-        return;
+        return file;
       }
     }
     throw new AssertionError(text + " is not in " + root.resolve(part));
