@@ -37,6 +37,9 @@ final class ClassArchive {
   private String jarsOnly() throws IOException {
     List<String> jars = new ArrayList<>();
     for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      if (entry.isEmpty()) {
+        continue; // Surefire's class path ends in a separator
+      }
       if (Files.isDirectory(Path.of(entry))) {
         String jar = directory.resolve(jars.size() + ".jar").toString();
         int status =
