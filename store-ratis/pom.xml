@@ -80,8 +80,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The longest modules wait for this one, so it keeps two JVMs in a parallel build. -->
-          <forkCount>2</forkCount>
+          <!-- The longest modules wait for this one, and its tests mostly wait for elections. -->
+          <forkCount>3</forkCount>
         </configuration>
       </plugin>
       <plugin>

@@ -63,8 +63,14 @@
         <!-- The Raft log that is kept for nodes that are behind. A node that needs more copies the whole store. -->
         <!-- <property name="raftLogRetention" value="256mb"/> -->
 
-        <!-- Lets this node rejoin with an empty directory, after its disk was replaced. -->
-        <!-- <property name="rejoinEmpty" value="true"/> -->
+        <!-- A leader steps down when its disk or its commits make no progress for this long. -->
+        <!-- <property name="stallTimeoutMillis" value="10000"/> -->
+
+        <!-- The bytes per second at which this node copies the store from another. -->
+        <!-- <property name="storeCopyRate" value="64mb"/> -->
+
+        <!-- Set this to true to let the node rejoin with an empty directory, after its disk was replaced. -->
+        <!-- <property name="rejoinEmpty" value="false"/> -->
 
         <!-- Free disk space below which sends are refused. Give all nodes disks of the same size. -->
         <property name="diskReserve" value="1gb"/>
