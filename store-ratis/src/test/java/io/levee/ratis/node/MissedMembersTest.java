@@ -70,7 +70,7 @@ class MissedMembersTest {
             .ignoreExceptions()
             .until(() -> Files.readAllLines(files.file("levee.formats")).size() == 2);
       }
-      cluster.close();
+      List.of("c", "b", "a").forEach(cluster::stop);
 
       cluster.start("a");
       cluster.start("b");
