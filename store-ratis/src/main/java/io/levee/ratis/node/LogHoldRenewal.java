@@ -25,6 +25,7 @@ final class LogHoldRenewal {
   private volatile long index;
   private volatile CountDownLatch released = new CountDownLatch(0);
   private long progressNanos;
+  private long target;
   private boolean catchingUp;
 
   LogHoldRenewal(NodeContext node) {
@@ -35,6 +36,7 @@ final class LogHoldRenewal {
   void start(UUID cluster, Survey others, long from) {
     index = from;
     catchingUp = false;
+    target = Long.MAX_VALUE;
     List<Peer> peers =
         others.reports().values().stream()
             .filter(NodeReport::hasRecoveryCalls)
@@ -82,7 +84,10 @@ final class LogHoldRenewal {
       index = last;
       progressNanos = System.nanoTime();
     }
-    if (raft.hasCaughtUp() || System.nanoTime() - progressNanos > GIVE_UP_NANOS) {
+    // Under load the log never has the newest commit, so that of the previous call is enough.
+    boolean caughtUp = last >= target;
+    target = raft.leadersCommitIndex().orElse(Long.MAX_VALUE);
+    if (caughtUp || System.nanoTime() - progressNanos > GIVE_UP_NANOS) {
       release();
     }
   }

@@ -371,15 +371,14 @@ final class RaftNode implements AutoCloseable {
     return known == null ? EntryId.NONE : new EntryId(known.getTerm(), known.getIndex());
   }
 
-  /** Whether this node has a leader, and nearly all that any node is known to have committed. */
-  boolean hasCaughtUp() {
-    long newest =
-        division.getCommitInfos().stream()
-            .filter(each -> !each.getServer().getId().equals(server.getId().toByteString()))
-            .mapToLong(each -> each.getCommitIndex())
-            .max()
-            .orElse(-1);
-    return leaderId().isPresent() && newest >= 0 && newest - lastEntry().index() < 100;
+  /** The leader's commit index as of its last accepted request; empty before there was one. */
+  OptionalLong leadersCommitIndex() {
+    Optional<String> leader = leaderId();
+    return division.getCommitInfos().stream()
+        .filter(each -> leader.equals(Optional.of(each.getServer().getId().toStringUtf8())))
+        .mapToLong(each -> each.getCommitIndex())
+        .filter(index -> index >= 0)
+        .findAny();
   }
 
   /** The index of the member list that Ratis uses. */

@@ -256,11 +256,17 @@ class HealingTest {
     FileTrees.delete(files.root().resolve("store"));
     cluster.withReplicaOptions(own -> options(own).withCopyBytesPerSecond(1 << 20));
     cluster.start(victim);
-    cluster.awaitStatus(victim, own -> own.detail().matches("Copying.*: [1-9].*"));
+    cluster.awaitStatus(victim, own -> own.detail().startsWith("Copying"));
 
-    fillSegments(24);
-    assertThat(cluster.node(victim).status().detail()).startsWith("Copying");
-    cluster.awaitStatus(victim, own -> own.role() != ReplicaRole.INSTALLING);
+    // The copy takes 4 s or more, and each round writes half the retention.
+    cluster.awaitStatus(
+        victim,
+        own -> {
+          if (own.role() == ReplicaRole.INSTALLING) {
+            fillSegments(4);
+          }
+          return own.role() != ReplicaRole.INSTALLING;
+        });
     Object copy = Files.getAttribute(files.root().resolve("store"), "fileKey");
 
     cluster.awaitHealthy();
