@@ -146,7 +146,14 @@ final class RaftNode implements AutoCloseable {
 
   /** Makes this node a follower, so that an election follows. */
   void stepDown(Duration timeout) {
-    giveUpLeadership(null, timeout);
+    try {
+      giveUpLeadership(null, timeout);
+    } catch (ControlException e) {
+      if (info.isLeader()) {
+        throw e;
+      }
+      logger.debug("Node {} has lost the leader's role meanwhile.", server.getId(), e);
+    }
     submittedNanos.clear(); // a command that Ratis never answers must not end the next term too
   }
 

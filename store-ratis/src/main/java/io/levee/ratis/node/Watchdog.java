@@ -140,9 +140,17 @@ final class Watchdog {
     stopsWithin(node.options().electionTimeout().toMillis());
   }
 
+  /**
+   * A follower starts the election at once. Otherwise this node's timer would expire first, and it
+   * could win every election although it is stuck.
+   */
   private void stepDownAndLog(RaftNode raft, String reason) {
     try {
-      raft.stepDown(node.options().electionTimeout());
+      try {
+        raft.callElection();
+      } finally {
+        raft.stepDown(node.options().electionTimeout());
+      }
       log.warn("Node {} steps down, because {}.", node.self().id(), reason);
     } catch (ControlException e) {
       log.warn(

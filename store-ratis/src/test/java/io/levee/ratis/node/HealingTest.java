@@ -5,9 +5,11 @@ import static io.levee.ratis.Queues.bodies;
 import static io.levee.ratis.Queues.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestCluster;
 import io.levee.ratis.TestCluster.Leader;
+import io.levee.ratis.control.ControlException;
 import io.levee.ratis.directory.FileTrees;
 import io.levee.store.Destination;
 import io.levee.store.StoreException;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -237,15 +240,43 @@ class HealingTest {
     cluster.withReplicaOptions(own -> options(own).withStallTimeout(Duration.ofSeconds(4)));
     cluster.restart(stuck);
     leader = cluster.transferTo(stuck);
+    long term = cluster.node(stuck).status().term();
 
     new NodeInternals(cluster.node(stuck))
         .whileStalled(
             () -> {
               assertThatThrownBy(leader.leadership()::confirm).hasMessageContaining("4000 ms");
               assertThat(cluster.node(stuck).status().health().orElseThrow().isStalled()).isTrue();
-              return cluster.awaitStatus(
-                  victim, own -> own.leaderId().filter(id -> !id.equals(stuck)).isPresent());
+              RaftNode next = awaitLeaderOtherThan(stuck, term);
+              // The stuck node can win an election, and must then give way again.
+              long nextTerm = next.term();
+              await()
+                  .atMost(TestCluster.LIMIT)
+                  .dontCatchUncaughtExceptions()
+                  .ignoreException(ControlException.class)
+                  .until(
+                      () -> {
+                        if (next.term() == nextTerm) {
+                          next.transfer(stuck, Duration.ofSeconds(5));
+                        }
+                        return next.term() > nextTerm;
+                      });
+              return awaitLeaderOtherThan(stuck, nextTerm);
             });
+  }
+
+  private static RaftNode awaitLeaderOtherThan(String stuck, long afterTerm) {
+    return await()
+        .atMost(TestCluster.LIMIT)
+        .dontCatchUncaughtExceptions()
+        .until(
+            () ->
+                cluster.others(stuck).stream()
+                    .map(id -> new NodeInternals(cluster.node(id)).raft())
+                    .filter(raft -> raft.readyTerm().orElse(-1) > afterTerm)
+                    .findAny(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   @Test
