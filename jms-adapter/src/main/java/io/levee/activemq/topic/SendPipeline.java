@@ -32,8 +32,11 @@ final class SendPipeline {
   /** An earlier dispatch can fail, or wait for a lock that this one holds. Neither is reported. */
   private static final long MAX_WAIT_MILLIS = 200;
 
+  /** The wait is counted in steps, so that a pause of the whole JVM uses up only one. */
+  private static final long STEP_MILLIS = 20;
+
   private final DestinationStore store;
-  private CountDownLatch lastDispatched = new CountDownLatch(0);
+  private Progress last = new Progress(new CountDownLatch(0));
   private ProducerId lastProducer;
   private int sendsInARow;
 
@@ -49,8 +52,8 @@ final class SendPipeline {
     } else {
       store.addMessage(context, message);
     }
-    Send send = new Send(context, message, commit, lastDispatched);
-    lastDispatched = send.dispatched;
+    Send send = new Send(context, message, commit, last);
+    last = send.progress;
     return send;
   }
 
@@ -79,20 +82,30 @@ final class SendPipeline {
     }
   }
 
+  /** What the next send waits on. Separate from the send, so that it retains no message. */
+  private static final class Progress {
+    final CountDownLatch dispatched;
+    volatile boolean awaitsTurn;
+
+    Progress(CountDownLatch dispatched) {
+      this.dispatched = dispatched;
+    }
+  }
+
   /** One message between the topic's lock and the end of its dispatch. */
   final class Send {
     private final ConnectionContext context;
     private final Message message;
     private final CompletableFuture<?> commit;
-    private final CountDownLatch previous;
-    private final CountDownLatch dispatched = new CountDownLatch(1);
+    private final Progress previous;
+    private final Progress progress = new Progress(new CountDownLatch(1));
     private boolean hasTurn;
 
     private Send(
         ConnectionContext context,
         Message message,
         CompletableFuture<?> commit,
-        CountDownLatch previous) {
+        Progress previous) {
       this.context = context;
       this.message = message;
       this.commit = commit;
@@ -108,9 +121,12 @@ final class SendPipeline {
       if (hasTurn) {
         return;
       }
-      boolean inOrder = awaitPrevious(); // first, so that most sends are woken only once
-      boolean diskIsSlow = !inOrder && !commit.isDone();
+      progress.awaitsTurn = true;
       try {
+        // First, so that most sends are woken only once and a refused one keeps its place.
+        if (!awaitPrevious()) {
+          LOG.debug("Dispatching {} before an earlier send to its topic", message.getMessageId());
+        }
         commit.join();
       } catch (CompletionException e) {
         end();
@@ -120,16 +136,27 @@ final class SendPipeline {
         IOException failure = store.gate().translated(refusal);
         RefusalFilter.reportIfDeferred(context, message, failure);
         throw failure;
-      }
-      if (!inOrder && !(diskIsSlow && awaitPrevious())) {
-        LOG.debug("Dispatching {} before an earlier send to its topic", message.getMessageId());
+      } finally {
+        progress.awaitsTurn = false;
       }
       hasTurn = true;
     }
 
+    /**
+     * Returns false if the previous send is stuck. A wait for the disk or for still earlier sends
+     * does not count, because it ends by itself.
+     */
     private boolean awaitPrevious() {
       try {
-        return previous.await(MAX_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        long stuckMillis = 0;
+        while (!previous.dispatched.await(STEP_MILLIS, TimeUnit.MILLISECONDS)) {
+          boolean endsByItself = previous.awaitsTurn || !commit.isDone();
+          stuckMillis = endsByItself ? 0 : stuckMillis + STEP_MILLIS;
+          if (stuckMillis > MAX_WAIT_MILLIS) {
+            return false;
+          }
+        }
+        return true;
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;
@@ -138,7 +165,7 @@ final class SendPipeline {
 
     /** Lets the next send dispatch. */
     void end() {
-      dispatched.countDown();
+      progress.dispatched.countDown();
     }
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
@@ -192,6 +193,64 @@ final class TopicGroupCommitTest extends PowerCutCase {
       }
       assertThat(marked).isEqualTo(received);
     }
+  }
+
+  /** Each dispatch is far below the limit for a stuck one, but together they exceed it. */
+  @Test
+  void aLongWaitForEarlierSendsKeepsTheOrder() throws Exception {
+    List<Long> startsAndEnds = new CopyOnWriteArrayList<>();
+    SubscriptionRecoveryPolicy slow =
+        new NoSubscriptionRecoveryPolicy() {
+          @Override
+          public boolean add(ConnectionContext context, MessageReference node) throws Exception {
+            long number = node.getMessageId().getBrokerSequenceId();
+            startsAndEnds.add(number);
+            Thread.sleep(40);
+            startsAndEnds.add(number);
+            return true;
+          }
+        };
+    policy(TOPIC).setSubscriptionRecoveryPolicy(slow);
+    startOnSimulatedDisk();
+    subscribe(Session.CLIENT_ACKNOWLEDGE);
+    stallSyncs();
+    List<Future<Void>> sends = new ArrayList<>();
+    int producers = concurrentSends();
+    for (int i = 0; i < producers; i++) {
+      sends.add(inBackground(session(), session -> publish(session, "price")));
+    }
+    awaitSendersBlocked(producers);
+
+    resumeSyncs();
+    for (Future<Void> send : sends) {
+      send.get(60, SECONDS);
+    }
+
+    assertThat(startsAndEnds).hasSize(2 * producers).isSorted();
+  }
+
+  @Test
+  void aFailedDispatchDoesNotBlockTheTopic() throws Exception {
+    AtomicBoolean first = new AtomicBoolean(true);
+    SubscriptionRecoveryPolicy failsOnce =
+        new NoSubscriptionRecoveryPolicy() {
+          @Override
+          public boolean add(ConnectionContext context, MessageReference node) {
+            if (first.getAndSet(false)) {
+              throw new IllegalStateException("broken policy");
+            }
+            return true;
+          }
+        };
+    policy(TOPIC).setSubscriptionRecoveryPolicy(failsOnce);
+    startOnSimulatedDisk();
+    subscribe(Session.CLIENT_ACKNOWLEDGE);
+    Session session = session();
+    assertThatThrownBy(() -> publish(session, "first")).hasMessageContaining("broken policy");
+
+    inBackground(session, on -> publish(on, "second")).get(60, SECONDS);
+
+    assertThat(cutPower()).isEqualTo(Map.of("prices", 2L));
   }
 
   /** The small memory limit makes the subscription switch between its cache and the store. */
