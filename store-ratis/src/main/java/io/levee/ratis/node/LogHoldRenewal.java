@@ -26,7 +26,8 @@ final class LogHoldRenewal {
   private volatile CountDownLatch released = new CountDownLatch(0);
   private long progressNanos;
   private long target;
-  private boolean catchingUp;
+  private boolean copied;
+  private boolean following;
 
   LogHoldRenewal(NodeContext node) {
     this.node = node;
@@ -35,7 +36,8 @@ final class LogHoldRenewal {
   /** Returns when the nodes that answer keep the entries after {@code from}. */
   void start(UUID cluster, Survey others, long from) {
     index = from;
-    catchingUp = false;
+    copied = false;
+    following = false;
     target = Long.MAX_VALUE;
     List<Peer> peers =
         others.reports().values().stream()
@@ -79,8 +81,8 @@ final class LogHoldRenewal {
       return;
     }
     long last = raft.lastEntry().index();
-    if (!catchingUp || last > index) {
-      catchingUp = true;
+    if (!following || last > index) {
+      following = true;
       index = last;
       progressNanos = System.nanoTime();
     }
@@ -92,9 +94,13 @@ final class LogHoldRenewal {
     }
   }
 
-  /** Whether the node has installed a copy, and has not yet caught up. */
+  void copyFinished() {
+    copied = true;
+  }
+
+  /** Whether the node has finished a copy, and has not caught up since. */
   boolean isCatchingUp() {
-    return catchingUp && released.getCount() > 0;
+    return copied && released.getCount() > 0;
   }
 
   void release() {

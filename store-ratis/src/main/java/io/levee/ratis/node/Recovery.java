@@ -227,7 +227,9 @@ final class Recovery {
     for (NodeReport source : sources) {
       holds.start(cluster, others, source.status().appliedIndex());
       try {
-        return download.run(source.identity().node(), cluster, oldest);
+        SnapshotDownload.Copy copy = download.run(source.identity().node(), cluster, oldest);
+        holds.copyFinished();
+        return copy;
       } catch (ControlException | EngineException e) {
         if (e instanceof EngineException own) {
           if (own.code() != EngineException.Code.DISK_FULL && !RaftFiles.isDiskFull(own)) {
