@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -99,6 +100,9 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     }
     files.sync();
     dropUnusableLog(check.log());
+    if (check.olderReleaseRan()) {
+      files.writeFormats(Map.of()); // the other members may have been rolled back too
+    }
     // The state comes first: a vote with a checksum promises that it exists.
     files.writeState(state);
     files.writeVote(check.vote());

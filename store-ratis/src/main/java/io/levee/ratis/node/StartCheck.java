@@ -120,7 +120,11 @@ final class StartCheck {
     if (ratisMembers.index() > members.index()
         && ratisMembers.index() <= entry.index()
         && !ratisMembers.peers().equals(members.peers())) {
-      damage.add(RaftFiles.MEMBERS + " lists other members than " + RaftFiles.STATE);
+      if (olderReleaseRan()) {
+        members = ratisMembers;
+      } else {
+        damage.add(RaftFiles.MEMBERS + " lists other members than " + RaftFiles.STATE);
+      }
     }
     if (members.index() < 0 && entry.index() >= 0 && (log.isEmpty() || log.firstIndex() > 0)) {
       damage.add("its member list is missing");
@@ -134,6 +138,16 @@ final class StartCheck {
               .formatted(entry.index() + 1, log.firstIndex() - 1, cause),
           this);
     }
+  }
+
+  /** A release of replication format 1 writes only Ratis's files, so the others may be stale. */
+  boolean olderReleaseRan() {
+    boolean grewAfterStop =
+        state
+            .filter(NodeState::stopped)
+            .flatMap(own -> last().filter(end -> end.compareTo(own.last()) > 0))
+            .isPresent();
+    return grewAfterStop || vote.filter(own -> !own.checksummed()).isPresent();
   }
 
   /** The log's entry that cannot be in one history with {@code entry}, if it has one. */

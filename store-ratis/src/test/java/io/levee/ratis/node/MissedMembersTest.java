@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class MissedMembersTest {
   @Test
-  void aMemberListThatAnOlderReleaseChangedIsNotOverwritten(@TempDir Path root) throws IOException {
+  void anotherMemberListIsAcceptedOnlyFromAnOlderRelease(@TempDir Path root) throws IOException {
     Peer self = Peer.parse("a=localhost:1");
     EntryId applied = new EntryId(3, 90);
     try (ReplicaDirectory directory = ReplicaDirectory.lock(root)) {
@@ -47,7 +47,17 @@ class MissedMembersTest {
       files.writeMembers(members(50, "a", "b", "c", "d", "e"));
       assertThatThrownBy(() -> new StartCheck(identity, files).requireComplete(applied, applied))
           .hasMessageContaining("lists other members");
+
+      writeVoteAsFormat1(new NodeFiles(root));
+      StartCheck afterRollback = new StartCheck(identity, files);
+      afterRollback.requireComplete(applied, applied);
+      assertThat(afterRollback.peers()).extracting(Peer::id).contains("d", "e");
     }
+  }
+
+  private static void writeVoteAsFormat1(NodeFiles files) throws IOException {
+    Path vote = files.file("raft-meta");
+    Files.writeString(vote, Files.readString(vote).replaceFirst("checksum=.*\n", ""));
   }
 
   private static MemberList members(long index, String... ids) {
@@ -60,7 +70,8 @@ class MissedMembersTest {
   }
 
   @Test
-  void theFormatOfAMemberThatIsDownSurvivesARestart(@TempDir Path root) {
+  void theFormatOfAMemberThatIsDownSurvivesARestartButNoRollback(@TempDir Path root)
+      throws IOException {
     try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
       cluster.awaitHealthy();
       for (String id : List.of("a", "b")) {
@@ -77,6 +88,16 @@ class MissedMembersTest {
 
       assertThat(cluster.awaitLeader().store().replicationFormat())
           .hasValue(ReplicationFormat.CURRENT);
+
+      for (String id : List.of("a", "b")) {
+        cluster.stop(id);
+        writeVoteAsFormat1(new NodeFiles(cluster.directory(id)));
+      }
+      cluster.start("a");
+      cluster.start("b");
+
+      assertThat(cluster.awaitLeader().store().replicationFormat())
+          .hasValue(ReplicationFormat.OLDEST);
     }
   }
 
