@@ -168,8 +168,8 @@ public final class Detach {
     // Refusing would leave only a repair, which also drops the intact entries before this one.
     if (state.map(own -> own.tailOf(scan)).orElse(scan.tail()) != RaftLogScan.Tail.WHOLE) {
       log.warn(
-          "The Raft log is unreadable after entry {}. A power cut does that to an unconfirmed entry,"
-              + " but if the disk has failed, the last confirmed commit is lost.",
+          "The Raft log is unreadable after entry {}. A power cut does that to unconfirmed entries,"
+              + " but if the disk has failed, up to three confirmed commits are lost.",
           scan.lastIndex());
     }
   }
