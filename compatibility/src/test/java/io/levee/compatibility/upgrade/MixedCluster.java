@@ -34,7 +34,7 @@ final class MixedCluster implements AutoCloseable {
             .customizer(WithScheduler.class)
             .adapter("raftLogRetention", "1mb")
             // A starting JVM on a busy machine must not cause an election.
-            .adapter("electionTimeoutMillis", 2_000)
+            .adapter("electionTimeoutMillis", 4_000)
             .build();
   }
 

@@ -42,11 +42,11 @@ class ForgettingTest {
     original = new NodeFiles(Files.createDirectory(root.resolve("original")));
     send(cluster.transferTo("a").store(), "orders", ALL[0]);
     cluster.awaitCaughtUp();
-    Path killed = files("c").save("raft", root.resolve("c raft"));
     cluster.stop("b");
     Path synced = files("b").save("store", root.resolve("b store"));
     cluster.start("b");
-    cluster.awaitCaughtUp();
+    cluster.awaitHealthy();
+    Path killed = files("c").save("raft", root.resolve("c raft"));
     cluster.stop("c");
     files("c").restore("raft", killed);
     MessageStore store = cluster.transferTo("a").store();

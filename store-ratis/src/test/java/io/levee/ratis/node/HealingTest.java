@@ -207,6 +207,7 @@ class HealingTest {
     Path old = files.save("", scratch.resolve("old"));
     cluster.start(victim);
     commit();
+    cluster.awaitStatus(leader.id(), own -> own.followerLag().getOrDefault(victim, -1L) == 0);
     cluster.stop(victim);
     files.restore("", old);
 
@@ -246,7 +247,7 @@ class HealingTest {
         .whileStalled(
             () -> {
               assertThatThrownBy(leader.leadership()::confirm).hasMessageContaining("4000 ms");
-              assertThat(cluster.node(stuck).status().health().orElseThrow().isStalled()).isTrue();
+              cluster.awaitStatus(stuck, own -> own.health().orElseThrow().isStalled());
               RaftNode next = awaitLeaderOtherThan(stuck, term);
               // The stuck node can win an election, and must then give way again.
               long nextTerm = next.term();
@@ -263,6 +264,7 @@ class HealingTest {
                       });
               return awaitLeaderOtherThan(stuck, nextTerm);
             });
+    cluster.withReplicaOptions(HealingTest::options).restart(stuck);
   }
 
   private static RaftNode awaitLeaderOtherThan(String stuck, long afterTerm) {

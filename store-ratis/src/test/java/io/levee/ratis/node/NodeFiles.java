@@ -3,6 +3,7 @@ package io.levee.ratis.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.ratis.directory.FileTrees;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -21,13 +22,17 @@ record NodeFiles(Path root) {
 
   /** Leaves out the files that a heal has set aside. */
   List<Path> matching(String regex) throws IOException {
-    try (Stream<Path> files = Files.walk(root)) {
-      return files
-          .filter(file -> !file.startsWith(root.resolve("damaged")))
-          .filter(file -> file.getFileName().toString().matches(regex))
-          .sorted()
-          .toList();
-    }
+    return walk(root.toFile())
+        .filter(file -> !file.startsWith(root.resolve("damaged")))
+        .filter(file -> file.getFileName().toString().matches(regex))
+        .sorted()
+        .toList();
+  }
+
+  /** Unlike {@code Files.walk}, this tolerates files that the node deletes meanwhile. */
+  private static Stream<Path> walk(File file) {
+    Stream<File> children = Stream.ofNullable(file.listFiles()).flatMap(Arrays::stream);
+    return Stream.concat(Stream.of(file.toPath()), children.flatMap(NodeFiles::walk));
   }
 
   Path openSegment() throws IOException {
@@ -69,11 +74,9 @@ record NodeFiles(Path root) {
   /** Copies {@code part}. The copy of an idle node's files is what a kill would leave. */
   Path save(String part, Path target) throws IOException {
     Path source = root.resolve(part);
-    try (Stream<Path> files = Files.walk(source)) {
-      for (Path file : files.toList()) {
-        if (!file.getFileName().toString().matches("(?i).*lock")) {
-          Files.copy(file, target.resolve(source.relativize(file)));
-        }
+    for (Path file : walk(source.toFile()).toList()) {
+      if (!file.getFileName().toString().matches("(?i).*(lock|\\.new)")) {
+        Files.copy(file, target.resolve(source.relativize(file)));
       }
     }
     return target;
