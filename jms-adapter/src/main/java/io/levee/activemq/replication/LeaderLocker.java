@@ -74,6 +74,7 @@ public final class LeaderLocker extends AbstractLocker {
     leadership = won;
     if (broker != null) {
       stepDown = StepDown.watch(broker, node, won);
+      StandbyPorts.open(broker);
     }
     LOG.info("Starting the broker: {} is the leader in term {}", node, won.term());
   }

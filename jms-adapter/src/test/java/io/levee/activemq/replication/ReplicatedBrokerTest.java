@@ -20,6 +20,8 @@ import io.levee.store.cluster.ReplicaRole;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,6 +31,7 @@ import javax.management.InstanceAlreadyExistsException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import javax.management.timer.Timer;
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
@@ -190,6 +193,23 @@ final class ReplicatedBrokerTest {
     node.close();
     node.supervisor().awaitTermination();
     assertThat(node.status().role()).isEqualTo(ReplicaRole.STOPPED);
+  }
+
+  @Test
+  void aNewLeaderBindsItsPortBeforeItsBrokerStartsAndFreesItAfterAFailure() throws Exception {
+    URI address = URI.create(node.url());
+    BrokerService broker = node.newBroker();
+    broker.setPlugins(
+        new BrokerPlugin[] {
+          next -> {
+            new Socket(address.getHost(), address.getPort()).close();
+            throw new IOException("connected");
+          }
+        });
+
+    assertThatThrownBy(broker::start).hasMessage("connected");
+
+    assertThatThrownBy(() -> connect(node.url())).hasRootCauseInstanceOf(ConnectException.class);
   }
 
   /** The adapter then ends the leadership itself, which must not count as losing it. */
