@@ -92,8 +92,16 @@ final class StartCommandTest {
     launched.adapter().getBrokerService().getAdminView().restart();
     waitUntil(() -> launched.isPaused() || peer.isActive()); // a slow restart hands over
     leadUntil(Point.CONNECTORS);
+    // A leader binds its port at once, so it can only be taken from a standby.
+    LeveePersistenceAdapter restarted = launched.adapter();
+    admin.transfer(peer.id, PATIENCE);
+    peer.awaitBroker();
+    launched.resume();
+    waitUntil(() -> !launched.adapter().equals(restarted));
+    waitUntil(() -> launched.adapter().replicaStatus().isPresent());
     int port = URI.create(node.url()).getPort();
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      leadUntil(Point.CONNECTORS);
       launched.resume();
       assertThatThrownBy(launched::awaitExit)
           .hasRootCauseInstanceOf(BindException.class)
