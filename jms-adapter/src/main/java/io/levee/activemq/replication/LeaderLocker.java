@@ -6,6 +6,7 @@ import io.levee.store.MessageStore;
 import io.levee.store.Scrubber;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import org.apache.activemq.broker.AbstractLocker;
 import org.apache.activemq.broker.BrokerService;
@@ -23,12 +24,14 @@ import org.slf4j.LoggerFactory;
 public final class LeaderLocker extends AbstractLocker {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final Duration PORT_CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final SharedNode node;
   private final BrokerService broker;
   private volatile Leadership leadership;
   private volatile StepDown stepDown;
   private boolean released;
+  private boolean portsOpen; // used by the starting thread only
 
   /**
    * Starts the node, or takes over the one that a deposed broker has left running.
@@ -54,14 +57,40 @@ public final class LeaderLocker extends AbstractLocker {
     LOG.info("The broker is a standby until {} becomes the leader", node);
     ExitHook hook = ExitHook.add(broker, this::cancelWait);
     try {
-      lead(node.awaitLeadership());
+      lead(awaitLeadership());
     } catch (IOException | InterruptedException | RuntimeException e) {
+      closePorts();
       if (!release(false)) {
         throw new BrokerStoppedException("The broker was stopped while it was a standby", e);
       }
       throw e;
     } finally {
       hook.remove();
+    }
+  }
+
+  /** Binds the client ports at the election, and closes them if the store then does not open. */
+  private Leadership awaitLeadership() throws IOException, InterruptedException {
+    while (true) {
+      Optional<Leadership> won = node.awaitLeadership(PORT_CHECK_INTERVAL, this::openPorts);
+      if (won.isPresent()) {
+        return won.get();
+      }
+      closePorts();
+    }
+  }
+
+  private void closePorts() {
+    if (portsOpen) {
+      StandbyPorts.close(broker);
+      portsOpen = false;
+    }
+  }
+
+  private synchronized void openPorts() {
+    if (broker != null && !released) {
+      StandbyPorts.open(broker);
+      portsOpen = true;
     }
   }
 
@@ -74,7 +103,6 @@ public final class LeaderLocker extends AbstractLocker {
     leadership = won;
     if (broker != null) {
       stepDown = StepDown.watch(broker, node, won);
-      StandbyPorts.open(broker);
     }
     LOG.info("Starting the broker: {} is the leader in term {}", node, won.term());
   }

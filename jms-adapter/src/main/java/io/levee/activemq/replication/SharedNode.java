@@ -67,17 +67,14 @@ final class SharedNode {
     }
   }
 
-  /** Waits until this node leads. {@link #close} ends the wait with an exception. */
-  Leadership awaitLeadership() throws IOException, InterruptedException {
+  /** As {@link Replica#awaitLeadership}. {@link #close} ends the wait with an exception. */
+  Optional<Leadership> awaitLeadership(Duration timeout, Runnable elected)
+      throws IOException, InterruptedException {
     if (failure != null) {
       throw stopped(failure);
     }
     try {
-      Optional<Leadership> won = Optional.empty();
-      while (won.isEmpty()) {
-        won = replica.awaitLeadership(Duration.ofDays(1));
-      }
-      return won.get();
+      return replica.awaitLeadership(timeout, elected);
     } catch (StoreException e) {
       throw stopped(e);
     }

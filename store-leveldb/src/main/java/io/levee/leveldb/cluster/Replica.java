@@ -45,6 +45,19 @@ public interface Replica extends AutoCloseable {
    */
   Optional<Leadership> awaitLeadership(Duration timeout) throws InterruptedException;
 
+  /**
+   * As {@link #awaitLeadership(Duration)}, and runs {@code elected} on the calling thread when the
+   * node has become the leader, before the store opens. A server can bind its port there, so that
+   * clients wait instead of backing off.
+   *
+   * <p>The node can lose its role while the store opens. The wait then continues, so {@code
+   * elected} may run again, or the result may be empty. The default implementation never runs it.
+   */
+  default Optional<Leadership> awaitLeadership(Duration timeout, Runnable elected)
+      throws InterruptedException {
+    return awaitLeadership(timeout);
+  }
+
   /** Returns this node's status without asking the others, also after a failure or the close. */
   ReplicaStatus status();
 

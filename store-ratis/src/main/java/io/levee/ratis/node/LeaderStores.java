@@ -37,7 +37,7 @@ final class LeaderStores {
   }
 
   /** {@code member} is empty while Ratis is not running, and throws if it never will again. */
-  Optional<Leadership> await(Duration timeout, Supplier<Optional<Member>> member)
+  Optional<Leadership> await(Duration timeout, Runnable elected, Supplier<Optional<Member>> member)
       throws InterruptedException {
     if (!taken.compareAndSet(false, true)) {
       throw new IllegalStateException(
@@ -50,7 +50,7 @@ final class LeaderStores {
       long start = System.nanoTime();
       long limit = TimeUnit.NANOSECONDS.convert(timeout);
       while (true) {
-        result = member.get().flatMap(this::tryOpen);
+        result = member.get().flatMap(running -> tryOpen(running, elected));
         long left = limit - (System.nanoTime() - start);
         if (result.isPresent() || left <= 0) {
           return result;
@@ -68,13 +68,14 @@ final class LeaderStores {
     }
   }
 
-  private Optional<Leadership> tryOpen(Member member) {
+  private Optional<Leadership> tryOpen(Member member, Runnable elected) {
     OptionalLong term = member.raft().readyTerm();
     if (term.isEmpty() || !member.mayServe()) {
       return Optional.empty();
     }
     log.info(
         "Node {} is the leader in term {}. Opening the store.", node.self().id(), term.getAsLong());
+    elected.run();
     Lease next = new Lease(member.raft(), node.self().id(), term.getAsLong());
     lease = next;
     try {

@@ -54,11 +54,19 @@ public final class RatisReplica implements Replica {
 
   @Override
   public Optional<Leadership> awaitLeadership(Duration timeout) throws InterruptedException {
+    return awaitLeadership(timeout, () -> {});
+  }
+
+  @Override
+  public Optional<Leadership> awaitLeadership(Duration timeout, Runnable elected)
+      throws InterruptedException {
     requireNonNull(timeout, "timeout");
+    requireNonNull(elected, "elected");
     requireRunning();
     Optional<Leadership> result =
         leaderStores.await(
             timeout,
+            elected,
             () -> {
               requireRunning();
               return loop.member();
