@@ -45,6 +45,15 @@ public interface Engine extends AutoCloseable {
   void write(Batch batch, Durability durability);
 
   /**
+   * Returns the means to overlap syncs, or empty if this engine confirms one write at a time. A
+   * {@link ForwardingEngine} does not forward this call, so that its {@link #write} sees every
+   * batch.
+   */
+  default Optional<WritePipeline> pipeline() {
+    return Optional.empty();
+  }
+
+  /**
    * Rewrites {@code range} so that deleted entries give their disk space back. May take seconds;
    * reads and writes go on meanwhile. A {@link #close} waits for it.
    *

@@ -3,6 +3,7 @@ package io.levee.engine;
 import static java.util.Objects.requireNonNull;
 
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.WritePipeline.PendingWrite;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -55,16 +56,29 @@ public final class GuardedEngine implements Engine {
 
   @Override
   public void write(Batch batch, Durability durability) {
-    requireNonNull(batch, "batch");
     requireNonNull(durability, "durability");
+    writeAlone(
+        batch,
+        () -> {
+          raw.write(batch, durability);
+          return null;
+        });
+  }
+
+  @Override
+  public Optional<WritePipeline> pipeline() {
+    return raw.pipeline().map(GuardedPipeline::new);
+  }
+
+  private <T> T writeAlone(Batch batch, Supplier<T> write) {
+    requireNonNull(batch, "batch");
     refuseWithinScan("write");
-    pass(
+    return pass(
         () -> {
           writing.lock();
           try {
             refuseAfterFailure();
-            writeOrFail(batch, durability);
-            return null;
+            return writeOrFail(batch.operations(), write);
           } finally {
             writing.unlock();
           }
@@ -150,15 +164,17 @@ public final class GuardedEngine implements Engine {
     }
   }
 
-  private void writeOrFail(Batch batch, Durability durability) {
+  private <T> T writeOrFail(long operations, Supplier<T> write) {
     try {
-      raw.write(batch, durability);
+      return write.get();
     } catch (RuntimeException | Error e) {
       if (e instanceof EngineException refusal
           && (refusal.code() == Code.DISK_FULL || refusal.code() == Code.READ_ONLY)) {
         throw refusal;
       }
-      failure = e;
+      if (failure == null) {
+        failure = e;
+      }
       if (isTakenOver(e)) {
         throw e;
       }
@@ -166,7 +182,7 @@ public final class GuardedEngine implements Engine {
           Code.FAILED,
           ("A write of %d operations failed and may or may not have been applied. Close"
                   + " and reopen the engine. Cause: %s")
-              .formatted(batch.operations(), e.getMessage()),
+              .formatted(operations, e.getMessage()),
           e);
     }
   }
@@ -194,6 +210,40 @@ public final class GuardedEngine implements Engine {
       throw new EngineException(
           Code.MISUSE,
           "Cannot call " + call + " from a scan visitor. Call it after the scan returns.");
+    }
+  }
+
+  private final class GuardedPipeline implements WritePipeline {
+    private final WritePipeline pipeline;
+
+    GuardedPipeline(WritePipeline pipeline) {
+      this.pipeline = pipeline;
+    }
+
+    @Override
+    public PendingWrite begin(Batch batch, Durability durability) {
+      requireNonNull(durability, "durability");
+      PendingWrite pending = writeAlone(batch, () -> pipeline.begin(batch, durability));
+      long operations = batch.operations();
+      Supplier<Void> confirm =
+          () -> {
+            pending.confirm();
+            return null;
+          };
+      return () -> pass(() -> writeOrFail(operations, confirm));
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) {
+      requireNonNull(key, "key");
+      return pass(() -> pipeline.get(key));
+    }
+
+    @Override
+    public boolean scan(KeyRange range, ScanVisitor visitor) {
+      requireNonNull(range, "range");
+      requireNonNull(visitor, "visitor");
+      return pass(() -> pipeline.scan(range, visitor));
     }
   }
 }

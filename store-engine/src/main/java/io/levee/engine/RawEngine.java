@@ -35,6 +35,14 @@ public interface RawEngine {
    */
   void write(Batch batch, Durability durability);
 
+  /**
+   * As {@link Engine#pipeline}. The guard treats {@link WritePipeline#begin} as a write, but lets
+   * confirmations run concurrently.
+   */
+  default Optional<WritePipeline> pipeline() {
+    return Optional.empty();
+  }
+
   /** As {@link Engine#compact}. */
   void compact(KeyRange range);
 

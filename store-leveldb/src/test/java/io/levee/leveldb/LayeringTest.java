@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.levee.engine.Engine;
+import io.levee.engine.WritePipeline;
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.SubscriptionImage;
@@ -180,6 +181,14 @@ class LayeringTest {
             JavaAccess.Predicates.target(name("write"))
                 .and(JavaAccess.Predicates.target(owner(type(Engine.class)))))
         .because("the order of commits, and fail-stop, hang on there being one writer")
+        .check(STORE);
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(commit\\.BatchWriter|measure\\.MeasuredEngine.*)")
+        .should()
+        .callMethodWhere(
+            JavaAccess.Predicates.target(name("begin"))
+                .and(JavaAccess.Predicates.target(owner(type(WritePipeline.class)))))
         .check(STORE);
     noClasses()
         .that()

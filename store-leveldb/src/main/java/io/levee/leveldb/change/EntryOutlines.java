@@ -36,6 +36,7 @@ public final class EntryOutlines {
   private final AtomicReferenceArray<Known> places = new AtomicReferenceArray<>(PLACES);
   private Map<Position, EntryOutline> stored = new HashMap<>();
   private final AtomicLong batches = new AtomicLong();
+  private long writtenBatches;
 
   // For readers, on any thread.
 
@@ -91,12 +92,17 @@ public final class EntryOutlines {
     Position position = Keys.positionOf(key);
     EntryOutline outline = deleted ? null : stored.get(position);
     places.set(
-        place(position), new Known(outline == null ? null : position, outline, batches.get() + 1));
+        place(position), new Known(outline == null ? null : position, outline, writtenBatches + 1));
   }
 
-  /** All keys of the batch were told. */
+  /** Call after the last {@link #written} key of a batch. */
   public void endBatch() {
     stored = Emptied.of(stored);
+    writtenBatches++;
+  }
+
+  /** Call once for each ended batch, when scans see it. For any thread. */
+  public void batchVisible() {
     batches.incrementAndGet();
   }
 

@@ -27,7 +27,7 @@ import java.util.function.Predicate;
  * streamed bodies, collections, topics, the next numbers. Never one entry for each stored message.
  *
  * <p>Seen and changed by the committing thread only, and by recovery before that thread starts. It
- * runs ahead of the disk by at most the batch that is being made.
+ * runs ahead of the disk by the batch that is being made, and by those whose sync is running.
  */
 public final class Image {
 

@@ -4,6 +4,8 @@ import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.engine.WritePipeline;
+import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HeadRecord;
@@ -11,39 +13,36 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.Marker;
 import io.levee.leveldb.plan.PendingView;
 import io.levee.leveldb.plan.Trimming;
-import io.levee.store.CommitDurability;
+import io.levee.leveldb.visible.Visible;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes a planned group as one batch and decides whether it is synced. No other class calls {@link
- * Engine#write}. Called under the committer's lock; the two counters may be read by any thread.
+ * Engine#write}. Called under the committer's lock; {@link #writes} may be read by any thread.
  */
 final class BatchWriter {
 
+  private static final PendingWrite CONFIRMED = () -> {};
+
   private final Engine engine;
+  private final Optional<WritePipeline> pipeline;
   private final Image image;
   private final PendingView pending;
   private final FlushPolicy flushing;
-  private final WrittenKeys writtenKeys;
   private final Batch batch = new Batch();
   private boolean buffered = true; // the previous owner may have left unsynced writes
-  private volatile long commitNumber;
   private final AtomicLong writes = new AtomicLong();
 
-  BatchWriter(
-      Engine engine,
-      Image image,
-      PendingView pending,
-      FlushPolicy flushing,
-      WrittenKeys writtenKeys) {
+  BatchWriter(Engine engine, Image image, PendingView pending, FlushPolicy flushing) {
     this.engine = engine;
     this.image = image;
     this.pending = pending;
     this.flushing = flushing;
-    this.writtenKeys = writtenKeys;
-    this.commitNumber = image.head().commitNumber();
+    this.pipeline = engine.pipeline();
   }
 
   /** Writes the first batch of a new store. */
@@ -59,69 +58,98 @@ final class BatchWriter {
     engine.write(first, Durability.SYNC);
   }
 
-  long commitNumber() {
-    return commitNumber;
-  }
-
   long writes() {
     return writes.get();
   }
 
-  /** Whether everything written so far has been synced. */
-  boolean isDurable() {
-    return !buffered;
+  /** Whether the group asks for a sync, or the flush policy does. */
+  boolean wantsSync(List<PlannedCommit> planned) {
+    boolean sync = flushing.isDueWith(planned.size(), System.nanoTime());
+    for (PlannedCommit each : planned) {
+      sync |= each.commit().isSync();
+    }
+    return sync;
   }
 
-  /** Writes what is pending. May turn entries of {@code planned} into refusals on a full disk. */
-  Image.Touched write(List<PlannedCommit> planned) {
-    long now = System.nanoTime();
-    boolean sync = flushing.isDueWith(planned.size(), now);
-    for (PlannedCommit each : planned) {
-      sync |= each.commit().durability() == CommitDurability.SYNC;
-    }
+  /**
+   * Writes what is pending. May turn entries of {@code planned} into refusals on a full disk.
+   *
+   * @param pipelined whether to leave the sync to the result's {@link WrittenGroup#write}
+   */
+  WrittenGroup write(List<PlannedCommit> planned, boolean sync, boolean pipelined) {
     if (pending.isEmpty() && !image.isTouched()) {
-      syncOrRefuse(planned, sync);
-      return Image.Touched.NOTHING;
+      return writeNothing(planned, sync, pipelined);
     }
     Trimming.run(image, pending);
     Image.Touched touched = image.writeTouched(pending);
-    pending.drainTo(batch, writtenKeys::add);
-    engine.write(batch, sync ? Durability.SYNC : Durability.BUFFERED);
+    WrittenKeys keys = new WrittenKeys();
+    pending.drainTo(batch, keys::add);
+    long begin = System.nanoTime();
+    PendingWrite write = writeBatch(sync, pipelined);
     batch.clear(); // now, so that an idle store keeps no large buffer
-    writtenKeys.forEach(image.outlines()::written);
+    keys.forEach(image.outlines()::written);
     image.outlines().endBatch();
-    buffered = !sync;
-    flushing.wrote(planned.size(), sync, now);
-    commitNumber = image.head().commitNumber();
+    flushing.wrote(planned.size(), sync, begin);
     writes.incrementAndGet();
-    return touched;
+    return written(
+        planned, touched, keys, write, sync ? OptionalLong.of(begin) : OptionalLong.empty());
   }
 
-  /** On a full disk nothing is lost that was not written: who asked for a sync is refused it. */
-  private void syncOrRefuse(List<PlannedCommit> planned, boolean sync) {
+  /**
+   * A result can depend on an unsynced write, such as a buffered acknowledgement, so a group that
+   * changes nothing may still need a sync. On a full disk, those who asked for it are refused.
+   */
+  private WrittenGroup writeNothing(List<PlannedCommit> planned, boolean sync, boolean pipelined) {
+    PendingWrite write = CONFIRMED;
     try {
-      syncWhatIsBuffered(sync);
+      write = sync ? syncBuffered(pipelined) : CONFIRMED;
     } catch (EngineException e) {
       if (e.code() != EngineException.Code.DISK_FULL) {
         throw e;
       }
       planned.replaceAll(
           each ->
-              each.refusal() == null && each.commit().durability() == CommitDurability.SYNC
+              each.refusal() == null && each.commit().isSync()
                   ? new PlannedCommit(each.commit(), List.of(), Errors.of(e))
                   : each);
     }
+    return written(planned, Image.Touched.NOTHING, new WrittenKeys(), write, OptionalLong.empty());
   }
 
-  /**
-   * Nothing was changed, but an answer that has to survive a power cut may rest on writes that do
-   * not yet: that a message is absent, on a buffered acknowledgement.
-   */
-  void syncWhatIsBuffered(boolean sync) {
-    if (sync && buffered) {
-      engine.write(new Batch(), Durability.SYNC);
-      buffered = false;
-      flushing.wrote(0, true, System.nanoTime());
+  private WrittenGroup written(
+      List<PlannedCommit> planned,
+      Image.Touched touched,
+      WrittenKeys keys,
+      PendingWrite write,
+      OptionalLong syncBegunNanos) {
+    long commitNumber = image.head().commitNumber();
+    return new WrittenGroup(
+        planned, Visible.Update.of(touched), keys, commitNumber, !buffered, write, syncBegunNanos);
+  }
+
+  /** Syncs the buffered writes, if there are any. */
+  void syncBuffered() {
+    syncBuffered(false).confirm();
+  }
+
+  private PendingWrite syncBuffered(boolean pipelined) {
+    if (!buffered) {
+      return CONFIRMED;
     }
+    PendingWrite write = writeBatch(true, pipelined);
+    flushing.wrote(0, true, System.nanoTime());
+    return write;
+  }
+
+  private PendingWrite writeBatch(boolean sync, boolean pipelined) {
+    Durability durability = sync ? Durability.SYNC : Durability.BUFFERED;
+    PendingWrite write = CONFIRMED;
+    if (pipelined) {
+      write = pipeline.orElseThrow().begin(batch, durability);
+    } else {
+      engine.write(batch, durability);
+    }
+    buffered = !sync;
+    return write;
   }
 }

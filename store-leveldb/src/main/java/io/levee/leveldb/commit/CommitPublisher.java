@@ -1,5 +1,6 @@
 package io.levee.leveldb.commit;
 
+import io.levee.leveldb.change.EntryOutlines;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.plan.PendingView;
@@ -11,42 +12,46 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finishes a written group: runs the {@code beforeVisible} actions, shows readers the new state,
- * and then completes the futures. Called under the committer's lock.
+ * Finishes a confirmed group: runs the {@code beforeVisible} actions, shows readers the new state,
+ * and then completes the futures. Called for one group at a time, in log order.
  */
 final class CommitPublisher {
 
   private final Visible visible;
-  private final WrittenKeys writtenKeys;
+  private final EntryOutlines outlines;
   private final PendingView.KeyObserver observer;
   private final Measures measures;
+  private volatile long commitNumber;
 
   CommitPublisher(
-      Visible visible,
-      WrittenKeys writtenKeys,
-      PendingView.KeyObserver observer,
-      Measures measures) {
+      Visible visible, Image image, PendingView.KeyObserver observer, Measures measures) {
     this.visible = visible;
-    this.writtenKeys = writtenKeys;
+    this.outlines = image.outlines();
     this.observer = observer;
     this.measures = measures;
+    this.commitNumber = image.head().commitNumber();
   }
 
-  void publish(
-      List<PlannedCommit> planned,
-      Image.Touched touched,
-      long commitNumber,
-      boolean durable,
-      boolean large) {
+  /** The number of the last confirmed batch. For any thread. */
+  long commitNumber() {
+    return commitNumber;
+  }
+
+  void publish(WrittenGroup group, boolean large) {
+    List<PlannedCommit> planned = group.planned();
+    WrittenKeys writtenKeys = group.keys();
+    commitNumber = group.commitNumber();
+    if (!writtenKeys.isEmpty()) {
+      outlines.batchVisible();
+    }
     List<Runnable> answers = new ArrayList<>(planned.size());
     for (PlannedCommit each : planned) {
       answers.add(callBeforeVisible(each, new Receipt(commitNumber, each.outcomes())));
     }
-    visible.publish(touched, durable);
+    visible.publish(group.update(), group.durable());
     // After publishing, so that an observer can read the keys it is notified of.
     writtenKeys.forEach(observer);
     visible.listener().ifPresent(queues -> writtenKeys.forEach(queues::keyWritten));
-    writtenKeys.clear();
     measure(planned);
     if (large
         && areAwaited(planned)

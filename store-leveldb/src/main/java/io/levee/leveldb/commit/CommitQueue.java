@@ -94,41 +94,40 @@ final class CommitQueue {
     }
   }
 
-  /**
-   * Everything that waits, up to the size of a group; empty when nothing came in time, or when the
-   * queue was {@linkplain #isDrained drained}.
-   *
-   * <p>Those who were just answered tend to come back at once, and the first of them would begin a
-   * group of its own, with a sync of its own. So the rest of them is waited for, a little, as long
-   * as that pays.
-   *
-   * @param timeoutNanos how long to wait for the first
-   */
-  List<Commit> takeGroup(long timeoutNanos) {
+  /** Waits for a commit. Returns false after the timeout, or if the queue is drained. */
+  boolean awaitCommit(long timeoutNanos) {
     boolean interrupted = false;
     lock.lock();
     try {
-      long left = timeoutNanos;
-      List<Commit> group = List.of();
-      while (group.isEmpty() && !isDrained() && (left > 0 || !waiting.isEmpty())) {
-        if (!waiting.isEmpty()) {
-          gather();
-          group = takeWaiting();
-          taken = !group.isEmpty();
-          continue;
-        }
+      for (long left = timeoutNanos; waiting.isEmpty() && refusal == null && left > 0; ) {
         try {
           left = notEmpty.awaitNanos(left);
         } catch (InterruptedException e) {
-          interrupted = true; // by what it called for somebody; it goes on all the same
+          interrupted = true; // by a callback; the writer must continue
         }
       }
-      return group;
+      return !waiting.isEmpty();
     } finally {
       lock.unlock();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  /**
+   * Takes the waiting commits, up to the size of a group, after the {@linkplain #gather() commit
+   * delay}. The group is empty if all were cancelled.
+   */
+  List<Commit> takeGroup() {
+    lock.lock();
+    try {
+      gather();
+      List<Commit> group = takeWaiting();
+      taken = !group.isEmpty();
+      return group;
+    } finally {
+      lock.unlock();
     }
   }
 

@@ -2,6 +2,10 @@ package io.levee.leveldb.commit;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.engine.ForwardingEngine;
+import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
+import io.levee.engine.WritePipeline;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.measure.Measures;
@@ -16,6 +20,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +33,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It has its own thread, but an uncontended blocking commit runs on the caller's thread, because
  * two thread wake-ups take longer than the work. Either thread holds {@link #committing}, which
- * guards the image and the state of the three stages.
+ * guards the image, the planner and the writer.
+ *
+ * <p>On a fast disk, that thread also syncs and publishes the group. On a slow one, the group
+ * enters the {@link GroupPipeline} after its write, and is synced and published without the lock:
+ * by the caller, or by a sync thread.
  *
  * <p>A rejected transaction fails alone and the rest of its group commits. When a write fails, its
  * outcome is unknown: the store rejects everything from then on, and the image is discarded with
@@ -48,11 +59,13 @@ public final class Committer implements Runnable {
   private final FlushPolicy flushing;
   private final CommitPlanner planner;
   private final BatchWriter writer;
+  private final GroupPipeline pipeline;
   private final CommitPublisher publisher;
+  private final ExecutorService syncThreads = Executors.newCachedThreadPool(Committer::syncThread);
   private final Thread thread;
   private final ReentrantLock committing = new ReentrantLock();
   private long untilFlushNanos = Long.MAX_VALUE; // used by the writer thread only
-  private volatile StoreException failure;
+  private final AtomicReference<StoreException> failure = new AtomicReference<>();
 
   public Committer(
       Measures measures,
@@ -62,19 +75,27 @@ public final class Committer implements Runnable {
       CommitSettings settings,
       boolean readOnly) {
     Engine engine = measures.engine();
-    PendingView pending = new PendingView(engine);
-    WrittenKeys writtenKeys = new WrittenKeys();
+    Optional<WritePipeline> writes = engine.pipeline();
+    Engine planned = writes.isPresent() ? new PlannerView(engine, writes.get()) : engine;
+    PendingView pending = new PendingView(planned);
     this.clock = settings.clock();
     this.readOnly = readOnly;
     this.visible = visible;
     this.queue = new CommitQueue(measures.queueFull(), CommitQueue.MAX_DELAY_NANOS);
-    this.dueMessages = new DueMessages(engine, image);
+    this.dueMessages = new DueMessages(planned, image);
     this.flushing = new FlushPolicy(settings.flushCommits(), settings.flushIntervalMillis());
-    this.planner = new CommitPlanner(engine, image, pending, settings, readOnly);
-    this.writer = new BatchWriter(engine, image, pending, flushing, writtenKeys);
-    this.publisher = new CommitPublisher(visible, writtenKeys, observer, measures);
+    this.planner = new CommitPlanner(planned, image, pending, settings, readOnly);
+    this.writer = new BatchWriter(engine, image, pending, flushing);
+    this.pipeline = new GroupPipeline(writes.isPresent());
+    this.publisher = new CommitPublisher(visible, image, observer, measures);
     this.thread = new Thread(this, "levee-committer");
     thread.setDaemon(true);
+  }
+
+  private static Thread syncThread(Runnable work) {
+    Thread thread = new Thread(work, "levee-sync");
+    thread.setDaemon(true);
+    return thread;
   }
 
   public void start() {
@@ -88,7 +109,9 @@ public final class Committer implements Runnable {
 
   /** Whether the calling thread is the committing one, which must not wait for itself. */
   boolean isCurrentThread() {
-    return Thread.currentThread() == thread || committing.isHeldByCurrentThread();
+    return Thread.currentThread() == thread
+        || pipeline.isTurnOfCurrentThread()
+        || committing.isHeldByCurrentThread();
   }
 
   /**
@@ -100,16 +123,18 @@ public final class Committer implements Runnable {
     if (!flushing.isFreeFor(commit.durability()) || !committing.tryLock()) {
       return false;
     }
+    Optional<Runnable> rest;
     try {
-      if (!queue.pass()) {
+      if (!pipeline.hasRoom() || !queue.pass()) {
         return false;
       }
       commit.answer().begin();
-      processAndNote(List.of(commit));
-      return true;
+      rest = processAndNote(List.of(commit));
     } finally {
       committing.unlock();
     }
+    rest.ifPresent(Runnable::run);
+    return true;
   }
 
   /** Hands a transaction over; its future is completed by the committing thread. */
@@ -136,11 +161,11 @@ public final class Committer implements Runnable {
 
   /** Why everything is refused, or empty while all is well. */
   public Optional<StoreException> failure() {
-    return Optional.ofNullable(failure);
+    return Optional.ofNullable(failure.get());
   }
 
   public long commitNumber() {
-    return writer.commitNumber();
+    return publisher.commitNumber();
   }
 
   public long writes() {
@@ -153,7 +178,8 @@ public final class Committer implements Runnable {
       takeGroups();
       committing.lock();
       try {
-        if (failure == null) {
+        pipeline.awaitEmpty();
+        if (failure.get() == null) {
           syncAtTheEnd();
         }
       } finally {
@@ -166,13 +192,14 @@ public final class Committer implements Runnable {
               : new StoreException(Code.STORE_FAILED, "The commit thread terminated: " + e, e));
     } finally {
       refuseWhatIsLeft();
+      syncThreads.shutdown();
     }
   }
 
   /** A clean close leaves nothing to a power cut, unless the disk has no room for a sync. */
   private void syncAtTheEnd() {
     try {
-      writer.syncWhatIsBuffered(true);
+      writer.syncBuffered();
     } catch (EngineException e) {
       if (e.code() != EngineException.Code.DISK_FULL) {
         throw e;
@@ -185,8 +212,9 @@ public final class Committer implements Runnable {
   private void refuseWhatIsLeft() {
     StoreException reason = failure().orElseGet(Committer::closed);
     queue.end(reason);
+    pipeline.awaitEmpty();
     while (!queue.isDrained()) {
-      List<Commit> left = queue.takeGroup(Long.MAX_VALUE);
+      List<Commit> left = queue.takeGroup();
       left.forEach(commit -> commit.answer().completeExceptionally(reason));
     }
   }
@@ -205,27 +233,46 @@ public final class Committer implements Runnable {
 
   /** Returns false once the queue is drained. */
   private boolean commitNextGroup() {
-    List<Commit> group = queue.takeGroup(untilFlushNanos);
-    if (group.isEmpty() && queue.isDrained()) {
+    boolean arrived = queue.awaitCommit(untilFlushNanos);
+    if (!arrived && queue.isDrained()) {
       return false;
     }
+    pipeline.awaitRoom(); // first, so that the group has all that arrives meanwhile
+    List<Commit> group = arrived ? queue.takeGroup() : List.of();
+    if (arrived && group.isEmpty()) {
+      return true;
+    }
+    Optional<Runnable> rest;
     committing.lock();
     try {
-      processAndNote(group.isEmpty() ? flushWhatIsDue() : group);
+      pipeline.awaitRoom(); // a caller may have taken the slot
+      rest = processAndNote(arrived ? group : flushWhatIsDue());
       untilFlushNanos = flushing.nanosUntilDue(System.nanoTime());
     } finally {
       committing.unlock();
     }
+    rest.ifPresent(this::runOnSyncThread);
     return true;
   }
 
-  private void processAndNote(List<Commit> group) {
+  private void runOnSyncThread(Runnable rest) {
+    try {
+      syncThreads.execute(rest);
+    } catch (OutOfMemoryError e) {
+      log.warn("Cannot start a sync thread, so this sync does not overlap: {}", e.toString());
+      rest.run();
+    }
+  }
+
+  /** Returns what is left to do without the lock, if the group has entered the pipeline. */
+  private Optional<Runnable> processAndNote(List<Commit> group) {
     long begin = System.nanoTime();
     boolean large = isLarge(group);
     try {
-      process(group, large);
+      return process(group, large);
     } finally {
-      queue.answered(large ? 0 : countSyncs(group), System.nanoTime() - begin);
+      boolean delayPays = !large && !pipeline.overlaps();
+      queue.answered(delayPays ? countSyncs(group) : 0, System.nanoTime() - begin);
     }
   }
 
@@ -251,23 +298,21 @@ public final class Committer implements Runnable {
     return List.of(new Commit(List.of(), CommitDurability.SYNC));
   }
 
-  private void process(List<Commit> group, boolean large) {
+  private Optional<Runnable> process(List<Commit> group, boolean large) {
     try {
-      if (failure == null) {
+      if (failure.get() == null) {
         long now = clock.millis();
         List<PlannedCommit> planned = planDue(now);
         planned.addAll(planner.plan(group, now));
-        writeAndPublish(planned, large);
+        return write(planned, large);
       }
-    } catch (EngineException e) {
-      fail(Errors.of(e));
     } catch (RuntimeException | Error e) {
-      fail(new StoreException(Code.STORE_FAILED, "The commit thread failed: " + e, e));
+      failAfter(e);
     }
-    if (failure != null) {
-      // Those that were answered keep their answer: completing again does nothing.
-      group.forEach(commit -> commit.answer().completeExceptionally(failure));
-    }
+    pipeline.awaitEmpty(); // answers keep their order
+    // Those that were answered keep their answer: completing again does nothing.
+    group.forEach(commit -> commit.answer().completeExceptionally(failure.get()));
+    return Optional.empty();
   }
 
   /**
@@ -283,7 +328,7 @@ public final class Committer implements Runnable {
         && planned.stream().allMatch(p -> p.refusal() == null)
         && (planned.isEmpty() || System.nanoTime() - begin < MAX_DUE_NANOS)) {
       if (!planned.isEmpty()) {
-        writeAndPublish(planned, false);
+        write(planned, false).ifPresent(Runnable::run);
       }
       List<Commit> due = new ArrayList<>();
       dueMessages
@@ -294,16 +339,53 @@ public final class Committer implements Runnable {
     return planned;
   }
 
-  private void writeAndPublish(List<PlannedCommit> planned, boolean large) {
-    Image.Touched touched = writer.write(planned);
-    publisher.publish(planned, touched, writer.commitNumber(), writer.isDurable(), large);
+  private Optional<Runnable> write(List<PlannedCommit> planned, boolean large) {
+    boolean sync = writer.wantsSync(planned);
+    boolean pipelined = !pipeline.isEmpty() || (sync && pipeline.overlaps());
+    WrittenGroup group = writer.write(planned, sync, pipelined);
+    if (!pipelined) {
+      publish(group, System.nanoTime(), large);
+      return Optional.empty();
+    }
+    return Optional.of(pipeline.enter(slot -> confirmAndPublish(group, slot, large)));
+  }
+
+  /** Runs concurrently for several groups, but publishes them one at a time, in log order. */
+  private void confirmAndPublish(WrittenGroup group, GroupPipeline.Slot slot, boolean large) {
+    try {
+      long confirmedNanos;
+      try {
+        group.write().confirm();
+        confirmedNanos = System.nanoTime();
+      } finally {
+        slot.awaitTurn();
+      }
+      if (failure.get() == null) {
+        publish(group, confirmedNanos, large);
+        return;
+      }
+    } catch (RuntimeException | Error e) {
+      failAfter(e);
+    }
+    group.planned().forEach(each -> each.commit().answer().completeExceptionally(failure.get()));
+  }
+
+  private void publish(WrittenGroup group, long confirmedNanos, boolean large) {
+    group.syncBegunNanos().ifPresent(begin -> pipeline.synced(begin, confirmedNanos));
+    publisher.publish(group, large);
+  }
+
+  private void failAfter(Throwable e) {
+    fail(
+        e instanceof EngineException engine
+            ? Errors.of(engine)
+            : new StoreException(Code.STORE_FAILED, "The commit thread failed: " + e, e));
   }
 
   private void fail(StoreException cause) {
-    if (failure == null) {
-      boolean takenOver = cause.code() == Code.TAKEN_OVER;
-      failure = takenOver ? cause : failed(cause); // before all that may fail as well
-      queue.end(failure);
+    boolean takenOver = cause.code() == Code.TAKEN_OVER;
+    if (failure.compareAndSet(null, takenOver ? cause : failed(cause))) {
+      queue.end(failure.get());
       visible.listener().ifPresent(QueueListener::storeStopped);
       if (takenOver) { // routine in a cluster, and the stack would say nothing about the cause
         log.error("The store has stopped: {}", cause.getMessage());
@@ -320,5 +402,25 @@ public final class Committer implements Runnable {
             + " Cause: "
             + cause.getMessage(),
         cause);
+  }
+
+  /** Planners must see the groups whose sync is still running. Readers must not. */
+  private static final class PlannerView extends ForwardingEngine {
+    private final WritePipeline writes;
+
+    PlannerView(Engine engine, WritePipeline writes) {
+      super(engine);
+      this.writes = writes;
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) {
+      return writes.get(key);
+    }
+
+    @Override
+    public boolean scan(KeyRange range, ScanVisitor visitor) {
+      return writes.scan(range, visitor);
+    }
   }
 }

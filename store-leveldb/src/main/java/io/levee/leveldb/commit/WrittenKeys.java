@@ -4,7 +4,7 @@ import io.levee.leveldb.plan.PendingView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The keys of the batch just written, kept until they are reported to the observer. */
+/** The keys of one batch, kept until they are reported to the observer. */
 final class WrittenKeys {
 
   private static final class WrittenKey {
@@ -25,7 +25,7 @@ final class WrittenKeys {
     }
   }
 
-  private List<WrittenKey> keys = new ArrayList<>();
+  private final List<WrittenKey> keys = new ArrayList<>();
 
   void add(byte[] key, boolean deleted) {
     keys.add(new WrittenKey(key, deleted));
@@ -38,8 +38,7 @@ final class WrittenKeys {
     }
   }
 
-  /** Drops the list, so that an idle store does not keep the array of a large batch. */
-  void clear() {
-    keys = new ArrayList<>();
+  boolean isEmpty() {
+    return keys.isEmpty();
   }
 }

@@ -10,6 +10,8 @@ import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
 import io.levee.engine.RawEngine;
 import io.levee.engine.ScanVisitor;
+import io.levee.engine.WritePipeline;
+import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.engine.Opening.Held;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.backup.SnapshotServer;
@@ -218,11 +220,52 @@ public final class LevelDbEngine implements RawEngine {
     if (batch.isEmpty() && !sync) {
       return;
     }
+    admit(batch);
+    appender.append(batch, sync);
+    checkpointIfFull();
+  }
+
+  private void admit(Batch batch) {
     space.requireRoomFor(2L * batch.sizeBytes()); // in the log, and perhaps in the index
     checkpointer.admitWrite();
-    appender.append(batch, sync);
+  }
+
+  private void checkpointIfFull() {
     if (checkpointer.isFull()) {
       maintenance.wake();
+    }
+  }
+
+  @Override
+  public Optional<WritePipeline> pipeline() {
+    return CommitLog.canOverlapSyncs(
+            System.getProperty("os.name", ""), System.getProperty("os.version", ""))
+        ? Optional.of(new Pipeline())
+        : Optional.empty();
+  }
+
+  private final class Pipeline implements WritePipeline {
+    private final MergedReads unconfirmed = reads.withUnconfirmed();
+
+    @Override
+    public PendingWrite begin(Batch batch, Durability durability) {
+      boolean sync = durability == Durability.SYNC;
+      if (sync || !batch.isEmpty()) {
+        admit(batch);
+      }
+      PendingWrite pending = appender.begin(batch, sync);
+      checkpointIfFull();
+      return pending;
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) {
+      return unconfirmed.get(key);
+    }
+
+    @Override
+    public boolean scan(KeyRange range, ScanVisitor visitor) {
+      return unconfirmed.scan(range, visitor);
     }
   }
 

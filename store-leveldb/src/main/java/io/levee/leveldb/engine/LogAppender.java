@@ -3,8 +3,11 @@ package io.levee.leveldb.engine;
 import io.levee.engine.Batch;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.engine.WritePipeline;
+import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.engine.log.CommitLog;
 import io.levee.leveldb.engine.log.LogPosition;
+import io.levee.leveldb.engine.log.PendingRecord;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -58,11 +61,44 @@ final class LogAppender {
         });
   }
 
+  /** As {@link WritePipeline#begin}. */
+  PendingWrite begin(Batch batch, boolean sync) {
+    return locked(
+        () -> {
+          Overlay overlay = active;
+          PendingRecord record = log.begin(batch, sync, overlay);
+          int number = overlay.endBatch();
+          return () -> confirm(record, overlay, number);
+        });
+  }
+
+  private void confirm(PendingRecord record, Overlay overlay, int batch) {
+    try {
+      record.awaitSyncs(); // without the lock, so that the next batch can be written
+    } catch (IOException e) {
+      locked(
+          () -> {
+            throw e;
+          });
+    }
+    locked(
+        () -> {
+          log.confirm(record);
+          log.requireOwned();
+          overlay.publishThrough(batch);
+          return null;
+        });
+  }
+
   /** Syncs the log, so that the index never gets ahead of it, and starts a new overlay. */
   Frozen freeze() {
     return locked(
         () -> {
           log.sync();
+          if (active.hasUnpublished()) {
+            log.requireOwned();
+            active.publish();
+          }
           Frozen frozen = new Frozen(active, log.position(), log.takeSealedLengths());
           active = new Overlay();
           views.freeze(active);

@@ -21,17 +21,33 @@ final class MergedReads {
   private final ReadViews views;
   private final IndexReader index;
   private final SegmentFiles segments;
+  private final boolean unconfirmed;
 
   MergedReads(StoreLocation location, ReadViews views, IndexReader index, SegmentFiles segments) {
+    this(location, views, index, segments, false);
+  }
+
+  private MergedReads(
+      StoreLocation location,
+      ReadViews views,
+      IndexReader index,
+      SegmentFiles segments,
+      boolean unconfirmed) {
+    this.unconfirmed = unconfirmed;
     this.location = location;
     this.views = views;
     this.index = index;
     this.segments = segments;
   }
 
+  /** Reads that also see the batches whose sync is still running. */
+  MergedReads withUnconfirmed() {
+    return new MergedReads(location, views, index, segments, true);
+  }
+
   Optional<byte[]> get(byte[] key) {
     try (View view = views.enter()) {
-      Overlay.Version version = view.active().get(key);
+      Overlay.Version version = view.active().get(key, unconfirmed);
       if (version == null) {
         version = view.frozen().get(key);
       }
@@ -46,7 +62,7 @@ final class MergedReads {
     while (true) {
       try (View view = views.enter();
           IndexReader.Cursor indexed = index.cursor(range)) {
-        Overlay.Cursor active = view.active().cursor(range);
+        Overlay.Cursor active = view.active().cursor(range, unconfirmed);
         // After a freeze, the index snapshot could contain writes that this view does not know.
         if (views.isCurrent(view)) {
           indexed.seek(range.first());

@@ -62,13 +62,14 @@ final class Overlay implements OperationVisitor {
 
   /** Iterates over the keys as they were when it was created, deleted ones included. */
   final class Cursor {
-    private final int batch = insertPublished();
+    private final int batch;
     private final byte[] end;
     private SkipList.Node<Version> node;
     private byte[] stored;
 
     /** With a null {@code end} it runs to the last key. */
-    private Cursor(byte[] first, byte[] end) {
+    private Cursor(byte[] first, byte[] end, boolean unpublished) {
+      this.batch = insertComplete(unpublished);
       this.end = end;
       moveTo(keys.ceiling(first));
     }
@@ -106,6 +107,7 @@ final class Overlay implements OperationVisitor {
   private final Queue<Operation> queued = new ConcurrentLinkedQueue<>();
   private final AtomicLong repeatedKeyBytes = new AtomicLong();
   private volatile int published;
+  private volatile int ended;
   private long operations;
   private long addedBytes;
 
@@ -129,7 +131,7 @@ final class Overlay implements OperationVisitor {
       throw new IllegalArgumentException(
           "the key " + HexFormat.of().formatHex(key) + " is reserved for the engine");
     }
-    int batch = published + 1;
+    int batch = ended + 1;
     queued.add(new Operation(batch, key, stored));
     addedBytes += keyBytes(key) + VERSION_OVERHEAD_BYTES + (stored == null ? 0 : stored.length);
     if (++operations % INSERT_INTERVAL == 0) {
@@ -141,9 +143,9 @@ final class Overlay implements OperationVisitor {
     return KEY_OVERHEAD_BYTES + key.length;
   }
 
-  /** Returns the last published batch, once all of it is in the skip list. */
-  private int insertPublished() {
-    int batch = published;
+  /** Returns the last batch that a reader sees, once all of it is in the skip list. */
+  private int insertComplete(boolean unpublished) {
+    int batch = unpublished ? ended : published;
     if (isDue(queued.peek(), batch)) {
       insertThrough(batch);
     }
@@ -172,15 +174,36 @@ final class Overlay implements OperationVisitor {
     }
   }
 
-  /** Makes the operations since the last call visible together. */
+  /** Ends the current batch, and makes it and all before it visible. */
   void publish() {
-    int next = published + 1;
-    published = next;
+    publishThrough(endBatch());
+  }
+
+  /** Ends the current batch without making it visible, and returns its number. */
+  int endBatch() {
+    int next = ended + 1;
+    ended = next;
+    return next;
+  }
+
+  void publishThrough(int batch) {
+    if (batch > published) {
+      published = batch;
+    }
+  }
+
+  boolean hasUnpublished() {
+    return ended > published;
   }
 
   /** The visible version of {@code key}, or null if the overlay has none. */
   Version get(byte[] key) {
-    int batch = insertPublished();
+    return get(key, false);
+  }
+
+  /** With {@code unpublished}, it also sees the batches that have only been ended. */
+  Version get(byte[] key, boolean unpublished) {
+    int batch = insertComplete(unpublished);
     SkipList.Node<Version> node = keys.ceiling(key);
     return node != null && Arrays.equals(node.key(), key) ? versionAt(node, batch) : null;
   }
@@ -194,11 +217,15 @@ final class Overlay implements OperationVisitor {
   }
 
   Cursor cursor(KeyRange range) {
-    return new Cursor(range.first(), range.end());
+    return cursor(range, false);
+  }
+
+  Cursor cursor(KeyRange range, boolean unpublished) {
+    return new Cursor(range.first(), range.end(), unpublished);
   }
 
   Cursor cursor() {
-    return new Cursor(new byte[0], null);
+    return new Cursor(new byte[0], null, false);
   }
 
   /** An upper estimate of the heap it takes. For the writer, or once it is frozen. */

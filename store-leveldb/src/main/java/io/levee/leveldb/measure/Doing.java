@@ -9,10 +9,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Doing {
 
   private final AtomicInteger compactions = new AtomicInteger();
+  private final AtomicInteger overlappingSyncs = new AtomicInteger();
   private volatile Activity committing = Activity.PLANNING;
 
   void committing(Activity activity) {
     committing = activity;
+  }
+
+  void overlappingSyncBegins() {
+    overlappingSyncs.getAndIncrement();
+  }
+
+  void overlappingSyncEnded() {
+    overlappingSyncs.getAndDecrement();
   }
 
   void compactionBegins() {
@@ -28,7 +37,7 @@ final class Doing {
   }
 
   Set<Activity> now() {
-    Set<Activity> all = EnumSet.of(committing);
+    Set<Activity> all = EnumSet.of(overlappingSyncs.get() > 0 ? Activity.SYNCING : committing);
     if (isCompacting()) {
       all.add(Activity.COMPACTING);
     }

@@ -6,12 +6,17 @@ import io.levee.engine.Engine;
 import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
+import io.levee.engine.WritePipeline;
+import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.store.Latency;
 import io.levee.store.Stall.Activity;
 import io.levee.store.StoreMetrics.Compactions;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** Hands every call on to an engine, and measures those that can take long. */
@@ -19,6 +24,7 @@ final class MeasuredEngine extends ForwardingEngine {
 
   static final long SLOW_WRITE_NANOS = 100_000_000;
 
+  private final Engine engine;
   private final Doing doing;
   private final StallRecorder slowWrites;
   private final LongSupplier nanoTime;
@@ -28,9 +34,11 @@ final class MeasuredEngine extends ForwardingEngine {
   private final LongAdder compactions = new LongAdder();
   private final LongAdder compactionNanos = new LongAdder();
   private final LongAdder compactedBytes = new LongAdder();
+  private OptionalLong stalledUntil = OptionalLong.empty();
 
   MeasuredEngine(Engine engine, Doing doing, StallRecorder slowWrites, LongSupplier nanoTime) {
     super(engine);
+    this.engine = engine;
     this.doing = doing;
     this.slowWrites = slowWrites;
     this.nanoTime = nanoTime;
@@ -60,10 +68,14 @@ final class MeasuredEngine extends ForwardingEngine {
 
   @Override
   public boolean scan(KeyRange range, ScanVisitor visitor) {
+    return measureScan(() -> super.scan(range, visitor));
+  }
+
+  private boolean measureScan(BooleanSupplier scan) {
     openPages.getAndIncrement();
     long begin = nanoTime.getAsLong();
     try {
-      return super.scan(range, visitor);
+      return scan.getAsBoolean();
     } finally {
       long now = nanoTime.getAsLong();
       openPages.getAndDecrement();
@@ -80,15 +92,33 @@ final class MeasuredEngine extends ForwardingEngine {
     try {
       super.write(batch, durability);
     } finally {
-      long now = nanoTime.getAsLong();
-      if (sync) {
-        syncs.record(now - begin, now);
-      }
-      if (now - begin >= SLOW_WRITE_NANOS) {
-        slowWrites.add(doing.now(), now - begin);
-      }
+      writeEnded(begin, sync);
       doing.committing(Activity.PLANNING);
     }
+  }
+
+  private void writeEnded(long begin, boolean sync) {
+    long now = nanoTime.getAsLong();
+    if (sync) {
+      syncs.record(now - begin, now);
+    }
+    if (now - begin >= SLOW_WRITE_NANOS) {
+      slowWriteEnded(begin, now);
+    }
+  }
+
+  /** Overlapping writes that wait through the same stall count it once. */
+  private synchronized void slowWriteEnded(long begin, long now) {
+    long nanos = Math.min(now - begin, now - stalledUntil.orElse(begin));
+    if (nanos >= SLOW_WRITE_NANOS) {
+      slowWrites.add(doing.now(), nanos);
+      stalledUntil = OptionalLong.of(now);
+    }
+  }
+
+  @Override
+  public Optional<WritePipeline> pipeline() {
+    return engine.pipeline().map(MeasuredPipeline::new);
   }
 
   @Override
@@ -102,6 +132,46 @@ final class MeasuredEngine extends ForwardingEngine {
       doing.compactionEnded();
       compactionNanos.add(nanoTime.getAsLong() - begin);
       compactions.increment();
+    }
+  }
+
+  private final class MeasuredPipeline implements WritePipeline {
+    private final WritePipeline pipeline;
+
+    MeasuredPipeline(WritePipeline pipeline) {
+      this.pipeline = pipeline;
+    }
+
+    @Override
+    public PendingWrite begin(Batch batch, Durability durability) {
+      long begin = nanoTime.getAsLong();
+      doing.committing(Activity.WRITING);
+      try {
+        PendingWrite pending = pipeline.begin(batch, durability);
+        return () -> confirm(pending, begin, durability == Durability.SYNC);
+      } finally {
+        doing.committing(Activity.PLANNING);
+      }
+    }
+
+    private void confirm(PendingWrite pending, long begin, boolean sync) {
+      doing.overlappingSyncBegins();
+      try {
+        pending.confirm();
+      } finally {
+        writeEnded(begin, sync);
+        doing.overlappingSyncEnded();
+      }
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) {
+      return pipeline.get(key);
+    }
+
+    @Override
+    public boolean scan(KeyRange range, ScanVisitor visitor) {
+      return measureScan(() -> pipeline.scan(range, visitor));
     }
   }
 }

@@ -15,6 +15,7 @@ import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Position;
 import io.levee.store.SubscriptionInfo;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,31 @@ public final class Visible {
     }
   }
 
+  /** What one batch changed, copied out of the image before the next batch changes it again. */
+  public record Update(
+      Image.Touched touched,
+      List<DestinationView> destinations,
+      List<SubscriptionView> subscriptions) {
+
+    public static Update of(Image.Touched touched) {
+      List<DestinationView> destinations = new ArrayList<>(touched.destinations().size());
+      for (DestinationImage image : touched.destinations()) {
+        destinations.add(
+            new DestinationView(
+                image.destination(),
+                image.id(),
+                image.options(),
+                image.toRecord(),
+                image.sweepGeneration()));
+      }
+      List<SubscriptionView> subscriptions = new ArrayList<>(touched.subscriptions().size());
+      for (SubscriptionImage image : touched.subscriptions()) {
+        subscriptions.add(new SubscriptionView(image));
+      }
+      return new Update(touched, destinations, subscriptions);
+    }
+  }
+
   private final Map<Integer, DestinationView> byId = new ConcurrentHashMap<>();
   private final NavigableMap<Destination, DestinationView> byName = new ConcurrentSkipListMap<>();
   private final Map<Integer, DestinationView> waitingForErasing = new ConcurrentHashMap<>();
@@ -118,12 +144,13 @@ public final class Visible {
 
   /** Shows readers what was read from disk; messages are counted as traffic from here on. */
   public void open(Image.Touched everything) {
-    publish(everything, true);
+    publish(Update.of(everything), true);
     traffic.startOver();
   }
 
   /** Shows readers what a written batch changed; when {@code durable}, all before it is so too. */
-  public void publish(Image.Touched touched, boolean durable) {
+  public void publish(Update update, boolean durable) {
+    Image.Touched touched = update.touched();
     collections.publish(touched.collections());
     topics.publish(touched.topics(), durable);
     // Before the topics: who sees that a sweep is due does not see the subscription that went.
@@ -134,21 +161,13 @@ public final class Visible {
       ofTopic(image.topicId())
           .computeIfPresent(image.name(), (name, view) -> view.image() == image ? null : view);
     }
-    for (DestinationImage image : touched.destinations()) {
-      publish(
-          new DestinationView(
-              image.destination(),
-              image.id(),
-              image.options(),
-              image.toRecord(),
-              image.sweepGeneration()));
-    }
+    update.destinations().forEach(this::publish);
     for (int id : touched.forgottenDestinations()) {
       waitingForErasing.remove(id);
     }
     // After the topics: what waits for a subscription is never seen as less than nothing.
-    for (SubscriptionImage image : touched.subscriptions()) {
-      ofTopic(image.topicId()).put(image.name(), new SubscriptionView(image));
+    for (SubscriptionView view : update.subscriptions()) {
+      ofTopic(view.image().topicId()).put(view.image().name(), view);
     }
     // Last: what a branch took is gone before it is released.
     touched.branches().forEach(this::publish);

@@ -70,6 +70,16 @@ class EntryOutlinesTest {
   }
 
   @Test
+  void aReaderThatCannotSeeAnUnconfirmedDeletionBringsNothingBack() {
+    store(FIRST, message("abc"));
+    outlines.written(Keys.entry(FIRST), true);
+    outlines.endBatch();
+    outlines.read(FIRST, message("abc"), outlines.batches());
+
+    assertThat(outlines.find(FIRST)).isEmpty();
+  }
+
+  @Test
   void aReaderThatBeganBeforeAChangeDoesNotUndoIt() {
     store(FIRST, message("abc"));
     long seen = outlines.batches();
@@ -104,6 +114,7 @@ class EntryOutlinesTest {
     store(FIRST, message("abc"));
     outlines.written(Keys.redelivery(FIRST), true);
     outlines.endBatch();
+    outlines.batchVisible();
 
     assertThat(bytes(FIRST)).contains(4L);
   }
@@ -112,11 +123,13 @@ class EntryOutlinesTest {
     outlines.stored(position, entry);
     outlines.written(Keys.entry(position), false);
     outlines.endBatch();
+    outlines.batchVisible();
   }
 
   private void delete(Position position) {
     outlines.written(Keys.entry(position), true);
     outlines.endBatch();
+    outlines.batchVisible();
   }
 
   private Optional<Long> bytes(Position position) {

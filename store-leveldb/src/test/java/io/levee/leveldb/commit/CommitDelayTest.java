@@ -104,6 +104,7 @@ final class CommitDelayTest {
   }
 
   private List<Commit> take() {
-    return queue.takeGroup(Long.MAX_VALUE);
+    assertThat(queue.awaitCommit(Long.MAX_VALUE)).isTrue();
+    return queue.takeGroup();
   }
 }

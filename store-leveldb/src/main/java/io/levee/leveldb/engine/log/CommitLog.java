@@ -1,5 +1,7 @@
 package io.levee.leveldb.engine.log;
 
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.levee.engine.Batch;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.directory.PositionalFile;
@@ -8,9 +10,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Appends batches to the newest segment. Used by one thread at a time, and only closed after any
@@ -47,6 +54,9 @@ public final class CommitLog implements AutoCloseable {
   private final RecordWriter writer;
   private final SortedMap<Long, Long> sealedLengths;
   private final AtomicLong appendedBytes = new AtomicLong();
+  private final Deque<PendingRecord> pending = new ArrayDeque<>();
+  private final Deque<PositionalFile> syncFiles = new ArrayDeque<>();
+  private final Deque<PositionalFile> idleSyncFiles = new ArrayDeque<>();
   private PositionalFile tail;
   private PositionalFile segment;
   private Path segmentPath;
@@ -70,6 +80,17 @@ public final class CommitLog implements AutoCloseable {
             (int) Math.min(BUFFER_BYTES, segmentBytes));
   }
 
+  /**
+   * Whether {@link #begin} is safe. It needs a kernel that reports a writeback error to every open
+   * file, as Linux does since 4.17.
+   */
+  public static boolean canOverlapSyncs(String osName, String osVersion) {
+    Matcher version = Pattern.compile("(\\d{1,4})\\.(\\d{1,3})").matcher(osVersion);
+    return osName.equals("Linux")
+        && version.lookingAt()
+        && Integer.parseInt(version.group(1)) * 1000 + Integer.parseInt(version.group(2)) >= 4017;
+  }
+
   /** Makes what was recovered durable and continues after it in a new segment. */
   public static CommitLog open(Path directory, LogRecovery recovered, Settings settings)
       throws IOException {
@@ -90,6 +111,75 @@ public final class CommitLog implements AutoCloseable {
    * returns, the record survives the process; with {@code sync} it also survives a power cut.
    */
   public void append(Batch batch, boolean sync, OperationVisitor visitor) throws IOException {
+    confirmAll();
+    write(batch, sync, visitor);
+    if (sync) {
+      sync();
+    } else {
+      writeTail();
+    }
+  }
+
+  /**
+   * As {@link #append}, but leaves the sync to {@link PendingRecord#awaitSyncs}. An empty batch
+   * writes no record.
+   */
+  public PendingRecord begin(Batch batch, boolean sync, OperationVisitor visitor)
+      throws IOException {
+    if (!batch.isEmpty()) {
+      write(batch, sync, visitor);
+    }
+    Optional<PositionalFile> file = sync ? Optional.of(takeSyncFile()) : Optional.empty();
+    PendingRecord record = new PendingRecord(position, file, pending);
+    pending.add(record);
+    return record;
+  }
+
+  /**
+   * Linux reports a writeback error once per open file, so of two concurrent syncs of one open
+   * file, one could succeed wrongly. Each therefore has its own.
+   */
+  private PositionalFile takeSyncFile() throws IOException {
+    if (!idleSyncFiles.isEmpty()) {
+      return idleSyncFiles.remove();
+    }
+    PositionalFile file = PositionalFile.open(segmentPath, WRITE);
+    syncFiles.add(file);
+    segment.sync(); // reports the errors from before that open, which the new file may not see
+    return file;
+  }
+
+  /** Records that {@code record} and all before it are complete. Runs or awaits their syncs. */
+  public void confirm(PendingRecord record) throws IOException {
+    if (!pending.contains(record)) {
+      return;
+    }
+    record.awaitSyncs();
+    while (pending.contains(record)) {
+      PendingRecord oldest = pending.remove();
+      if (oldest.syncedFile().isPresent()) {
+        syncedOffset = oldest.end().offset();
+        idleSyncFiles.add(oldest.syncedFile().get());
+      }
+    }
+    // Later records are left out: losing one of them in a power cut loses no commit.
+    tail.write(new LogTail(storeId, record.end(), syncedOffset, true).encode(), 0);
+  }
+
+  private void confirmAll() throws IOException {
+    if (!pending.isEmpty()) {
+      confirm(pending.getLast());
+    }
+  }
+
+  private void closeSyncFiles() throws IOException {
+    idleSyncFiles.clear();
+    while (!syncFiles.isEmpty()) {
+      syncFiles.remove().close();
+    }
+  }
+
+  private void write(Batch batch, boolean sync, OperationVisitor visitor) throws IOException {
     int bytes = writer.recordBytes(batch);
     if (position.offset() + bytes > segmentBytes && position.offset() > SegmentHeader.BYTES) {
       roll();
@@ -104,11 +194,6 @@ public final class CommitLog implements AutoCloseable {
     fileBytes = Math.max(fileBytes, position.offset());
     unusedBytes = fileBytes - position.offset();
     appendedBytes.addAndGet(bytes);
-    if (sync) {
-      sync();
-    } else {
-      writeTail();
-    }
   }
 
   /** Keeps the next small syncs inside allocated blocks. */
@@ -135,6 +220,7 @@ public final class CommitLog implements AutoCloseable {
 
   /** Makes all appended records survive a power cut. */
   public void sync() throws IOException {
+    confirmAll();
     if (syncedOffset < position.offset()) {
       segment.sync();
       syncedOffset = position.offset();
@@ -157,6 +243,7 @@ public final class CommitLog implements AutoCloseable {
   /** Seals the newest segment and begins the next. */
   public void roll() throws IOException {
     sync();
+    closeSyncFiles();
     LogPosition end = position;
     long sealedBytes = fileBytes;
     try (PositionalFile sealed = segment) {
@@ -231,10 +318,11 @@ public final class CommitLog implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try {
-      segment.close();
-    } finally {
-      tail.close();
+    PositionalFile tailFile = tail;
+    PositionalFile segmentFile = segment;
+    try (tailFile;
+        segmentFile) {
+      closeSyncFiles();
     }
   }
 }

@@ -1,0 +1,77 @@
+package io.levee.leveldb.commit;
+
+import java.util.Arrays;
+
+/**
+ * Decides from measured sync times whether syncs overlap. They do if one sync alone is slow, and if
+ * several at once take about as long as one. Not thread-safe.
+ */
+final class SyncPolicy {
+
+  /** Below this, the extra thread switches and syncs cost more than overlapping saves. */
+  static final long SLOW_SYNC_NANOS = 800_000;
+
+  static final int MAX_SYNCS = 4;
+
+  /** Each decision uses the median of this many syncs, so a single stall changes nothing. */
+  static final int WINDOW = 16;
+
+  private static final int MIN_BACKOFF_WINDOWS = 4;
+  private static final int MAX_BACKOFF_WINDOWS = 512;
+
+  private final long[] window = new long[WINDOW];
+  private int samples;
+  private int overlapped;
+  private int queued;
+  private long lastEndNanos;
+  private boolean overlaps;
+  private long aloneNanos;
+  private int backoffWindows;
+  private int windowsToSkip;
+
+  /** How many groups may be written and unconfirmed at once. */
+  int depth() {
+    return overlaps ? MAX_SYNCS : 1;
+  }
+
+  /** The time between two starts that spreads the syncs evenly. */
+  long spacingNanos() {
+    return aloneNanos / MAX_SYNCS;
+  }
+
+  /** Records a synced write, from its start to its confirmation. Call in log order. */
+  void synced(long beginNanos, long endNanos) {
+    long nanos = endNanos - beginNanos;
+    long sharedNanos = lastEndNanos - beginNanos;
+    lastEndNanos = endNanos;
+    if (overlaps && sharedNanos > 0) {
+      overlapped++;
+      // A sync that queues is late by the time it shared with the previous one.
+      queued += nanos - aloneNanos > sharedNanos / 2 ? 1 : 0;
+    }
+    window[samples++] = nanos;
+    if (samples == WINDOW) {
+      Arrays.sort(window);
+      decide(window[WINDOW / 2]);
+      samples = 0;
+      overlapped = 0;
+      queued = 0;
+    }
+  }
+
+  private void decide(long medianNanos) {
+    if (overlapped < WINDOW / 4) {
+      aloneNanos = medianNanos;
+    } else if (4 * queued >= 3 * overlapped) {
+      // Larger groups are better on such a disk. It may change, so try again later.
+      backoffWindows =
+          Math.min(MAX_BACKOFF_WINDOWS, Math.max(MIN_BACKOFF_WINDOWS, 2 * backoffWindows));
+      windowsToSkip = backoffWindows;
+    } else {
+      backoffWindows /= 2;
+      aloneNanos = Math.min(aloneNanos, medianNanos);
+    }
+    overlaps = windowsToSkip == 0 && aloneNanos >= SLOW_SYNC_NANOS;
+    windowsToSkip = Math.max(0, windowsToSkip - 1);
+  }
+}

@@ -1,0 +1,289 @@
+package io.levee.leveldb.commit;
+
+import static io.levee.store.CommitDurability.BUFFERED;
+import static io.levee.store.CommitDurability.SYNC;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.engine.ForwardingEngine;
+import io.levee.engine.KeyRange;
+import io.levee.engine.ScanVisitor;
+import io.levee.engine.WritePipeline;
+import io.levee.engine.WritePipeline.PendingWrite;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.Position;
+import io.levee.store.Receipt;
+import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A store on a slow disk, whose syncs end when the test says so. */
+final class OverlappingSyncsTest {
+
+  private static final Destination QUEUE = Destination.queue("orders");
+  private static final Message MESSAGE = Message.of(Bytes.EMPTY, Bytes.wrap(new byte[] {1}));
+  private static final Bytes KEY = Bytes.wrap(new byte[] {2});
+
+  /** One for each write that has reached its confirmation while {@link #holding} was set. */
+  private final List<CompletableFuture<Void>> syncs = new CopyOnWriteArrayList<>();
+
+  private volatile boolean holding;
+  private LevelDbMessageStore store;
+
+  @BeforeEach
+  void openOnASlowDisk(@TempDir Path directory) {
+    Engine engine = LevelDbEngine.open(directory, EngineOptions.defaults()).engine();
+    store =
+        LevelDbMessageStore.open(
+            new SlowDisk(engine),
+            StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0));
+    assumeTrue(engine.pipeline().isPresent(), "syncs overlap only on Linux 4.17 or later");
+    store.declare(QUEUE);
+    for (int i = 0; i < SyncPolicy.WINDOW; i++) {
+      store.collections().declare("c" + i);
+    }
+  }
+
+  @AfterEach
+  void closeStore() {
+    holding = false;
+    syncs.forEach(sync -> sync.complete(null));
+    store.close();
+  }
+
+  @Test
+  void aLaterSyncStartsAtOnceButIsConfirmedAfterTheEarlierOne() throws Exception {
+    List<Integer> order = new CopyOnWriteArrayList<>();
+    CompletableFuture<Receipt> first = hold(SYNC, tx -> enqueueAndNote(tx, order, 1));
+    CompletableFuture<Receipt> second = hold(SYNC, tx -> enqueueAndNote(tx, order, 2));
+    CompletableFuture<Receipt> third = hold(BUFFERED, tx -> enqueueAndNote(tx, order, 3));
+
+    syncs.get(2).complete(null);
+    syncs.get(1).complete(null);
+    assertStaysOpen(second, third);
+    assertThat(count()).isZero();
+    syncs.get(0).complete(null);
+
+    assertThat(third.get(1, MINUTES).commitNumber()).isEqualTo(first.get().commitNumber() + 2);
+    assertThat(order).containsExactly(1, 2, 3);
+    assertThat(count()).isEqualTo(3);
+  }
+
+  @Test
+  void readersSeeNothingOfAnUnconfirmedCommit() throws Exception {
+    CompletableFuture<Receipt> first = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    CompletableFuture<Receipt> second =
+        hold(
+            SYNC,
+            tx -> {
+              tx.enqueue(QUEUE, MESSAGE);
+              tx.put("c0", KEY, KEY);
+            });
+
+    syncs.get(0).complete(null);
+
+    assertThat(store.status().commitNumber())
+        .isLessThanOrEqualTo(first.get(1, MINUTES).commitNumber());
+    assertThat(count()).isOne();
+    assertThat(store.collections().get("c0", KEY)).isEmpty();
+    syncs.get(1).complete(null);
+    second.get(1, MINUTES);
+    assertThat(store.collections().get("c0", KEY)).contains(KEY);
+  }
+
+  @Test
+  void aResultThatDependsOnAnUnconfirmedCommitWaitsForIt() throws Exception {
+    Position position = enqueueNow();
+    CompletableFuture<Receipt> first = hold(SYNC, tx -> tx.acknowledge(position));
+    CompletableFuture<Receipt> again = submit(SYNC, tx -> tx.acknowledge(position));
+    assertStaysOpen(again);
+    assertThat(store.read(position)).isPresent();
+
+    syncs.get(0).complete(null);
+
+    assertThat(first.get(1, MINUTES).appliedCount()).isOne();
+    assertThat(again.get(1, MINUTES).appliedCount()).isZero();
+    assertThat(count()).isZero();
+  }
+
+  @Test
+  void aFailedSyncFailsTheLaterCommitsAlthoughTheirSyncsSucceeded() throws Exception {
+    CompletableFuture<Receipt> before = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    CompletableFuture<Receipt> failing = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    CompletableFuture<Receipt> after = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+
+    syncs.get(2).complete(null);
+    syncs.get(1).completeExceptionally(new EngineException(EngineException.Code.FAILED, "EIO"));
+    syncs.get(0).complete(null);
+
+    assertThat(before.get(1, MINUTES).appliedCount()).isOne();
+    for (CompletableFuture<Receipt> lost : List.of(failing, after)) {
+      assertThatThrownBy(() -> lost.get(1, MINUTES))
+          .cause()
+          .isInstanceOfSatisfying(
+              StoreException.class,
+              e -> assertThat(e.code()).isEqualTo(StoreException.Code.STORE_FAILED));
+    }
+  }
+
+  @Test
+  void commitsBeyondTheLimitShareTheNextSync() throws Exception {
+    for (int i = 0; i < SyncPolicy.MAX_SYNCS; i++) {
+      var unused = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    }
+    CompletableFuture<Receipt> one = submit(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    CompletableFuture<Receipt> other = submit(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    assertStaysOpen(one, other);
+    assertThat(syncs).hasSize(SyncPolicy.MAX_SYNCS);
+
+    holding = false;
+    syncs.forEach(sync -> sync.complete(null));
+
+    assertThat(one.get(1, MINUTES).commitNumber()).isEqualTo(other.get(1, MINUTES).commitNumber());
+  }
+
+  @Test
+  void closeWaitsForARunningSync() throws Exception {
+    CompletableFuture<Receipt> commit = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    CompletableFuture<Void> close = CompletableFuture.runAsync(store::close);
+    assertStaysOpen(close);
+
+    syncs.get(0).complete(null);
+
+    close.get(1, MINUTES);
+    assertThat(commit).isCompleted();
+  }
+
+  @Test
+  void aCallbackThatWouldWaitForItsOwnThreadIsRefused() {
+    CompletableFuture<Receipt> commit =
+        submit(
+            SYNC,
+            tx -> {
+              tx.enqueue(QUEUE, MESSAGE);
+              tx.beforeVisible(receipt -> enqueueNow());
+            });
+
+    assertThatThrownBy(() -> commit.get(1, MINUTES))
+        .rootCause()
+        .hasMessageContaining("it would deadlock");
+  }
+
+  private static void enqueueAndNote(StoreTransaction tx, List<Integer> order, int number) {
+    tx.enqueue(QUEUE, MESSAGE);
+    tx.beforeVisible(receipt -> order.add(number));
+  }
+
+  private Position enqueueNow() {
+    StoreTransaction tx = store.begin();
+    tx.enqueue(QUEUE, MESSAGE);
+    return tx.commit().outcomes().get(0).position().orElseThrow();
+  }
+
+  private long count() {
+    return store.find(QUEUE).orElseThrow().messageCount();
+  }
+
+  private CompletableFuture<Receipt> submit(
+      CommitDurability durability, Consumer<StoreTransaction> work) {
+    StoreTransaction tx = store.begin();
+    work.accept(tx);
+    return tx.commitAsync(durability);
+  }
+
+  /** Returns when the commit is written and its confirmation has begun. */
+  private CompletableFuture<Receipt> hold(
+      CommitDurability durability, Consumer<StoreTransaction> work) {
+    holding = true;
+    int before = syncs.size();
+    CompletableFuture<Receipt> commit = submit(durability, work);
+    await().pollInterval(Duration.ofMillis(2)).until(() -> syncs.size() > before);
+    return commit;
+  }
+
+  private static void assertStaysOpen(CompletableFuture<?>... futures) {
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .during(Duration.ofMillis(100))
+        .until(() -> !CompletableFuture.anyOf(futures).isDone());
+  }
+
+  private final class SlowDisk extends ForwardingEngine {
+    private final Engine engine;
+
+    SlowDisk(Engine engine) {
+      super(engine);
+      this.engine = engine;
+    }
+
+    @Override
+    public void write(Batch batch, Durability durability) {
+      long end = System.nanoTime() + SyncPolicy.SLOW_SYNC_NANOS;
+      super.write(batch, durability);
+      while (System.nanoTime() < end) {
+        LockSupport.parkNanos(SyncPolicy.SLOW_SYNC_NANOS);
+      }
+    }
+
+    @Override
+    public Optional<WritePipeline> pipeline() {
+      return engine.pipeline().map(HeldSyncs::new);
+    }
+  }
+
+  private final class HeldSyncs implements WritePipeline {
+    private final WritePipeline real;
+
+    HeldSyncs(WritePipeline real) {
+      this.real = real;
+    }
+
+    @Override
+    public PendingWrite begin(Batch batch, Durability durability) {
+      PendingWrite write = real.begin(batch, durability);
+      return () -> {
+        if (holding) {
+          CompletableFuture<Void> sync = new CompletableFuture<>();
+          syncs.add(sync);
+          sync.join();
+        }
+        write.confirm();
+      };
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) {
+      return real.get(key);
+    }
+
+    @Override
+    public boolean scan(KeyRange range, ScanVisitor visitor) {
+      return real.scan(range, visitor);
+    }
+  }
+}
