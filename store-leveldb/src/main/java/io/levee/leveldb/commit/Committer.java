@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class Committer implements Runnable {
 
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
+  private static final Runnable NOTHING = () -> {};
   private static final String AGAIN = " Close the store and reopen it.";
 
   /** So long others wait for delayed messages that are due at once. */
@@ -65,6 +66,11 @@ public final class Committer implements Runnable {
   private final Thread thread;
   private final ReentrantLock committing = new ReentrantLock();
   private long untilFlushNanos = Long.MAX_VALUE; // used by the writer thread only
+
+  /** Allocated in advance, for a failure that leaves no heap to describe it. */
+  private final StoreException outOfMemory =
+      new StoreException(Code.STORE_FAILED, "A commit ran out of memory." + AGAIN);
+
   private final AtomicReference<StoreException> failure = new AtomicReference<>();
 
   public Committer(
@@ -123,17 +129,17 @@ public final class Committer implements Runnable {
     if (!flushing.isFreeFor(commit.durability()) || !committing.tryLock()) {
       return false;
     }
-    Optional<Runnable> rest;
+    Runnable rest;
     try {
       if (!pipeline.hasRoom() || !queue.pass()) {
         return false;
       }
       commit.answer().begin();
-      rest = processAndNote(List.of(commit));
+      rest = process(List.of(commit));
     } finally {
       committing.unlock();
     }
-    rest.ifPresent(Runnable::run);
+    rest.run();
     return true;
   }
 
@@ -239,19 +245,20 @@ public final class Committer implements Runnable {
     }
     pipeline.awaitRoom(); // first, so that the group has all that arrives meanwhile
     List<Commit> group = arrived ? queue.takeGroup() : List.of();
-    if (arrived && group.isEmpty()) {
-      return true;
-    }
-    Optional<Runnable> rest;
+    Runnable rest = NOTHING;
     committing.lock();
     try {
       pipeline.awaitRoom(); // a caller may have taken the slot
-      rest = processAndNote(arrived ? group : flushWhatIsDue());
+      if (!arrived || !group.isEmpty()) {
+        rest = process(arrived ? group : flushWhatIsDue());
+      }
       untilFlushNanos = flushing.nanosUntilDue(System.nanoTime());
     } finally {
       committing.unlock();
     }
-    rest.ifPresent(this::runOnSyncThread);
+    if (!NOTHING.equals(rest)) {
+      runOnSyncThread(rest);
+    }
     return true;
   }
 
@@ -259,20 +266,8 @@ public final class Committer implements Runnable {
     try {
       syncThreads.execute(rest);
     } catch (OutOfMemoryError e) {
-      log.warn("Cannot start a sync thread, so this sync does not overlap: {}", e.toString());
       rest.run();
-    }
-  }
-
-  /** Returns what is left to do without the lock, if the group has entered the pipeline. */
-  private Optional<Runnable> processAndNote(List<Commit> group) {
-    long begin = System.nanoTime();
-    boolean large = isLarge(group);
-    try {
-      return process(group, large);
-    } finally {
-      boolean delayPays = !large && !pipeline.overlaps();
-      queue.answered(delayPays ? countSyncs(group) : 0, System.nanoTime() - begin);
+      log.warn("Cannot start a sync thread, so a sync did not overlap: {}", e.toString());
     }
   }
 
@@ -298,21 +293,37 @@ public final class Committer implements Runnable {
     return List.of(new Commit(List.of(), CommitDurability.SYNC));
   }
 
-  private Optional<Runnable> process(List<Commit> group, boolean large) {
+  /**
+   * Returns what is left to do without the lock. That holds a slot of the pipeline, so the caller
+   * must run it, and must do nothing before that can fail.
+   */
+  private Runnable process(List<Commit> group) {
     try {
-      if (failure.get() == null) {
-        long now = clock.millis();
-        List<PlannedCommit> planned = planDue(now);
-        planned.addAll(planner.plan(group, now));
-        return write(planned, large);
+      long begin = System.nanoTime();
+      boolean large = isLarge(group);
+      Optional<WrittenGroup> unconfirmed;
+      try {
+        unconfirmed = planAndWrite(group, large);
+      } finally {
+        boolean delayPays = !large && !pipeline.overlaps();
+        queue.answered(delayPays ? countSyncs(group) : 0, System.nanoTime() - begin);
       }
+      return enterPipeline(unconfirmed, large);
     } catch (RuntimeException | Error e) {
       failAfter(e);
+      pipeline.awaitEmpty(); // answers keep their order
+      // Those that were answered keep their answer: completing again does nothing.
+      group.forEach(commit -> commit.answer().completeExceptionally(failure.get()));
+      return NOTHING;
     }
-    pipeline.awaitEmpty(); // answers keep their order
-    // Those that were answered keep their answer: completing again does nothing.
-    group.forEach(commit -> commit.answer().completeExceptionally(failure.get()));
-    return Optional.empty();
+  }
+
+  private Optional<WrittenGroup> planAndWrite(List<Commit> group, boolean large) {
+    requireNoFailure();
+    long now = clock.millis();
+    List<PlannedCommit> planned = planDue(now);
+    planned.addAll(planner.plan(group, now));
+    return write(planned, large);
   }
 
   /**
@@ -328,7 +339,7 @@ public final class Committer implements Runnable {
         && planned.stream().allMatch(p -> p.refusal() == null)
         && (planned.isEmpty() || System.nanoTime() - begin < MAX_DUE_NANOS)) {
       if (!planned.isEmpty()) {
-        write(planned, false).ifPresent(Runnable::run);
+        enterPipeline(write(planned, false), false).run();
       }
       List<Commit> due = new ArrayList<>();
       dueMessages
@@ -339,15 +350,22 @@ public final class Committer implements Runnable {
     return planned;
   }
 
-  private Optional<Runnable> write(List<PlannedCommit> planned, boolean large) {
+  /** Returns the group if it has to be confirmed in the pipeline. Otherwise it is published. */
+  private Optional<WrittenGroup> write(List<PlannedCommit> planned, boolean large) {
     boolean sync = writer.wantsSync(planned);
     boolean pipelined = !pipeline.isEmpty() || (sync && pipeline.overlaps());
     WrittenGroup group = writer.write(planned, sync, pipelined);
-    if (!pipelined) {
-      publish(group, System.nanoTime(), large);
-      return Optional.empty();
+    if (pipelined) {
+      return Optional.of(group);
     }
-    return Optional.of(pipeline.enter(slot -> confirmAndPublish(group, slot, large)));
+    publish(group, System.nanoTime(), large);
+    return Optional.empty();
+  }
+
+  private Runnable enterPipeline(Optional<WrittenGroup> group, boolean large) {
+    return group.isEmpty()
+        ? NOTHING
+        : pipeline.enter(slot -> confirmAndPublish(group.get(), slot, large));
   }
 
   /** Runs concurrently for several groups, but publishes them one at a time, in log order. */
@@ -360,26 +378,36 @@ public final class Committer implements Runnable {
       } finally {
         slot.awaitTurn();
       }
-      if (failure.get() == null) {
-        publish(group, confirmedNanos, large);
-        return;
-      }
+      publish(group, confirmedNanos, large);
     } catch (RuntimeException | Error e) {
       failAfter(e);
+      group.planned().forEach(each -> each.commit().answer().completeExceptionally(failure.get()));
     }
-    group.planned().forEach(each -> each.commit().answer().completeExceptionally(failure.get()));
   }
 
   private void publish(WrittenGroup group, long confirmedNanos, boolean large) {
+    requireNoFailure(); // even a group that wrote nothing was planned on top of the earlier ones
     group.syncBegunNanos().ifPresent(begin -> pipeline.synced(begin, confirmedNanos));
     publisher.publish(group, large);
   }
 
+  private void requireNoFailure() {
+    StoreException earlier = failure.get();
+    if (earlier != null) {
+      throw earlier;
+    }
+  }
+
+  /** Stops the store, unless it has stopped before. */
   private void failAfter(Throwable e) {
-    fail(
-        e instanceof EngineException engine
-            ? Errors.of(engine)
-            : new StoreException(Code.STORE_FAILED, "The commit thread failed: " + e, e));
+    try {
+      fail(
+          e instanceof EngineException engine
+              ? Errors.of(engine)
+              : new StoreException(Code.STORE_FAILED, "The commit thread failed: " + e, e));
+    } finally {
+      failure.compareAndSet(null, outOfMemory);
+    }
   }
 
   private void fail(StoreException cause) {

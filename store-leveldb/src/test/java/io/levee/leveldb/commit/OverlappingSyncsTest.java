@@ -53,6 +53,7 @@ final class OverlappingSyncsTest {
   private final List<CompletableFuture<Void>> syncs = new CopyOnWriteArrayList<>();
 
   private volatile boolean holding;
+  private volatile Runnable afterPlannerRead = () -> {};
   private LevelDbMessageStore store;
 
   @BeforeEach
@@ -149,6 +150,23 @@ final class OverlappingSyncsTest {
               StoreException.class,
               e -> assertThat(e.code()).isEqualTo(StoreException.Code.STORE_FAILED));
     }
+  }
+
+  @Test
+  void aCommitThatChangesNothingFailsIfAnEarlierSyncFailsWhileItIsPlanned() {
+    CompletableFuture<Receipt> first = hold(SYNC, tx -> tx.put("c0", KEY, KEY));
+    afterPlannerRead =
+        () -> {
+          syncs.get(0).completeExceptionally(new IllegalStateException("EIO"));
+          await()
+              .pollInterval(Duration.ofMillis(2))
+              .during(Duration.ofMillis(50))
+              .until(first::isDone);
+        };
+
+    CompletableFuture<Receipt> again = submit(BUFFERED, tx -> tx.delete("c1", KEY));
+
+    assertThatThrownBy(() -> again.get(1, MINUTES)).hasCauseInstanceOf(StoreException.class);
   }
 
   @Test
@@ -278,7 +296,9 @@ final class OverlappingSyncsTest {
 
     @Override
     public Optional<byte[]> get(byte[] key) {
-      return real.get(key);
+      Optional<byte[]> value = real.get(key);
+      afterPlannerRead.run();
+      return value;
     }
 
     @Override

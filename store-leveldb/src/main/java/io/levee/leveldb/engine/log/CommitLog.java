@@ -18,6 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Appends batches to the newest segment. Used by one thread at a time, and only closed after any
@@ -37,6 +39,8 @@ public final class CommitLog implements AutoCloseable {
    * @param loggedBytes the length from which they do
    */
   public record Settings(long segmentBytes, KeyRange loggedKeys, int loggedBytes) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(CommitLog.class);
 
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int PAGE_BYTES = 4 << 10;
@@ -129,7 +133,7 @@ public final class CommitLog implements AutoCloseable {
     if (!batch.isEmpty()) {
       write(batch, sync, visitor);
     }
-    Optional<PositionalFile> file = sync ? Optional.of(takeSyncFile()) : Optional.empty();
+    Optional<PositionalFile> file = sync ? takeSyncFile() : Optional.empty();
     PendingRecord record = new PendingRecord(position, file, pending);
     pending.add(record);
     return record;
@@ -137,16 +141,21 @@ public final class CommitLog implements AutoCloseable {
 
   /**
    * Linux reports a writeback error once per open file, so of two concurrent syncs of one open
-   * file, one could succeed wrongly. Each therefore has its own.
+   * file, one could succeed wrongly. Each therefore has its own. If none is idle, this syncs the
+   * log at once, and returns empty.
    */
-  private PositionalFile takeSyncFile() throws IOException {
+  private Optional<PositionalFile> takeSyncFile() throws IOException {
     if (!idleSyncFiles.isEmpty()) {
-      return idleSyncFiles.remove();
+      return Optional.of(idleSyncFiles.remove());
     }
-    PositionalFile file = PositionalFile.open(segmentPath, WRITE);
-    syncFiles.add(file);
-    segment.sync(); // reports the errors from before that open, which the new file may not see
-    return file;
+    try {
+      syncFiles.add(PositionalFile.open(segmentPath, WRITE));
+      idleSyncFiles.add(syncFiles.getLast());
+    } catch (IOException e) { // such as too many open files
+      LOG.debug("Cannot open {} again, so this sync does not overlap.", segmentPath, e);
+    }
+    sync(); // also reports the errors from before that open, which the new file may not see
+    return Optional.empty();
   }
 
   /** Records that {@code record} and all before it are complete. Runs or awaits their syncs. */
