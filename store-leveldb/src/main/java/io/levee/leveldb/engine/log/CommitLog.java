@@ -148,14 +148,18 @@ public final class CommitLog implements AutoCloseable {
     if (!idleSyncFiles.isEmpty()) {
       return Optional.of(idleSyncFiles.remove());
     }
+    openSyncFile();
+    sync(); // also reports the errors from before that open, which the new file may not see
+    return Optional.empty();
+  }
+
+  private void openSyncFile() {
     try {
       syncFiles.add(PositionalFile.open(segmentPath, WRITE));
       idleSyncFiles.add(syncFiles.getLast());
     } catch (IOException e) { // such as too many open files
-      LOG.debug("Cannot open {} again, so this sync does not overlap.", segmentPath, e);
+      LOG.debug("Cannot open {} again, so fewer syncs overlap.", segmentPath, e);
     }
-    sync(); // also reports the errors from before that open, which the new file may not see
-    return Optional.empty();
   }
 
   /** Records that {@code record} and all before it are complete. Runs or awaits their syncs. */
@@ -252,6 +256,7 @@ public final class CommitLog implements AutoCloseable {
   /** Seals the newest segment and begins the next. */
   public void roll() throws IOException {
     sync();
+    int overlapping = syncFiles.size();
     closeSyncFiles();
     LogPosition end = position;
     long sealedBytes = fileBytes;
@@ -264,6 +269,9 @@ public final class CommitLog implements AutoCloseable {
       long markBytes = Math.min(RecordFormat.END_MARK_BYTES, sealedBytes - end.offset());
       sealed.write(ByteBuffer.allocate((int) markBytes), end.offset());
       sealed.truncate(sealedBytes);
+    }
+    for (int i = 0; i < overlapping; i++) {
+      openSyncFile(); // before the first record, so that no sync has to wait for it
     }
     // A file that one huge batch filled is too large to keep as a spare.
     if (sealedBytes <= 2 * segmentBytes) {
