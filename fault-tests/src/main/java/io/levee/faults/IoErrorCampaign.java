@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Makes system calls of the workload fail, once or from then on, by strace injection. */
+/**
+ * Makes system calls of the workload fail, once or from then on, by strace injection. Every third
+ * series has a writeback error on a {@link SlowDisk} instead.
+ */
 final class IoErrorCampaign implements Campaign {
 
   private static final int TRANSACTIONS = 80;
@@ -36,9 +39,10 @@ final class IoErrorCampaign implements Campaign {
   @Override
   public void checkPrerequisites() throws IOException {
     IoFault.checkPrerequisites();
+    SlowDisk.checkPrerequisites();
   }
 
-  /** Series do not differ, but a short run should still use all its threads. */
+  /** More than the two kinds of series, so that a short run uses all its threads. */
   @Override
   public int variants() {
     return 6;
@@ -47,13 +51,47 @@ final class IoErrorCampaign implements Campaign {
   @Override
   public Series start(Testbed testbed, int number, SplittableRandom random) throws IOException {
     Path directory = testbed.newDirectory();
+    boolean writeback = number % 3 == 2;
     StoreUnderTest store =
         new StoreUnderTest(
             testbed,
             directory.resolve("store"),
             StoreSettings.random(random),
-            Ledger.Guarantee.ALL);
-    return new Injections(testbed, store, directory);
+            writeback ? Ledger.Guarantee.SYNCED : Ledger.Guarantee.ALL);
+    return writeback
+        ? new WritebackErrors(testbed, store, directory)
+        : new Injections(testbed, store, directory);
+  }
+
+  /** The disk loses the writes of one sync while other syncs run. */
+  private static final class WritebackErrors extends StoreSeries {
+    private final Testbed testbed;
+    private final SlowDisk disk;
+
+    WritebackErrors(Testbed testbed, StoreUnderTest store, Path directory) throws IOException {
+      super(store, directory);
+      this.testbed = testbed;
+      this.disk = new SlowDisk(directory);
+    }
+
+    @Override
+    public String run(SplittableRandom random)
+        throws IOException, InterruptedException, BadRoundException {
+      Workload workload =
+          new Workload(random.nextLong(), TRANSACTIONS, Workload.FEW_STRAGGLERS, true);
+      List<String> wrapper = disk.wrapper(random.nextInt(20, 50));
+      int status = store().start(testbed.product(), wrapper, List.of(), workload).awaitExit();
+      List<Event> events = store().finish();
+      Verdicts.requireNoError(events);
+      if (status != 0) {
+        throw Verdicts.abort(events);
+      }
+      Verdicts.requireTimelyAnswers(events);
+      store().record(events);
+      boolean injected = disk.dropLostWrites();
+      store().verify();
+      return injected ? "writeback-" + disk.label() : "not-injected";
+    }
   }
 
   private static final class Injections extends StoreSeries {

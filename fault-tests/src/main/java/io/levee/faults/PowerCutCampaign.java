@@ -2,11 +2,12 @@ package io.levee.faults;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
  * Shuts down ext4 and XFS under a store, which discards all that was not synced. This cannot
- * simulate a disk that ignores a flush.
+ * simulate a disk that ignores a flush. Half of the cuts during commits hit a {@link SlowDisk}.
  */
 final class PowerCutCampaign implements Campaign {
 
@@ -32,6 +33,7 @@ final class PowerCutCampaign implements Campaign {
   @Override
   public void checkPrerequisites() throws IOException {
     Prerequisites.requireRoot("mkfs.ext4", "mkfs.xfs", "xfs_io");
+    SlowDisk.checkPrerequisites();
   }
 
   @Override
@@ -42,15 +44,20 @@ final class PowerCutCampaign implements Campaign {
     StoreUnderTest store =
         new StoreUnderTest(
             testbed, disk.resolve("store"), StoreSettings.random(random), Ledger.Guarantee.SYNCED);
-    return new Cuts(store, directory, disk, type);
+    return new Cuts(testbed, store, directory, disk, type);
   }
 
   private final class Cuts extends StoreSeries {
     private final ScratchFileSystem disk;
     private final String type;
+    private final Testbed testbed;
+    private final SlowDisk slowDisk;
 
-    Cuts(StoreUnderTest store, Path directory, ScratchFileSystem disk, String type) {
+    Cuts(Testbed testbed, StoreUnderTest store, Path directory, ScratchFileSystem disk, String type)
+        throws IOException {
       super(store, directory);
+      this.testbed = testbed;
+      this.slowDisk = new SlowDisk(directory);
       this.disk = disk;
       this.type = type;
     }
@@ -62,11 +69,15 @@ final class PowerCutCampaign implements Campaign {
       if (random.nextInt(6) == 0) {
         moment = recoveries.interruptOpen(store(), random, this::cut) ? "in-open" : "after-open";
       } else {
-        StoreProcess child = store().start(Workload.endless(random.nextLong()));
+        Workload workload = Workload.endless(random.nextLong());
+        boolean slow = random.nextBoolean();
+        List<String> wrapper = slow ? slowDisk.wrapper(SlowDisk.NO_FAILURE) : List.of();
+        StoreProcess child = store().start(testbed.product(), wrapper, List.of(), workload);
         if (child.await(Event.Type.CONFIRMED, Workload.commitsBeforeFault(random))) {
           cut(child);
         }
         store().finishHealthy();
+        moment = slow ? slowDisk.label() : moment;
       }
       disk.restorePower();
       store().verify();

@@ -96,7 +96,7 @@ class ShortCampaignsTest {
     try {
       new IoErrorCampaign().checkPrerequisites();
     } catch (IOException e) {
-      assumeTrue(false, "strace is missing or may not trace: " + e.getMessage());
+      assumeTrue(false, "strace or cc is unusable: " + e.getMessage());
     }
     assertGood("io-error=4");
   }
