@@ -315,9 +315,9 @@ public interface StoreTransaction {
   /**
    * Registers {@code action} to be called with the receipt once the commit is written, and synced
    * if it asked for that, but before any reader can see a message that it stored. (Messages that it
-   * removed may already be gone.) Actions run in commit order, on the store's committing thread or
-   * on the thread that waits for this commit. They must be quick, must not throw and must not wait
-   * for a commit.
+   * removed may already be gone.) Actions run one at a time in commit order, on one of the store's
+   * committing threads or on the thread that waits for this commit. They must be quick, must not
+   * throw and must not wait for a commit.
    */
   void beforeVisible(Consumer<Receipt> action);
 
