@@ -42,16 +42,16 @@ public final class Access {
     if (uninterruptible) {
       return commitThroughInterrupts(commit);
     }
-    return await(commitHere(commit) ? commit.answer() : submit(commit));
+    return await(commitHere(commit, true) ? commit.answer() : submit(commit));
   }
 
   public void makeUninterruptible() {
     uninterruptible = true;
   }
 
-  private boolean commitHere(Commit commit) {
+  private boolean commitHere(Commit commit, boolean interruptible) {
     requireMayWait();
-    return !closed.get() && committer.commitHere(commit);
+    return !closed.get() && committer.commitHere(commit, interruptible);
   }
 
   /**
@@ -65,7 +65,7 @@ public final class Access {
   private Receipt commitThroughInterrupts(Commit commit) {
     boolean interrupted = Thread.interrupted();
     try {
-      if (!commitHere(commit)) {
+      if (!commitHere(commit, false)) {
         interrupted |= handOverThroughInterrupts(commit);
       }
       commit.answer().awaitUninterruptibly();

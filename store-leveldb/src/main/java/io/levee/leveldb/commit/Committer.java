@@ -123,15 +123,17 @@ public final class Committer implements Runnable {
   /**
    * Commits a transaction on the calling thread, if nobody else commits or is about to.
    *
+   * @param interruptible whether the caller must stay out of a pipeline that has other groups,
+   *     because waiting for those ignores interrupts
    * @return whether it was answered; else nothing was done
    */
-  boolean commitHere(Commit commit) {
+  boolean commitHere(Commit commit, boolean interruptible) {
     if (!flushing.isFreeFor(commit.durability()) || !committing.tryLock()) {
       return false;
     }
     Runnable rest;
     try {
-      if (!pipeline.hasRoom() || !queue.pass()) {
+      if (!(interruptible ? pipeline.isEmpty() : pipeline.hasRoom()) || !queue.pass()) {
         return false;
       }
       commit.answer().begin();

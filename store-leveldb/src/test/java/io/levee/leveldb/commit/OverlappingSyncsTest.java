@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -183,6 +184,25 @@ final class OverlappingSyncsTest {
     syncs.forEach(sync -> sync.complete(null));
 
     assertThat(one.get(1, MINUTES).commitNumber()).isEqualTo(other.get(1, MINUTES).commitNumber());
+  }
+
+  @Test
+  void aCallerThatWaitsForAnEarlierSyncCanBeInterrupted() {
+    var unused = hold(SYNC, tx -> tx.enqueue(QUEUE, MESSAGE));
+    Supplier<Position> interrupted =
+        () -> {
+          Thread.currentThread().interrupt();
+          return enqueueNow();
+        };
+
+    assertThatThrownBy(
+            () ->
+                CompletableFuture.supplyAsync(interrupted, task -> new Thread(task).start())
+                    .get(1, MINUTES))
+        .cause()
+        .isInstanceOfSatisfying(
+            StoreException.class,
+            e -> assertThat(e.code()).isEqualTo(StoreException.Code.INTERRUPTED));
   }
 
   @Test
