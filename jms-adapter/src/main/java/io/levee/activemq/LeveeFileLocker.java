@@ -1,8 +1,8 @@
 package io.levee.activemq;
 
+import io.levee.activemq.reflect.PrivateMembers;
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.util.Optional;
 import org.apache.activemq.store.SharedFileLocker;
 import org.apache.activemq.util.LockFile;
@@ -29,6 +29,7 @@ public class LeveeFileLocker extends SharedFileLocker {
     if (held != null) {
       return;
     }
+    PrivateMembers.requireAll();
     File file = new File(directory, "lock");
     boolean waited = false;
     while (!isStopped() && !isStopping()) {
@@ -77,7 +78,7 @@ public class LeveeFileLocker extends SharedFileLocker {
       held = attempt;
       return Optional.empty();
     } catch (IOException e) {
-      if (releaseIfLocked(attempt, e)) {
+      if (PrivateMembers.releaseIfLocked(attempt)) {
         throw new IOException(
             "Cannot write and sync the lock file %s: %s. Check the disk, then start the broker again."
                 .formatted(file, e.getMessage()),
@@ -85,28 +86,6 @@ public class LeveeFileLocker extends SharedFileLocker {
       }
       return Optional.of(e);
     }
-  }
-
-  /** After a failed write or sync, a LockFile keeps its lock but does not count it. */
-  private static boolean releaseIfLocked(LockFile attempt, IOException failure) {
-    try {
-      if (field("lock").get(attempt) == null) {
-        return false;
-      }
-      field("lockCounter").setInt(attempt, 1);
-      attempt.unlock();
-      return true;
-    } catch (ReflectiveOperationException e) {
-      // Another version of ActiveMQ. A standby must still be able to wait.
-      log.debug("Cannot tell a held lock from a disk error: {}", failure, e);
-      return false;
-    }
-  }
-
-  private static Field field(String name) throws NoSuchFieldException {
-    Field field = LockFile.class.getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
   }
 
   /** As in SharedFileLocker, only a stop ends the wait for the lock. */

@@ -6,11 +6,11 @@ import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.lifecycle.FailureReporter;
-import io.levee.activemq.lifecycle.SequenceGenerator;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
 import io.levee.activemq.lifecycle.TemporaryStorageSetup;
+import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.LazyTransactionStore;
 import io.levee.activemq.registry.StoreHandle;
@@ -32,6 +32,7 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.Locker;
+import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.scheduler.JobSchedulerStore;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -126,11 +127,13 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   /**
-   * Refuses a directory that cannot be written; whatever else is to be done needs the lock. That
-   * was told its place when it was set, which may have been before anybody knew the directory.
+   * Refuses an unsupported ActiveMQ and a directory that cannot be written; whatever else is to be
+   * done needs the lock. That was told its place when it was set, which may have been before
+   * anybody knew the directory.
    */
   @Override
   public void init() throws IOException {
+    PrivateMembers.requireAll();
     if (replication().isSet()) {
       startNode();
       return;
@@ -199,7 +202,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
     handle.transactions().resolveAtStart();
     handle.opened().sequence().start();
-    SequenceGenerator.raise(brokerService, getLastMessageBrokerSequenceId());
+    if (brokerService != null && brokerService.getRegionBroker() instanceof RegionBroker region) {
+      PrivateMembers.raiseSequence(region, getLastMessageBrokerSequenceId());
+    }
     TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
     registerMBean();
     LOG.info("The store in {} is open, {} bytes on disk", place(), lifecycle.diskBytes());

@@ -1,8 +1,12 @@
 package io.levee.activemq;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +45,32 @@ final class PackageDependencyTest {
         .should()
         .dependOnClassesThat(resideInAPackage(ROOT).and(not(equivalentTo(StoreFiguresMBean.class))))
         .check(MAIN);
+  }
+
+  @Test
+  void onlyOnePackageUsesReflection() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(ROOT + ".reflect")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("java.lang.reflect..", "java.lang.invoke..", "sun.misc..")
+        .orShould()
+        .callMethodWhere(
+            target(owner(equivalentTo(Class.class)))
+                .and(target(nameMatching("forName|get(Declared)?(Field|Method|Constructor)s?"))))
+        .check(MAIN);
+  }
+
+  /** Such a class could use package-private members without the check at the start. */
+  @Test
+  void noClassIsInAPackageOfActiveMq() {
+    classes()
+        .should()
+        .resideInAPackage(ROOT + "..")
+        .check(
+            new ClassFileImporter()
+                .importUrl(AdapterLog.class.getProtectionDomain().getCodeSource().getLocation()));
   }
 
   @Test

@@ -1,9 +1,8 @@
 package io.levee.activemq.fanout;
 
+import io.levee.activemq.reflect.ReplyInterceptor;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -76,22 +75,7 @@ final class PostponedCopies {
 
   /** A view of {@code client} that keeps the destinations' replies from it. */
   Connection interceptReplies(Connection client) {
-    return (Connection)
-        Proxy.newProxyInstance(
-            Connection.class.getClassLoader(),
-            new Class<?>[] {Connection.class},
-            (proxy, method, arguments) -> {
-              if (method.getName().equals("dispatchAsync")
-                  && arguments[0] instanceof Response reply) {
-                onReply(reply);
-                return null;
-              }
-              try {
-                return method.invoke(client, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
+    return ReplyInterceptor.of(client, this::onReply);
   }
 
   /** Any reply but that of {@code sendFailIfNoSpaceAfterTimeout} means that there is room. */

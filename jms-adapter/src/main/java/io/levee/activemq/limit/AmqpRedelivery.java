@@ -1,15 +1,9 @@
 package io.levee.activemq.limit;
 
-import io.levee.activemq.access.AdapterLog;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodHandles.Lookup;
-import java.lang.invoke.VarHandle;
-import java.util.ArrayList;
+import io.levee.activemq.reflect.PrivateMembers;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Destination;
@@ -19,8 +13,6 @@ import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Redelivers what an AMQP transaction has consumed if its commit fails. The connector does that for
@@ -29,12 +21,6 @@ import org.slf4j.LoggerFactory;
  */
 final class AmqpRedelivery extends Synchronization {
 
-  /** The protected fields of a subscription that hold its unacknowledged messages. */
-  private record Fields(VarHandle dispatched, VarHandle lock) {}
-
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-  private static final Optional<Fields> FIELDS = findFields();
-
   private final Transaction transaction;
   private final ConnectionContext context;
   private final Map<PrefetchSubscription, Set<MessageId>> consumed = new HashMap<>();
@@ -42,21 +28,6 @@ final class AmqpRedelivery extends Synchronization {
   private AmqpRedelivery(Transaction transaction, ConnectionContext context) {
     this.transaction = transaction;
     this.context = context;
-  }
-
-  private static Optional<Fields> findFields() {
-    Class<?> owner = PrefetchSubscription.class;
-    try {
-      Lookup lookup = MethodHandles.privateLookupIn(owner, MethodHandles.lookup());
-      return Optional.of(
-          new Fields(
-              lookup.findVarHandle(owner, "dispatched", List.class),
-              lookup.findVarHandle(owner, "dispatchLock", Object.class)));
-    } catch (ReflectiveOperationException e) {
-      LOG.warn(
-          "With this ActiveMQ, a failed AMQP commit redelivers only when the consumer closes", e);
-      return Optional.empty();
-    }
   }
 
   /** Notes an acknowledgement. Runs on the connection's thread, like the rollback. */
@@ -77,30 +48,17 @@ final class AmqpRedelivery extends Synchronization {
   /** The broker also calls this after a commit of which only a later step has failed. */
   @Override
   public void afterRollback() {
-    if (FIELDS.isEmpty() || transaction.isCommitted() || context.getStopping().get()) {
+    if (transaction.isCommitted() || context.getStopping().get()) {
       return;
     }
     consumed.forEach(
         (subscription, ids) -> {
-          for (MessageReference message : inFlight(subscription, ids)) {
-            redeliver(subscription, message);
+          for (MessageReference message : PrivateMembers.dispatched(subscription)) {
+            if (ids.contains(message.getMessageId())) {
+              redeliver(subscription, message);
+            }
           }
         });
-  }
-
-  private static List<MessageReference> inFlight(
-      PrefetchSubscription subscription, Set<MessageId> ids) {
-    Fields fields = FIELDS.orElseThrow();
-    List<MessageReference> found = new ArrayList<>();
-    Object lock = fields.lock().get(subscription);
-    synchronized (lock) {
-      for (Object each : (List<?>) fields.dispatched().get(subscription)) {
-        if (each instanceof MessageReference message && ids.contains(message.getMessageId())) {
-          found.add(message);
-        }
-      }
-    }
-    return found;
   }
 
   private void redeliver(PrefetchSubscription subscription, MessageReference reference) {

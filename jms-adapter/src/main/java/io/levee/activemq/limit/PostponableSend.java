@@ -1,11 +1,9 @@
 package io.levee.activemq.limit;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.reflect.ReplyInterceptor;
 import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.Broker;
@@ -136,24 +134,14 @@ public final class PostponableSend {
     postponedCopies++;
   }
 
-  /** The client's connection, except that replies come here. A proxy fits every ActiveMQ. */
+  /** The client's connection, except that replies come here. */
   Connection replyInterceptor() {
-    InvocationHandler handler =
-        (proxy, method, arguments) -> {
-          if (method.getName().equals("dispatchAsync") && arguments[0] instanceof Response reply) {
-            copyFinished(reply);
-            replyIfFinished();
-            return null;
-          }
-          try {
-            return method.invoke(context.getConnection(), arguments);
-          } catch (InvocationTargetException e) {
-            throw e.getCause();
-          }
-        };
-    return (Connection)
-        Proxy.newProxyInstance(
-            Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, handler);
+    return ReplyInterceptor.of(
+        context.getConnection(),
+        reply -> {
+          copyFinished(reply);
+          replyIfFinished();
+        });
   }
 
   private synchronized void copyFinished(Response reply) {

@@ -1,7 +1,7 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.reflect.StompFrames;
 import java.io.IOException;
-import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import org.apache.activemq.transport.TransportListener;
  */
 final class StompRejections {
 
-  private final Method headers;
+  private final StompFrames frames;
   private final Consumer<TransactionId> onRejection;
 
   // Frames arrive one at a time. Other threads send acknowledgements, and read only the first
@@ -28,18 +28,15 @@ final class StompRejections {
   private Object transactionName;
   private boolean forwarded;
 
-  private StompRejections(Method headers, Consumer<TransactionId> onRejection) {
-    this.headers = headers;
+  private StompRejections(StompFrames frames, Consumer<TransactionId> onRejection) {
+    this.frames = frames;
     this.onRejection = onRejection;
   }
 
   /** Call while {@code connector} processes the {@code CONNECT} frame. */
   static void watch(TransportFilter connector, Consumer<TransactionId> onRejection)
       throws ReflectiveOperationException {
-    Class<?> type = connector.getClass();
-    Class<?> frame =
-        Class.forName(type.getPackageName() + ".StompFrame", false, type.getClassLoader());
-    StompRejections watcher = new StompRejections(frame.getMethod("getHeaders"), onRejection);
+    StompRejections watcher = new StompRejections(new StompFrames(connector), onRejection);
     TransportListener broker = connector.getTransportListener();
     connector.setTransportListener(new Tap(broker, each -> watcher.onCommand(each, broker)));
     // Second, because the call above makes the connector the listener of the socket again.
@@ -49,7 +46,7 @@ final class StompRejections {
   }
 
   private void onFrame(Object frame, TransportListener connector) {
-    transactionName = transactionOf(frame);
+    transactionName = frames.transactionOf(frame);
     forwarded = false;
     reader = Thread.currentThread();
     try {
@@ -83,14 +80,6 @@ final class StompRejections {
     }
     TransactionId id = openByName.get(transactionName);
     return id == null ? List.of() : List.of(id);
-  }
-
-  private Object transactionOf(Object frame) {
-    try {
-      return ((Map<?, ?>) headers.invoke(frame)).get("transaction");
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("Cannot read the headers of a STOMP frame", e);
-    }
   }
 
   /** Passes commands to {@code commands}, and all other events to {@code next}. */

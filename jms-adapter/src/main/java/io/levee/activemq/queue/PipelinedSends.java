@@ -1,10 +1,9 @@
 package io.levee.activemq.queue;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.cursor.CursorUpdate;
 import io.levee.activemq.destination.DestinationStore;
-import io.levee.activemq.destination.PendingSends;
 import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.reflect.PrivateMembers;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -62,7 +61,7 @@ final class PipelinedSends {
               if (failure == null) {
                 scheduleUpdate(queue);
               } else {
-                PendingSends.abandon(queue, message);
+                PrivateMembers.abandonSend(queue, message);
                 UPDATERS.execute(() -> reportFailure(context, message, failure));
               }
             });
@@ -81,8 +80,7 @@ final class PipelinedSends {
   }
 
   private boolean fits(Message message) {
-    return CursorUpdate.isAvailable()
-        && DestinationStore.canSubmit(message)
+    return DestinationStore.canSubmit(message)
         && bytesInFlight.get() + message.getSize() <= WINDOW_BYTES
         && store.session().room().isThere();
   }
@@ -95,7 +93,11 @@ final class PipelinedSends {
 
   private void update(Queue queue) {
     updateScheduled.set(false);
-    CursorUpdate.run(queue);
+    try {
+      PrivateMembers.updateCursor(queue);
+    } catch (ReflectiveOperationException e) {
+      LOG.warn("Cannot add stored messages to the cursor of {}", queue.getActiveMQDestination(), e);
+    }
   }
 
   /** The producer hears of a refusal. Any other failure ends the leadership, which is logged. */

@@ -1,6 +1,6 @@
 package io.levee.activemq.replay;
 
-import java.lang.reflect.Field;
+import io.levee.activemq.reflect.PrivateMembers;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
@@ -67,11 +67,8 @@ final class LoggedTopics implements DestinationInterceptor {
     }
   }
 
-  /** ActiveMQ has no getter for this protected field. */
-  private boolean hasDefaultFactory() throws ReflectiveOperationException {
-    Field factory = RegionBroker.class.getDeclaredField("destinationFactory");
-    factory.setAccessible(true);
-    return factory.get(regions).getClass() == DestinationFactoryImpl.class;
+  private boolean hasDefaultFactory() {
+    return PrivateMembers.destinationFactory(regions).getClass() == DestinationFactoryImpl.class;
   }
 
   private LoggedTopic replace(Topic plain) throws Exception {

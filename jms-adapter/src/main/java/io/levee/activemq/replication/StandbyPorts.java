@@ -1,7 +1,7 @@
 package io.levee.activemq.replication;
 
 import io.levee.activemq.access.AdapterLog;
-import java.lang.reflect.Field;
+import io.levee.activemq.reflect.PrivateMembers;
 import java.util.regex.Pattern;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
@@ -29,7 +29,7 @@ final class StandbyPorts {
   static void open(BrokerService broker) {
     for (TransportConnector connector : broker.getTransportConnectors()) {
       try {
-        if (boundServer(connector) == null
+        if (PrivateMembers.boundServer(connector) == null
             && OPENWIRE.matcher(String.valueOf(connector.getUri())).matches()) {
           connector.setBrokerService(broker);
           connector.getServer();
@@ -45,7 +45,7 @@ final class StandbyPorts {
   static void close(BrokerService broker) {
     for (TransportConnector connector : broker.getTransportConnectors()) {
       try {
-        if (boundServer(connector) instanceof TcpTransportServer server
+        if (PrivateMembers.boundServer(connector) instanceof TcpTransportServer server
             && server.getBindLocation().getPort() > 0) {
           server.stop();
           connector.setServer(null);
@@ -56,12 +56,5 @@ final class StandbyPorts {
             "Cannot close {} on the standby. Clients may hang when they try it.", connector, e);
       }
     }
-  }
-
-  /** {@link TransportConnector#getServer} would bind a connector that is not bound. */
-  static Object boundServer(TransportConnector connector) throws ReflectiveOperationException {
-    Field server = TransportConnector.class.getDeclaredField("server");
-    server.setAccessible(true);
-    return server.get(connector);
   }
 }

@@ -1,6 +1,7 @@
 package io.levee.activemq.replication;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -126,7 +127,7 @@ final class StepDown {
     List<Exception> failures = new ArrayList<>();
     for (TransportConnector connector : broker.getTransportConnectors()) {
       try {
-        if (StandbyPorts.boundServer(connector) instanceof TcpTransportServer server) {
+        if (PrivateMembers.boundServer(connector) instanceof TcpTransportServer server) {
           server.stop();
         }
       } catch (Exception e) {

@@ -1,6 +1,6 @@
 package io.levee.activemq.xa;
 
-import java.lang.reflect.Field;
+import io.levee.activemq.reflect.PrivateMembers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,20 +76,10 @@ public final class OverlappingAcks extends BrokerFilter {
     return rest;
   }
 
-  /** ActiveMQ exposes the list only to subclasses, and mirroring it would slow every dispatch. */
-  private static List<MessageId> dispatched(PrefetchSubscription subscription)
-      throws ReflectiveOperationException {
-    synchronized (field(subscription, "dispatchLock")) {
-      return ((List<?>) field(subscription, "dispatched"))
-          .stream().map(message -> ((MessageReference) message).getMessageId()).toList();
-    }
-  }
-
-  private static Object field(PrefetchSubscription subscription, String name)
-      throws ReflectiveOperationException {
-    Field field = PrefetchSubscription.class.getDeclaredField(name);
-    field.setAccessible(true);
-    return field.get(subscription);
+  private static List<MessageId> dispatched(PrefetchSubscription subscription) {
+    return PrivateMembers.dispatched(subscription).stream()
+        .map(MessageReference::getMessageId)
+        .toList();
   }
 
   /** Forgets a range when its branch is decided. */

@@ -1,0 +1,126 @@
+package io.levee.activemq.reflect;
+
+import java.io.IOException;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Method;
+import java.nio.channels.FileLock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.broker.region.DestinationFactory;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.PrefetchSubscription;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.store.IndexListener.MessageContext;
+import org.apache.activemq.transaction.Synchronization;
+import org.apache.activemq.transport.TransportServer;
+import org.apache.activemq.util.LockFile;
+import org.apache.activemq.util.LongSequenceGenerator;
+
+/**
+ * The private and protected members of ActiveMQ that the adapter uses. The accessors work only if
+ * {@link #requireAll} succeeds.
+ */
+public final class PrivateMembers {
+
+  private static final MemberLookup LOOKUP = new MemberLookup();
+
+  private static final Method CURSOR_ADDITIONS =
+      LOOKUP.method(Queue.class, "doPendingCursorAdditions");
+  private static final VarHandle PENDING_SENDS =
+      LOOKUP.field(Queue.class, "pendingSends", AtomicInteger.class);
+  private static final VarHandle MESSAGE_CONTEXT =
+      LOOKUP.nestedField(Queue.class, "CursorAddSync", "messageContext", MessageContext.class);
+  private static final VarHandle DISPATCHED =
+      LOOKUP.field(PrefetchSubscription.class, "dispatched", List.class);
+  private static final VarHandle DISPATCH_LOCK =
+      LOOKUP.field(PrefetchSubscription.class, "dispatchLock", Object.class);
+  private static final VarHandle DESTINATION_FACTORY =
+      LOOKUP.field(RegionBroker.class, "destinationFactory", DestinationFactory.class);
+  private static final VarHandle SEQUENCE_GENERATOR =
+      LOOKUP.field(RegionBroker.class, "sequenceGenerator", LongSequenceGenerator.class);
+  private static final VarHandle SERVER =
+      LOOKUP.field(TransportConnector.class, "server", TransportServer.class);
+  private static final VarHandle FILE_LOCK = LOOKUP.field(LockFile.class, "lock", FileLock.class);
+  private static final VarHandle LOCK_COUNTER =
+      LOOKUP.field(LockFile.class, "lockCounter", int.class);
+
+  private PrivateMembers() {}
+
+  /** Throws unless the ActiveMQ on the class path has every member. */
+  public static void requireAll() throws IOException {
+    LOOKUP.requireAll();
+  }
+
+  /**
+   * Moves the messages that the store has announced into the queue's cursor. The queue does this
+   * only at the end of a send, which is too early for a message that is committed later. Takes the
+   * queue's locks, so the store's committing thread must not call it.
+   */
+  public static void updateCursor(Queue queue) throws ReflectiveOperationException {
+    CURSOR_ADDITIONS.invoke(queue);
+  }
+
+  /**
+   * Ends a send whose commit failed after the store's method had returned to {@code queue}. The
+   * queue turns its cursor cache back on only while it counts no other send as pending.
+   */
+  public static void abandonSend(Queue queue, Message message) {
+    boolean announced = message.getMessageId().getFutureOrSequenceLong() != null;
+    if (!announced) { // otherwise the queue's next cursor update counts it
+      ((AtomicInteger) PENDING_SENDS.get(queue)).decrementAndGet();
+    }
+  }
+
+  /** Returns the message of {@code step} if that is a transacted send to a queue. */
+  public static Optional<Message> sentMessage(Synchronization step) {
+    return MESSAGE_CONTEXT.coordinateTypes().get(0).isInstance(step)
+        ? Optional.of(((MessageContext) MESSAGE_CONTEXT.get(step)).message)
+        : Optional.empty();
+  }
+
+  /** Returns a copy of the unacknowledged messages. Mirroring them would slow every dispatch. */
+  public static List<MessageReference> dispatched(PrefetchSubscription subscription) {
+    Object lock = DISPATCH_LOCK.get(subscription);
+    synchronized (lock) {
+      return ((List<?>) DISPATCHED.get(subscription))
+          .stream().map(MessageReference.class::cast).toList();
+    }
+  }
+
+  public static DestinationFactory destinationFactory(RegionBroker broker) {
+    return (DestinationFactory) DESTINATION_FACTORY.get(broker);
+  }
+
+  /**
+   * Raises the broker's sequence numbers to {@code start}. The broker asks the adapter for its
+   * start only once, and {@code getBroker()} makes it ask before the store is open.
+   */
+  public static void raiseSequence(RegionBroker broker, long start) {
+    LongSequenceGenerator generator = (LongSequenceGenerator) SEQUENCE_GENERATOR.get(broker);
+    if (generator.getLastSequenceId() < start) {
+      generator.setLastSequenceId(start);
+    }
+  }
+
+  /** Returns null if the connector is not bound. {@link TransportConnector#getServer} binds it. */
+  public static TransportServer boundServer(TransportConnector connector) {
+    return (TransportServer) SERVER.get(connector);
+  }
+
+  /**
+   * Releases the lock of a failed attempt, and returns whether it had one. After a failed write or
+   * sync, a {@code LockFile} keeps its lock but does not count it.
+   */
+  public static boolean releaseIfLocked(LockFile attempt) {
+    if (FILE_LOCK.get(attempt) == null) {
+      return false;
+    }
+    LOCK_COUNTER.set(attempt, 1);
+    attempt.unlock();
+    return true;
+  }
+}

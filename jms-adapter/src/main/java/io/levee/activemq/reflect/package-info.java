@@ -1,0 +1,8 @@
+/**
+ * All reflective access to ActiveMQ. The adapter checks at its start that the private members which
+ * it uses exist.
+ */
+@Internal
+package io.levee.activemq.reflect;
+
+import io.levee.store.Internal;

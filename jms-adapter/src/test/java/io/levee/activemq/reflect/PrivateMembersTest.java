@@ -1,0 +1,110 @@
+package io.levee.activemq.reflect;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.activemq.LeveePersistenceAdapter;
+import jakarta.jms.JMSException;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+
+/** The check at the adapter's start, on an ActiveMQ in which private members have other names. */
+final class PrivateMembersTest {
+
+  /** Loads ActiveMQ and the adapter again, and renames members in ActiveMQ's class files. */
+  private static final class OtherActiveMq extends ClassLoader {
+    private final List<String> renamed;
+
+    OtherActiveMq(String... renamed) {
+      super(PrivateMembersTest.class.getClassLoader());
+      this.renamed = List.of(renamed);
+      definePackage("org.apache.activemq", null, null, null, null, "7.0.0", null, null);
+    }
+
+    @Override
+    protected synchronized Class<?> loadClass(String name, boolean resolve)
+        throws ClassNotFoundException {
+      if (!name.startsWith("org.apache.activemq.") && !name.startsWith("io.levee.activemq.")) {
+        return super.loadClass(name, resolve);
+      }
+      Class<?> loaded = findLoadedClass(name);
+      return loaded == null ? findClass(name) : loaded;
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+      try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
+        if (in == null) {
+          throw new ClassNotFoundException(name);
+        }
+        String file = new String(in.readAllBytes(), ISO_8859_1);
+        if (name.startsWith("org.apache.activemq.")) {
+          for (String member : renamed) {
+            file = file.replace(member, member.toUpperCase(Locale.ROOT));
+          }
+        }
+        return defineClass(name, file.getBytes(ISO_8859_1), 0, file.length());
+      } catch (IOException e) {
+        throw new ClassNotFoundException(name, e);
+      }
+    }
+  }
+
+  @TempDir private Path directory;
+
+  @Test
+  void theStartNamesTheVersionAndEveryMissingMemberAndWritesNothing() throws Exception {
+    Class<?> type =
+        new OtherActiveMq("pendingSends", "doPendingCursorAdditions", "messageContext")
+            .loadClass(LeveePersistenceAdapter.class.getName());
+    Object adapter = type.getConstructor().newInstance();
+    type.getMethod("setDirectory", File.class).invoke(adapter, directory.toFile());
+
+    assertThatThrownBy(() -> type.getMethod("start").invoke(adapter))
+        .cause()
+        .isInstanceOf(IOException.class)
+        .hasMessageStartingWith("ActiveMQ 7.0.0 is not supported")
+        .hasMessageContainingAll(
+            "Queue.pendingSends",
+            "Queue.doPendingCursorAdditions()",
+            "Queue$CursorAddSync.messageContext",
+            "Use ActiveMQ Classic 6.1.8")
+        .hasMessageNotContaining("dispatchLock");
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void theOldestSupportedActiveMqHasEveryMember() throws Exception {
+    List<URL> classPath = new ArrayList<>();
+    for (Class<?> type : List.of(PrivateMembers.class, Logger.class, JMSException.class)) {
+      classPath.add(type.getProtectionDomain().getCodeSource().getLocation());
+    }
+    Path oldest = Path.of(System.getProperty("basedir", ""), "target", "oldest-activemq");
+    try (Stream<Path> jars = Files.list(oldest)) {
+      for (Path jar : jars.toList()) {
+        classPath.add(jar.toUri().toURL());
+      }
+    }
+
+    try (URLClassLoader loader =
+        new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+      Method check = loader.loadClass(PrivateMembers.class.getName()).getMethod("requireAll");
+      assertThatCode(() -> check.invoke(null)).doesNotThrowAnyException();
+    }
+  }
+}
