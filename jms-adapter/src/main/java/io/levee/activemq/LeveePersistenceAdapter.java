@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import io.levee.activemq.chain.AdapterFilters;
 import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.jmx.AdapterMBean;

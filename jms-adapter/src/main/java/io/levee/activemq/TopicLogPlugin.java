@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import io.levee.activemq.chain.BrokerChain;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.logtopic.AppendLimits;
 import io.levee.activemq.logtopic.StoredTopicLog;

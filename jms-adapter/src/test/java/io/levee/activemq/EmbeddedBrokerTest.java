@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.TransactedClient.Kind;
+import io.levee.activemq.limit.ScheduledSendLimits;
+import io.levee.activemq.replication.LeaderFence;
+import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.store.CommitDurability;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
@@ -62,6 +65,23 @@ final class EmbeddedBrokerTest extends FaultCase {
       client.resource().commit(client.xid(), false);
     }
     assertThat(drain()).containsExactly("prepared");
+  }
+
+  @Test
+  void aSingleBrokerWithoutASchedulerHasNoFiltersForThose() throws Exception {
+    start();
+
+    assertThat(broker.getBroker().getAdaptor(LeaderFence.class)).isNull();
+    assertThat(broker.getBroker().getAdaptor(JobsAfterStart.class)).isNull();
+    assertThat(broker.getBroker().getAdaptor(ScheduledSendLimits.class)).isNull();
+  }
+
+  @Test
+  void aChainThatIsBuiltBeforeReplicationCanBeRuledOutHasTheFence() throws Exception {
+    broker.setDataDirectoryFile(directory.resolve("data").toFile());
+    broker.setPersistenceAdapter(adapter);
+
+    assertThat(broker.getBroker().getAdaptor(LeaderFence.class)).isNotNull();
   }
 
   @Test

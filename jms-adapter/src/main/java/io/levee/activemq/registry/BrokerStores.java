@@ -179,6 +179,10 @@ public final class BrokerStores implements AutoCloseable {
     }
   }
 
+  public boolean isReplicated() {
+    return session.replicated();
+  }
+
   public StoreGate gate() {
     return session.gate();
   }

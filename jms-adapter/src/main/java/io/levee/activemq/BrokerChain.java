@@ -1,4 +1,4 @@
-package io.levee.activemq.chain;
+package io.levee.activemq;
 
 import java.util.function.UnaryOperator;
 import org.apache.activemq.broker.Broker;
@@ -6,12 +6,12 @@ import org.apache.activemq.broker.MutableBrokerFilter;
 
 /**
  * An insertion point below all plug-ins. A filter inserted here sees only requests that passed
- * authentication and authorization, whatever the plug-in order. Internal.
+ * authentication and authorization, whatever the plug-in order.
  */
-public final class BrokerChain extends MutableBrokerFilter {
+final class BrokerChain extends MutableBrokerFilter {
 
   /** An insertion point directly above {@code next}. */
-  public BrokerChain(Broker next) {
+  BrokerChain(Broker next) {
     super(next);
   }
 
@@ -21,7 +21,7 @@ public final class BrokerChain extends MutableBrokerFilter {
    * @param chain the broker that was passed to {@code installPlugin}
    * @param filter creates the filter from the broker below it
    */
-  public static void insertBelowPlugins(Broker chain, UnaryOperator<Broker> filter) {
+  static void insertBelowPlugins(Broker chain, UnaryOperator<Broker> filter) {
     if (!(chain.getAdaptor(BrokerChain.class) instanceof BrokerChain point)) {
       throw new IllegalStateException(
           "The broker has no Levee filters. Set its persistenceAdapter before calling getBroker().");

@@ -1,4 +1,4 @@
-package io.levee.activemq.chain;
+package io.levee.activemq;
 
 import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.failover.AcknowledgedRanges;
@@ -12,6 +12,7 @@ import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.limit.WholeTransactions;
+import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
@@ -25,8 +26,12 @@ import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 
-/** Adds the adapter's filters to the broker, below and above the user's plug-ins. */
-public final class AdapterFilters {
+/**
+ * Adds the adapter's filters to the broker, below and above the user's plug-ins. The filters of
+ * replication and of the scheduler are left out where those are off. The others serve features that
+ * any client can use, such as XA, {@code failover:} and composite destinations.
+ */
+final class AdapterFilters {
 
   /** Marks the plug-ins that {@link #uninstall} removes. */
   private interface Own extends BrokerPlugin {}
@@ -34,7 +39,7 @@ public final class AdapterFilters {
   private AdapterFilters() {}
 
   /** Replaces an earlier installation. Takes effect when the broker builds its filter chain. */
-  public static void install(BrokerService broker, StoreHandle handle, LeaderFence.Leader leader) {
+  static void install(BrokerService broker, StoreHandle handle, LeaderFence.Leader leader) {
     FailoverClients clients = new FailoverClients(handle);
     List<BrokerPlugin> all = new ArrayList<>();
     all.add((Own) next -> belowPlugins(next, handle, clients));
@@ -43,13 +48,19 @@ public final class AdapterFilters {
         (Own)
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
-              return new LeaderFence(abovePlugins(next, clients), leader, handle);
+              Broker chain = abovePlugins(next, clients);
+              return mayReplicate(handle) ? new LeaderFence(chain, leader, handle) : chain;
             });
     broker.setPlugins(all.toArray(BrokerPlugin[]::new));
   }
 
+  /** {@code getBroker()} builds the chain before the start, when properties can still change. */
+  private static boolean mayReplicate(StoreHandle handle) {
+    return handle.current().map(BrokerStores::isReplicated).orElse(true);
+  }
+
   /** Leaves only the user's plug-ins in the list. Filters that are in the chain stay there. */
-  public static void uninstall(BrokerService broker) {
+  static void uninstall(BrokerService broker) {
     broker.setPlugins(userPlugins(broker).toArray(BrokerPlugin[]::new));
   }
 
@@ -62,8 +73,9 @@ public final class AdapterFilters {
   /** These filters act on requests, so security plug-ins must see each request first. */
   private static Broker belowPlugins(Broker next, StoreHandle handle, FailoverClients clients) {
     Broker chain = new BrokerChain(new FanOutFilter(next, handle::transactions));
-    chain = new JobsAfterStart(chain);
+    // The broker has just added its scheduler to the chain by the same setting.
     if (next.getBrokerService().isSchedulerSupport()) {
+      chain = new JobsAfterStart(chain);
       chain = new ScheduledSendLimits(chain, handle, handle::options, handle::limits);
     }
     chain = new OverlappingAcks(chain); // needs ranges in the broker's order
