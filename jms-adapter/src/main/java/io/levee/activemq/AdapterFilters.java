@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.FailoverClients;
 import io.levee.activemq.failover.ReplayedOutcomes;
@@ -9,6 +8,7 @@ import io.levee.activemq.failover.SendsOutsideBranches;
 import io.levee.activemq.failover.SilentConsumers;
 import io.levee.activemq.failover.StaleMessages;
 import io.levee.activemq.fanout.FanOutFilter;
+import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.limit.WholeTransactions;

@@ -2,7 +2,7 @@ package io.levee.activemq;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.limit.DeadLetterSends;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;

@@ -115,8 +115,8 @@ public abstract class PowerCutCase extends FaultCase {
         .anyMatch(
             frame ->
                 frame.getClassName().startsWith("io.levee.leveldb.")
-                    || frame.getClassName().endsWith(".SendPipeline$Send")
-                    || frame.getClassName().endsWith(".ProducerAnswer"));
+                    || frame.getClassName().endsWith(".DispatchOrder$Send")
+                    || frame.getClassName().endsWith(".PendingSend"));
   }
 
   public final void resumeSyncs() {

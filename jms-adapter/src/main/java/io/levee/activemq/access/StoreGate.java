@@ -1,6 +1,5 @@
 package io.levee.activemq.access;
 
-import io.levee.activemq.scheduler.StoreAccess;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;

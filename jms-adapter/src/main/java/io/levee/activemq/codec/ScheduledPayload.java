@@ -1,6 +1,5 @@
 package io.levee.activemq.codec;
 
-import io.levee.activemq.scheduler.Payload;
 import io.levee.store.Bytes;
 import java.io.IOException;
 import java.util.Optional;

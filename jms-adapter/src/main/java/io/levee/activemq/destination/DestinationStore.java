@@ -1,13 +1,11 @@
 package io.levee.activemq.destination;
 
-import io.levee.activemq.access.CommitsInFlight;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.ack.Acknowledgements;
 import io.levee.activemq.codec.HeaderIds;
 import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.cursor.CursorFeed;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.PriorityBand;
-import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.activemq.transaction.SendTarget;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -17,21 +15,16 @@ import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.PlainText;
 import io.levee.store.Position;
-import io.levee.store.Receipt;
-import io.levee.store.Receipt.Status;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
-import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.store.AbstractMessageStore;
 import org.apache.activemq.store.MessageRecoveryContext;
 import org.apache.activemq.store.MessageRecoveryListener;
@@ -39,7 +32,7 @@ import org.apache.activemq.store.MessageStoreStatistics;
 
 /**
  * The broker's {@code MessageStore} for one destination, as far as queues and topics share it.
- * Reads are done here, and writes by {@link MessageAdditions} and {@link MessageRemovals}.
+ * Reads are done here, and writes by {@link SendPath} and {@link AckPath}.
  */
 public abstract class DestinationStore extends AbstractMessageStore implements SendTarget {
 
@@ -51,9 +44,10 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   private final DestinationInfo declared;
   private final StoreSession session;
   private final CommitsInFlight inFlight;
-  private final Acknowledgements acknowledgements;
-  private final MessageAdditions additions;
-  private final MessageRemovals removals;
+  private final DelayedWrites delayedWrites;
+  private final SendPath sends;
+  private final AckPath acks;
+  private final CursorFeed feed = new CursorFeed(this::getIndexListener);
   private final Renumbering renumbering = new Renumbering();
   private final MessageStoreStatistics statistics = new LiveStatistics(this::figuresIfAny);
 
@@ -63,9 +57,9 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     this.declared = declared;
     this.session = session;
     this.inFlight = new CommitsInFlight(session.gate());
-    this.acknowledgements = new Acknowledgements(session.gate(), inFlight);
-    this.additions = new MessageAdditions(this);
-    this.removals = new MessageRemovals(session.transactions(), acknowledgements);
+    this.delayedWrites = new DelayedWrites(inFlight);
+    this.sends = new SendPath(this);
+    this.acks = new AckPath(this, inFlight);
   }
 
   /** Whether anybody may ever take a new message. */
@@ -82,14 +76,12 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   /** Called before a message that was stored is given to the broker. */
   public void markHandedOut(Message message) {}
 
+  /** The messages that the queue already has are stored first. */
   @Override
-  public void beforeStoring() {
-    removals.writeDropped(); // one of them may come back
-    acknowledgements.retryPostponedIfPossible();
+  public final void beforeStoring() {
+    acks.writeDeferred();
+    delayedWrites.startAll();
   }
-
-  /** Called on the store's committing thread when {@code message} has got its sequence. */
-  public abstract void added(ConnectionContext context, Message message, boolean duplicate);
 
   @Override
   public final Destination place() {
@@ -104,17 +96,26 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     return session;
   }
 
-  public final Acknowledgements acknowledgements() {
-    return acknowledgements;
+  protected final SendPath sends() {
+    return sends;
   }
 
-  public final CommitsInFlight inFlight() {
-    return inFlight;
+  public final AckPath acks() {
+    return acks;
+  }
+
+  protected final CursorFeed feed() {
+    return feed;
+  }
+
+  final DelayedWrites delayedWrites() {
+    return delayedWrites;
   }
 
   /** What the store answers when all that the broker did here before is written. */
-  public <T> T read(Function<io.levee.store.MessageStore, T> question) throws IOException {
-    removals.writeDropped();
+  public final <T> T read(Function<io.levee.store.MessageStore, T> question) throws IOException {
+    delayedWrites.startAll();
+    acks.writeDropped();
     return inFlight.ask(question);
   }
 
@@ -124,20 +125,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
 
   @Override
   public final void addMessage(ConnectionContext context, Message message) throws IOException {
-    addMessage(context, message, tx -> {});
-  }
-
-  /** Adds a message, and runs {@code also} in the same store transaction if there is one. */
-  public final void addMessage(
-      ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
-      throws IOException {
-    additions.add(context, message, also);
-  }
-
-  /** Starts to store a client's message and returns true, or leaves that to the caller. */
-  protected boolean addWithoutWaiting(ConnectionContext context, Message message)
-      throws IOException {
-    return false;
+    sends.send(context, message, SendPath.Dispatch.AFTER_STORE, tx -> {});
   }
 
   /** Checks the size of {@code message} and converts it to its stored form. */
@@ -147,54 +135,10 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /** Checks the size of {@code message} and makes it ready for marshalling. */
-  protected final void admit(Message message) throws IOException {
+  final void admit(Message message) throws IOException {
     session.limits().requireSize(message);
     session.sequence().cover(message.getMessageId());
     mark(message);
-  }
-
-  /** Stores a message, and returns when its producer may be answered. */
-  public final void add(
-      TransactionId transaction,
-      ConnectionContext context,
-      Message message,
-      io.levee.store.Message stored,
-      Consumer<BrokerTransaction> more)
-      throws IOException {
-    additions.commit(
-        transaction, durability(message.isResponseRequired()), context, message, stored, more);
-  }
-
-  /** Whether {@code message} is small enough for {@link #submit}. */
-  public static boolean canSubmit(Message message) {
-    return message.getSize() <= MessageAdditions.MAX_SUBMITTED_BYTES;
-  }
-
-  /** Starts to store a message. The result completes when its producer may be answered. */
-  public final CompletableFuture<?> submit(ConnectionContext context, Message message)
-      throws IOException {
-    return additions.submit(context, message);
-  }
-
-  /** Adds a message to {@code transaction}, and announces it at the commit. */
-  public final void addTo(
-      BrokerTransaction transaction,
-      ConnectionContext context,
-      Message message,
-      io.levee.store.Message stored) {
-    transaction.add(
-        this, message.getMessageId(), stored, outcome -> announce(context, message, outcome));
-  }
-
-  /** Tells the broker where {@code message} was stored. Runs on the store's committing thread. */
-  public final void announce(ConnectionContext context, Message message, Receipt.Outcome outcome) {
-    // A prepared branch leaves a duplicate out, and knows nothing of it at its commit.
-    boolean duplicate = outcome.status() != Status.APPLIED;
-    MessageId id = message.getMessageId();
-    outcome.position().ifPresent(id::setEntryLocator);
-    id.setFutureOrSequenceLong(
-        duplicate ? SEQUENCE_OF_DUPLICATE : outcome.position().orElseThrow().sequence());
-    added(context, message, duplicate);
   }
 
   @Override
@@ -204,16 +148,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   @Override
-  public void removeMessage(ConnectionContext context, MessageAck ack) throws IOException {
-    Optional<Position> position = locate(ack.getLastMessageId());
-    if (position.isPresent()) {
-      removals.remove(position.get(), ack);
-    }
-  }
-
-  /** Whether {@code ack} takes effect without waiting for its write. */
-  public final boolean isOneWay(MessageAck ack) {
-    return removals.isOneWay(ack);
+  public final void removeMessage(ConnectionContext context, MessageAck ack) throws IOException {
+    acks.remove(ack);
   }
 
   @Override
@@ -222,7 +158,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     if (stored.isEmpty()) {
       if (!wasStored(message.getMessageId())) {
         // Without the transaction that it was sent in, which the message still names.
-        additions.addOutsideTransaction(message);
+        sends.storeOutsideTransaction(message);
       }
       return;
     }
@@ -234,8 +170,15 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /** One that was here and is not was removed since, and must not come back. */
-  protected boolean wasStored(MessageId id) {
-    return hasPositionHere(id);
+  private boolean wasStored(MessageId id) {
+    return pendingSend(id).isPresent() || hasPositionHere(id);
+  }
+
+  /** The send of a message that was dispatched first, and has no position in this destination. */
+  final Optional<PendingSend> pendingSend(MessageId id) {
+    return id.getEntryLocator() instanceof PendingSend send && send.isFor(place())
+        ? Optional.of(send)
+        : Optional.empty();
   }
 
   /** Whether the commit that stored {@code id} in this destination has been written. */
@@ -315,7 +258,11 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /** Where a message lies: as it says itself, or else as the store finds it by its name. */
-  public Optional<Position> locate(MessageId id) throws IOException {
+  public final Optional<Position> locate(MessageId id) throws IOException {
+    Optional<PendingSend> unstored = pendingSend(id);
+    if (unstored.isPresent()) {
+      return unstored.get().awaitPosition();
+    }
     if (id.getEntryLocator() instanceof Position position
         && position.destinationId() == declared.id()) {
       return Optional.of(position);

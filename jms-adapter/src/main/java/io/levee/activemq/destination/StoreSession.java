@@ -16,6 +16,7 @@ import io.levee.activemq.xa.PreparedBranches;
  * @param messages turns the broker's messages into stored ones and back
  * @param transactions the open and the prepared transactions
  * @param cursors how far the queues have read
+ * @param sends the queues' pending sends
  * @param sequence the broker's sequence numbers
  * @param room whether the store takes new messages
  * @param limits the size limits of messages and transactions
@@ -28,6 +29,7 @@ public record StoreSession(
     JmsMessages messages,
     TransactionStoreAdapter transactions,
     QueueCursors cursors,
+    SendsInFlight sends,
     BrokerSequence sequence,
     DiskRoom room,
     TransactionLimits limits,
@@ -49,6 +51,7 @@ public record StoreSession(
         new JmsMessages(gate),
         transactions,
         cursors,
+        new SendsInFlight(),
         new BrokerSequence(gate),
         new DiskRoom(gate),
         limits,

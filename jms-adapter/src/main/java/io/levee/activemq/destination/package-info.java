@@ -1,6 +1,6 @@
 /**
- * What queue and topic stores share: adding, finding, updating and removing the messages of one
- * destination, and its statistics.
+ * What queue and topic stores share. Start at {@code SendPath} to follow a send, and at {@code
+ * AckPath} to follow an acknowledgement.
  */
 @Internal
 package io.levee.activemq.destination;

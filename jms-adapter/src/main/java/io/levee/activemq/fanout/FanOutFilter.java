@@ -1,6 +1,6 @@
 package io.levee.activemq.fanout;
 
-import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import java.io.IOException;

@@ -2,7 +2,6 @@ package io.levee.activemq.limit;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.store.MessageStore;

@@ -1,7 +1,7 @@
 package io.levee.activemq.limit;
 
+import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.scheduler.JobBatch;
-import io.levee.activemq.scheduler.StoreAccess;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.StoreException.Code;

@@ -1,8 +1,8 @@
 package io.levee.activemq.logtopic;
 
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.registry.StoreHandle;

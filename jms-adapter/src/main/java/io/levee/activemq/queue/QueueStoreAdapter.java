@@ -1,32 +1,27 @@
 package io.levee.activemq.queue;
 
-import io.levee.activemq.ack.DeadLetterSends;
+import io.levee.activemq.cursor.DeliveredWatermark;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.PriorityBand;
 import io.levee.activemq.cursor.QueueCursor;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.PendingSend;
+import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
-import io.levee.activemq.limit.RefusalFilter;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
-import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
-import org.apache.activemq.store.IndexListener.MessageContext;
 import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.slf4j.Logger;
@@ -48,19 +43,12 @@ public final class QueueStoreAdapter extends DestinationStore {
   private static final Logger LOG = LoggerFactory.getLogger(QueueStoreAdapter.class);
 
   private final QueueCursor cursor;
-  private final PendingAdditions pending = new PendingAdditions();
-  private final DeliveredWatermark delivered = new DeliveredWatermark();
-  private final EarlyAdditions early;
-  private final PipelinedSends pipelined;
-  private final Set<MessageId> beingAdded = ConcurrentHashMap.newKeySet();
+  private final DeliveredWatermark delivered = feed().delivered();
   private boolean otherBandsUsed = true;
 
-  public QueueStoreAdapter(
-      ActiveMQQueue queue, DestinationInfo declared, StoreSession session, SendsInFlight sends) {
+  public QueueStoreAdapter(ActiveMQQueue queue, DestinationInfo declared, StoreSession session) {
     super(queue, declared, session);
     cursor = session.cursors().of(declared.id());
-    early = new EarlyAdditions(this, sends, pending, delivered);
-    pipelined = new PipelinedSends(this, sends);
   }
 
   @Override
@@ -71,13 +59,6 @@ public final class QueueStoreAdapter extends DestinationStore {
             || holdsAny(PriorityBand.HIGH)
             || holdsAny(PriorityBand.LOW)
             || !session().transactions().prepared().isEmpty(); // what they will store is not seen
-  }
-
-  @Override
-  protected boolean wasStored(MessageId id) {
-    return id.getEntryLocator() instanceof EarlyAddition soon
-        ? soon.isOf(place())
-        : super.wasStored(id);
   }
 
   private boolean holdsAny(PriorityBand band) throws IOException {
@@ -98,60 +79,13 @@ public final class QueueStoreAdapter extends DestinationStore {
     return asyncAddQueueMessage(context, message);
   }
 
-  /**
-   * Consumers may have the message before it is stored, when nothing speaks against that. While a
-   * full queue keeps a message from being added, its client may lose the connection and send it
-   * once more: then the store decides which of the two is the duplicate.
-   */
+  /** The queue calls this instead of {@link #addMessage} while its cache is on. */
   @Override
   public ListenableFuture<Object> asyncAddQueueMessage(ConnectionContext context, Message message)
       throws IOException {
-    MessageId id = message.getMessageId();
-    if (!beingAdded.add(id)) {
-      return super.asyncAddQueueMessage(context, message);
-    }
-    try {
-      ListenableFuture<Object> answer = addOnce(context, message);
-      answer.addListener(() -> beingAdded.remove(id));
-      return answer;
-    } catch (IOException | RuntimeException e) {
-      beingAdded.remove(id);
-      throw e;
-    }
-  }
-
-  private ListenableFuture<Object> addOnce(ConnectionContext context, Message message)
-      throws IOException {
-    if (indexListener == null || !early.allow(context, message)) {
-      return super.asyncAddQueueMessage(context, message);
-    }
-    try {
-      return addEarlyIfSmall(context, message);
-    } catch (IOException e) {
-      RefusalFilter.reportIfDeferred(context, message, e);
-      throw e;
-    }
-  }
-
-  private ListenableFuture<Object> addEarlyIfSmall(ConnectionContext context, Message message)
-      throws IOException {
-    admit(message);
-    super.beforeStoring();
-    io.levee.store.Message stored =
-        session().messages().toStored(message, laneOf(message), EarlyAdditions.STREAMED_BYTES);
-    if (early.isSmall(stored)) {
-      return early.add(context, message, stored, indexListener);
-    }
-    add(null, context, message, stored, tx -> {});
-    return FUTURE;
-  }
-
-  @Override
-  protected boolean addWithoutWaiting(ConnectionContext context, Message message)
-      throws IOException {
-    return indexListener instanceof Queue queue
-        && session().replicated()
-        && pipelined.tryAdd(queue, context, message);
+    Optional<PendingSend> pending =
+        sends().send(context, message, SendPath.Dispatch.FROM_CACHE, tx -> {});
+    return pending.isPresent() ? pending.get() : FUTURE;
   }
 
   /**
@@ -173,57 +107,6 @@ public final class QueueStoreAdapter extends DestinationStore {
   public void markHandedOut(Message message) {
     message.setRecievedByDFBridge(
         delivered.covers((Position) message.getMessageId().getEntryLocator()));
-  }
-
-  /** What the queue had before is stored before. */
-  @Override
-  public void beforeStoring() {
-    super.beforeStoring();
-    early.beginAll();
-  }
-
-  @Override
-  public void removeMessage(ConnectionContext context, MessageAck ack) throws IOException {
-    if (DeadLetterSends.stays(getDestination(), ack.getLastMessageId(), ack)) {
-      return;
-    }
-    boolean done =
-        !ack.isInTransaction()
-            && ack.getConsumerId() != null
-            && ack.getLastMessageId().getEntryLocator() instanceof EarlyAddition soon
-            && soon.isOf(place())
-            && early.consumed(soon, ack.isResponseRequired());
-    if (!done) {
-      super.removeMessage(context, ack);
-    }
-  }
-
-  @Override
-  public Optional<Position> locate(MessageId id) throws IOException {
-    return id.getEntryLocator() instanceof EarlyAddition soon && soon.isOf(place())
-        ? early.awaitPlace(soon)
-        : super.locate(id);
-  }
-
-  @Override
-  public <T> T read(Function<MessageStore, T> question) throws IOException {
-    early.beginAll();
-    return super.read(question);
-  }
-
-  @Override
-  public void added(ConnectionContext context, Message message, boolean duplicate) {
-    if (indexListener == null) {
-      return;
-    }
-    if (duplicate) {
-      indexListener.onAdd(new MessageContext(context, message, null));
-      return;
-    }
-    long sequence = (Long) message.getMessageId().getFutureOrSequenceLong();
-    delivered.announced(sequence);
-    pending.add(sequence);
-    indexListener.onAdd(new MessageContext(context, message, () -> pending.complete(sequence)));
   }
 
   @Override
@@ -309,7 +192,7 @@ public final class QueueStoreAdapter extends DestinationStore {
       StoredMessage stored = scan.current();
       long sequence = stored.position().sequence();
       // Asked after the page was read: what the page holds was announced before.
-      if (!pending.allow(sequence)) {
+      if (!feed().mayPageIn(sequence)) {
         return left;
       }
       // The queue's own audit forgets old ids, and would dead-letter a second copy.
@@ -334,9 +217,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   @Override
   public void setBatch(MessageId last) {
     if (last.getFutureOrSequenceLong() instanceof Long sequence && sequence >= 0) {
-      long lastCached = pending.readOnBehind(sequence);
-      delivered.raiseAll(Math.max(sequence, lastCached));
-      cursor.set(lastCached);
+      cursor.set(feed().resumeAfter(sequence));
     } else {
       delivered.raiseToLastAnnounced();
     }

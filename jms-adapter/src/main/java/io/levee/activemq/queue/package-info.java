@@ -1,4 +1,4 @@
-/** The message store of a JMS queue, including concurrent store and dispatch. */
+/** The message store of a JMS queue: how it is paged into the broker. */
 @Internal
 package io.levee.activemq.queue;
 

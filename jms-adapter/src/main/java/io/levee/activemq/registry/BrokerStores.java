@@ -2,15 +2,14 @@ package io.levee.activemq.registry;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.StoreSession;
+import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.queue.QueueStoreAdapter;
-import io.levee.activemq.queue.SendsInFlight;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.topic.TopicStoreAdapter;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
@@ -48,7 +47,7 @@ public final class BrokerStores implements AutoCloseable {
           + " its own store, or use another name.";
 
   private final StoreSession session;
-  private final SendsInFlight sends = new SendsInFlight();
+
   private final Map<Destination, DestinationStore> stores = new HashMap<>();
   private final Set<Destination> foreign = new HashSet<>();
 
@@ -73,7 +72,7 @@ public final class BrokerStores implements AutoCloseable {
       return known;
     }
     DestinationInfo declared = declare(place, QueueStoreAdapter.OPTIONS);
-    QueueStoreAdapter created = new QueueStoreAdapter(queue, declared, session, sends);
+    QueueStoreAdapter created = new QueueStoreAdapter(queue, declared, session);
     stores.put(place, created);
     return created;
   }
@@ -204,16 +203,18 @@ public final class BrokerStores implements AutoCloseable {
    * asks has lost a connection, and what came over it may be on its way.
    */
   public long lastProducerSequence(ProducerId id) throws IOException {
-    sends.await(id);
+    session.sends().await(id);
     return session
         .gate()
         .ask(store -> store.lastProducerSequence(JmsMessages.producer(id)))
         .orElse(-1);
   }
 
-  /** As {@link SendsInFlight#awaitPipelined}. */
+  /** Waits until the pipelined commits of a producer have succeeded or failed. */
   public void awaitPipelined(ProducerId id) {
-    sends.awaitPipelined(id);
+    if (isReplicated()) {
+      session.sends().await(id);
+    }
   }
 
   /** Waits until all is written that queues and topics have handed over. */
@@ -225,7 +226,7 @@ public final class BrokerStores implements AutoCloseable {
 
   private void retryPostponed() throws IOException {
     for (DestinationStore each : opened()) {
-      each.acknowledgements().retryPostponed();
+      each.acks().retryPostponed();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.access.StoreAccess;
 import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.CommitDurability;

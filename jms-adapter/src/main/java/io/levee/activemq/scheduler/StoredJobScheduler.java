@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import io.levee.activemq.codec.Payload;
 import io.levee.store.CommitDurability;
 import java.io.IOException;
 import java.util.List;

@@ -17,14 +17,14 @@ import org.apache.activemq.store.InlineListenableFuture;
 import org.apache.activemq.store.ListenableFuture;
 
 /**
- * Holds back a topic's dispatch until the {@link SendPipeline} allows it, so that subscribers get
+ * Holds back a topic's dispatch until the {@link DispatchOrder} allows it, so that subscribers get
  * only stored messages. The first step of a dispatch, outside the topic's send lock, is a call to
  * the subscription recovery policy, which this class decorates.
  */
 final class DispatchBarrier implements SubscriptionRecoveryPolicy {
 
   /** A topic adds and dispatches a message on one thread. */
-  private static final ThreadLocal<SendPipeline.Send> NEXT = new ThreadLocal<>();
+  private static final ThreadLocal<DispatchOrder.Send> NEXT = new ThreadLocal<>();
 
   private final SubscriptionRecoveryPolicy next;
 
@@ -78,7 +78,7 @@ final class DispatchBarrier implements SubscriptionRecoveryPolicy {
    * @return what it gets instead, which waits if the policy was replaced meanwhile
    */
   static ListenableFuture<Object> hold(
-      SendPipeline.Send send, ListenableFuture<Object> dispatched) {
+      DispatchOrder.Send send, ListenableFuture<Object> dispatched) {
     NEXT.set(send);
     return new InlineListenableFuture() {
       @Override
@@ -96,7 +96,7 @@ final class DispatchBarrier implements SubscriptionRecoveryPolicy {
   }
 
   private static void awaitTurn(MessageReference message) throws IOException {
-    SendPipeline.Send send = NEXT.get();
+    DispatchOrder.Send send = NEXT.get();
     if (send != null && send.message().getMessageId().equals(message.getMessageId())) {
       NEXT.set(null);
       send.awaitTurn();

@@ -1,14 +1,14 @@
 package io.levee.activemq.topic;
 
-import io.levee.activemq.ack.DeadLetterSends;
 import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.SubscriptionCursor;
 import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.destination.PendingSend;
+import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
-import io.levee.activemq.expiry.ExpiredPending;
+import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.transaction.BrokerTransaction;
-import io.levee.activemq.xa.DurableAck;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
@@ -51,7 +51,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private final SubscriptionStatistics statistics = new SubscriptionStatistics(this::listIfAny);
   private final UndispatchedMessages undispatched = new UndispatchedMessages();
   private final CursorAudits audits = new CursorAudits();
-  private final SendPipeline pipeline = new SendPipeline(this);
+  private final DispatchOrder order = new DispatchOrder(gate());
 
   public TopicStoreAdapter(ActiveMQTopic topic, DestinationInfo declared, StoreSession session) {
     super(topic, declared, session);
@@ -86,19 +86,21 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     }
     audits.beforeSend(context, message);
     ListenableFuture<Object> dispatched = undispatched.add(context, message);
-    return DispatchBarrier.hold(pipeline.add(context, message), dispatched);
+    Optional<PendingSend> pending =
+        sends().send(context, message, SendPath.Dispatch.AFTER_WAIT, tx -> {});
+    return DispatchBarrier.hold(order.add(context, message, pending), dispatched);
   }
 
   /**
-   * Like {@link #addMessage(ConnectionContext, Message, Consumer)}, for a message that the topic
-   * dispatches next. Returns a completed future, which the topic must get after the dispatch.
+   * Stores a message that the topic dispatches next, and runs {@code also} in the same store
+   * transaction. Returns a completed future, which the topic must get after the dispatch.
    */
   public ListenableFuture<Object> addForDispatch(
       ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
       throws IOException {
     audits.beforeSend(context, message);
     ListenableFuture<Object> send = undispatched.add(context, message);
-    addMessage(context, message, also);
+    sends().send(context, message, SendPath.Dispatch.AFTER_STORE, also);
     return send;
   }
 
@@ -110,10 +112,6 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     }
     return taken;
   }
-
-  /** Nobody waits: the broker dispatches a message to the subscriptions by itself. */
-  @Override
-  public void added(ConnectionContext context, Message message, boolean duplicate) {}
 
   /** One that is there stays as it is; one that is there with another content starts anew. */
   @Override
@@ -176,22 +174,9 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
         || dropsOnlyACopy(ack, name, id, position.get().sequence())) {
       return;
     }
-    if (ack != null && isOneWay(ack)) {
-      acknowledgements().take(tx -> tx.settle(place(), name, position.get().sequence()));
-    } else {
-      session()
-          .transactions()
-          .perform(
-              ack == null ? null : ack.getTransactionId(),
-              durability(ack != null && ack.isResponseRequired()),
-              tx -> {
-                tx.settle(place(), name, position.get().sequence());
-                if (ack != null && ack.isInTransaction()) {
-                  SubscriptionKey key = new SubscriptionKey(clientId, subscriptionName);
-                  tx.note(new DurableAck(getDestination(), key, ack.getConsumerId()));
-                }
-              });
-    }
+    acks()
+        .settle(
+            new SubscriptionKey(clientId, subscriptionName), name, position.get().sequence(), ack);
   }
 
   /**

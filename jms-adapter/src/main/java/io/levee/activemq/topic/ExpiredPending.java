@@ -1,4 +1,4 @@
-package io.levee.activemq.expiry;
+package io.levee.activemq.topic;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.codec.JmsMessages;
@@ -18,7 +18,7 @@ import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.util.SubscriptionKey;
 
 /** Collects, for each of some durable subscriptions, the expired messages that it waits for. */
-public final class ExpiredPending {
+final class ExpiredPending {
 
   private final Destination topic;
   private final StoreGate gate;
@@ -27,7 +27,7 @@ public final class ExpiredPending {
   private final Map<SubscriptionKey, List<Message>> bySubscription = new HashMap<>();
   private final long nowMillis = System.currentTimeMillis();
 
-  public ExpiredPending(
+  ExpiredPending(
       Destination topic, StoreGate gate, JmsMessages messages, Set<SubscriptionKey> subscriptions) {
     this.topic = topic;
     this.gate = gate;
@@ -38,7 +38,7 @@ public final class ExpiredPending {
   /**
    * Adds {@code stored} where it belongs, and tells {@code listener} once if it belongs anywhere.
    */
-  public void consider(StoredMessage stored, MessageRecoveryListener listener) throws Exception {
+  void consider(StoredMessage stored, MessageRecoveryListener listener) throws Exception {
     if (stored.expiresAtMillis() == 0 || stored.expiresAtMillis() > nowMillis) {
       return;
     }
@@ -53,7 +53,7 @@ public final class ExpiredPending {
     }
   }
 
-  public Map<SubscriptionKey, List<Message>> bySubscription() {
+  Map<SubscriptionKey, List<Message>> bySubscription() {
     return bySubscription;
   }
 

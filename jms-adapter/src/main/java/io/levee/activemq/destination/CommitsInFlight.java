@@ -1,5 +1,6 @@
-package io.levee.activemq.access;
+package io.levee.activemq.destination;
 
+import io.levee.activemq.access.StoreGate;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -14,18 +15,18 @@ import java.util.function.Function;
  * What was handed to the store for one destination and is not written yet. Only those who read wait
  * for it: what they find is as if each commit had been waited for by whoever asked for it.
  */
-public final class CommitsInFlight {
+final class CommitsInFlight {
 
   private final StoreGate gate;
 
   /** Commits end nearly in order. A hash table would keep the size of the largest burst. */
   private final Queue<CompletableFuture<?>> running = new ArrayDeque<>();
 
-  public CommitsInFlight(StoreGate gate) {
+  CommitsInFlight(StoreGate gate) {
     this.gate = gate;
   }
 
-  public void add(CompletableFuture<?> commit) {
+  void add(CompletableFuture<?> commit) {
     synchronized (running) {
       running.add(commit);
     }
@@ -41,7 +42,7 @@ public final class CommitsInFlight {
   }
 
   /** What the store answers when all that is in flight now is written. */
-  public <T> T ask(Function<MessageStore, T> question) throws IOException {
+  <T> T ask(Function<MessageStore, T> question) throws IOException {
     List<CompletableFuture<?>> awaited;
     synchronized (running) {
       awaited = running.stream().filter(commit -> !commit.isDone()).toList();

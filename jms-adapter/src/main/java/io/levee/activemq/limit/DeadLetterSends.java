@@ -1,4 +1,4 @@
-package io.levee.activemq.ack;
+package io.levee.activemq.limit;
 
 import io.levee.activemq.codec.MessageKey;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.levee.activemq.ack;
+package io.levee.activemq.destination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.levee.activemq.scheduler;
+package io.levee.activemq.access;
 
 import io.levee.store.MessageStore;
 import java.io.IOException;

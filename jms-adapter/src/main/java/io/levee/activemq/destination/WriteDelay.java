@@ -1,11 +1,11 @@
-package io.levee.activemq.queue;
+package io.levee.activemq.destination;
 
 /**
- * How long a queue's messages are kept from the store, because their consumers are about to
- * acknowledge them: about twice as long as these took lately, and not at all when most messages
- * have to be stored anyway. Any thread may call it; what it answers is a guess.
+ * Estimates how long to delay a message's write so that its consumer can acknowledge it first:
+ * twice the recent time to acknowledge, or not at all if most messages are stored anyway.
+ * Thread-safe.
  */
-final class Hesitation {
+final class WriteDelay {
 
   private static final long MAX_NANOS = 2_000_000;
   private static final double WEIGHT = 1.0 / 32;

@@ -1,16 +1,15 @@
-package io.levee.activemq.queue;
+package io.levee.activemq.cursor;
 
-import io.levee.activemq.cursor.PriorityBand;
 import io.levee.store.Position;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * For each lane of a queue, the highest sequence that the broker's cursor may have had, from a page
- * or from its cache. Unlike {@link io.levee.activemq.cursor.QueueCursor} it never moves back.
- * Lock-free, because the commit thread updates it.
+ * or from its cache. Unlike {@link QueueCursor} it never moves back. Lock-free, because the commit
+ * thread updates it.
  */
-final class DeliveredWatermark {
+public final class DeliveredWatermark {
 
   private final AtomicLongArray lanes = new AtomicLongArray(PriorityBand.SERVED.length);
   private final AtomicLong lastAnnounced = new AtomicLong();
@@ -20,7 +19,7 @@ final class DeliveredWatermark {
     lastAnnounced.accumulateAndGet(sequence, Math::max);
   }
 
-  void raise(Position position) {
+  public void raise(Position position) {
     lanes.accumulateAndGet(position.lane(), position.sequence(), Math::max);
   }
 
@@ -31,11 +30,11 @@ final class DeliveredWatermark {
   }
 
   /** For a cursor that drops its cache without saying how far the cache reached. */
-  void raiseToLastAnnounced() {
+  public void raiseToLastAnnounced() {
     raiseAll(lastAnnounced.get());
   }
 
-  boolean covers(Position position) {
+  public boolean covers(Position position) {
     return position.sequence() <= lanes.get(position.lane());
   }
 }

@@ -1,12 +1,10 @@
-package io.levee.activemq.ack;
+package io.levee.activemq.destination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.access.CommitsInFlight;
 import io.levee.activemq.access.StoreGate;
-import io.levee.activemq.expiry.DroppedMessages;
 import io.levee.engine.Engine;
 import io.levee.engine.ForwardingEngine;
 import io.levee.leveldb.LevelDbMessageStore;

@@ -1,33 +1,29 @@
 package io.levee.activemq.topic;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.ack.DeadLetterSends;
-import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.destination.PendingSend;
 import io.levee.activemq.limit.RefusalFilter;
-import io.levee.activemq.scheduler.FiredJob;
 import io.levee.store.StoreException;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.Message;
-import org.apache.activemq.command.ProducerId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the producers of one topic share syncs. A send submits its commit under the topic's lock,
- * and waits for it outside. Sends are dispatched in the order of the lock, because the broker sets
- * {@code JMSRedelivered} by the sequence number that a message got there.
+ * Orders the dispatches of a topic whose sends submit their commits under its lock, and wait for
+ * them outside. They are dispatched in the order of the lock, because the broker sets {@code
+ * JMSRedelivered} by the sequence number that a message got there.
  */
-final class SendPipeline {
+final class DispatchOrder {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-
-  /** After so many sends in a row a producer commits on its own thread, which is faster alone. */
-  private static final int SENDS_UNTIL_ALONE = 8;
 
   /** An earlier dispatch can fail, or wait for a lock that this one holds. Neither is reported. */
   private static final long MAX_WAIT_MILLIS = 200;
@@ -35,51 +31,23 @@ final class SendPipeline {
   /** The wait is counted in steps, so that a pause of the whole JVM uses up only one. */
   private static final long STEP_MILLIS = 20;
 
-  private final DestinationStore store;
+  private final StoreGate gate;
   private Progress last = new Progress(new CountDownLatch(0));
-  private ProducerId lastProducer;
-  private int sendsInARow;
 
-  SendPipeline(DestinationStore store) {
-    this.store = store;
+  DispatchOrder(StoreGate gate) {
+    this.gate = gate;
   }
 
-  /** Stores {@code message}, or submits its commit. Call under the topic's lock. */
-  Send add(ConnectionContext context, Message message) throws IOException {
-    CompletableFuture<?> commit = CompletableFuture.completedFuture(null);
-    if (!isAlone(message.getProducerId()) && mayWaitLater(context, message)) {
-      commit = submit(context, message);
-    } else {
-      store.addMessage(context, message);
-    }
+  /**
+   * Takes the next turn for a message that is stored or {@code pending}. Call under the topic's
+   * lock.
+   */
+  Send add(ConnectionContext context, Message message, Optional<PendingSend> pending) {
+    CompletableFuture<?> commit =
+        pending.isPresent() ? pending.get().completion() : CompletableFuture.completedFuture(null);
     Send send = new Send(context, message, commit, last);
     last = send.progress;
     return send;
-  }
-
-  private boolean isAlone(ProducerId producer) {
-    boolean same = lastProducer != null && lastProducer.equals(producer);
-    sendsInARow = same ? Math.min(sendsInARow + 1, SENDS_UNTIL_ALONE) : 0;
-    lastProducer = producer;
-    return sendsInARow == SENDS_UNTIL_ALONE;
-  }
-
-  private boolean mayWaitLater(ConnectionContext context, Message message) throws IOException {
-    return message.isResponseRequired()
-        && DestinationStore.canSubmit(message)
-        && !DeadLetterSends.isUnderWay()
-        && FiredJob.of(context, message).isEmpty()
-        && store.isNeeded();
-  }
-
-  private CompletableFuture<?> submit(ConnectionContext context, Message message)
-      throws IOException {
-    try {
-      return store.submit(context, message);
-    } catch (IOException e) {
-      RefusalFilter.reportIfDeferred(context, message, e);
-      throw e;
-    }
   }
 
   /** What the next send waits on. Separate from the send, so that it retains no message. */
@@ -133,7 +101,7 @@ final class SendPipeline {
         if (!(e.getCause() instanceof StoreException refusal)) {
           throw e;
         }
-        IOException failure = store.gate().translated(refusal);
+        IOException failure = gate.translated(refusal);
         RefusalFilter.reportIfDeferred(context, message, failure);
         throw failure;
       } finally {

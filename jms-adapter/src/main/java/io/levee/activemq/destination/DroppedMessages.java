@@ -1,7 +1,6 @@
-package io.levee.activemq.expiry;
+package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.ack.Acknowledgements;
 import io.levee.store.Position;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * write it, so they are gathered for a moment and written together. Who reads, or stores something,
  * has them written first.
  */
-public final class DroppedMessages {
+final class DroppedMessages {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final int MOST = 64;
@@ -32,7 +31,7 @@ public final class DroppedMessages {
   private boolean expected; // somebody comes soon and writes them
 
   /** Of one destination; {@code whenHeld} is told of those that a prepared branch has. */
-  public DroppedMessages(Acknowledgements acknowledgements, Consumer<Position> whenHeld) {
+  DroppedMessages(Acknowledgements acknowledgements, Consumer<Position> whenHeld) {
     this.acknowledgements = acknowledgements;
     this.whenHeld = whenHeld;
   }
@@ -42,7 +41,7 @@ public final class DroppedMessages {
    *
    * @throws IOException when the store does not work; it has the message still
    */
-  public synchronized void add(Position position) throws IOException {
+  synchronized void add(Position position) throws IOException {
     gathered.add(position);
     any = true;
     if (gathered.size() >= MOST) {
@@ -63,7 +62,7 @@ public final class DroppedMessages {
    * Hands all of them to the store, before it is asked for anything, or has a message again that
    * was dropped. Of a store that does not work the next is told that is dropped.
    */
-  public void write() {
+  void write() {
     if (any) {
       writeIfPossible();
     }

@@ -1,7 +1,6 @@
-package io.levee.activemq.ack;
+package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
-import io.levee.activemq.access.CommitsInFlight;
 import io.levee.activemq.access.StoreGate;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * disk is full is written with the next one, which fails if that is still so: consumers learn that
  * nothing can be acknowledged, and what was acknowledged before does not come back.
  */
-public final class Acknowledgements {
+final class Acknowledgements {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
@@ -39,7 +38,7 @@ public final class Acknowledgements {
   private final Queue<Consumer<StoreTransaction>> postponed = new ConcurrentLinkedQueue<>();
   private final AtomicReference<StoreException> unreported = new AtomicReference<>();
 
-  public Acknowledgements(StoreGate gate, CommitsInFlight inFlight) {
+  Acknowledgements(StoreGate gate, CommitsInFlight inFlight) {
     this.gate = gate;
     this.inFlight = inFlight;
   }
@@ -49,7 +48,7 @@ public final class Acknowledgements {
    *
    * @throws IOException when neither this one nor one before it can be written
    */
-  public void take(Consumer<StoreTransaction> step) throws IOException {
+  void take(Consumer<StoreTransaction> step) throws IOException {
     StoreTransaction transaction = begin();
     step.accept(transaction);
     if (postponed.isEmpty()) {
@@ -67,7 +66,7 @@ public final class Acknowledgements {
    * @param whenHeld is told on the store's committing thread of each that a prepared branch holds
    * @throws IOException when the store does not work
    */
-  public void drop(List<Position> positions, Consumer<Position> whenHeld) throws IOException {
+  void drop(List<Position> positions, Consumer<Position> whenHeld) throws IOException {
     inFlight.add(commitDrop(positions, whenHeld));
   }
 
@@ -116,7 +115,7 @@ public final class Acknowledgements {
   }
 
   /** Tries again what a full disk did not take, without waiting for it. */
-  public void retryPostponed() throws IOException {
+  void retryPostponed() throws IOException {
     if (!postponed.isEmpty()) {
       StoreTransaction transaction = begin();
       List<Consumer<StoreTransaction>> again = List.copyOf(postponed);
@@ -129,7 +128,7 @@ public final class Acknowledgements {
   }
 
   /** The same for whoever stores something; a store that does not work tells him by itself. */
-  public void retryPostponedIfPossible() {
+  void retryPostponedIfPossible() {
     try {
       retryPostponed();
     } catch (IOException e) {
@@ -138,7 +137,7 @@ public final class Acknowledgements {
   }
 
   /** Takes a message out of the store as soon as it is there; never when it does not come. */
-  public void takeWhenStored(CompletableFuture<Position> stored) throws IOException {
+  void takeWhenStored(CompletableFuture<Position> stored) throws IOException {
     retryPostponed();
     StoreTransaction transaction = begin();
     inFlight.add(

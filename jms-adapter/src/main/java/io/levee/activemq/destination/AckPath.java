@@ -1,0 +1,152 @@
+package io.levee.activemq.destination;
+
+import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.transaction.BrokerTransaction;
+import io.levee.activemq.transaction.TransactionStoreAdapter;
+import io.levee.activemq.xa.DurableAck;
+import io.levee.store.Bytes;
+import io.levee.store.MessageStore;
+import io.levee.store.Position;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.util.SubscriptionKey;
+
+/**
+ * Applies the acknowledgements of one destination: {@link #remove} for a queue, and {@link #settle}
+ * for a durable subscription. One that has a transaction or a waiting client is committed with that
+ * transaction or at once. Any other is one-way, and {@link Acknowledgements} writes it later.
+ */
+public final class AckPath {
+
+  private final DestinationStore store;
+  private final TransactionStoreAdapter transactions;
+  private final Acknowledgements oneWay;
+  private final DroppedMessages dropped;
+
+  AckPath(DestinationStore store, CommitsInFlight inFlight) {
+    this.store = store;
+    this.transactions = store.session().transactions();
+    this.oneWay = new Acknowledgements(store.gate(), inFlight);
+    this.dropped = new DroppedMessages(oneWay, transactions.prepared()::dismiss);
+  }
+
+  /** Removes a message. An acknowledgement without a consumer is the broker's own, as at expiry. */
+  void remove(MessageAck ack) throws IOException {
+    MessageId id = ack.getLastMessageId();
+    boolean byConsumer = ack.getConsumerId() != null;
+    if (DeadLetterSends.stays(store.getDestination(), id, ack)) {
+      return;
+    }
+    Optional<PendingSend> unstored = store.pendingSend(id);
+    if (unstored.isPresent()
+        && byConsumer
+        && !ack.isInTransaction()
+        && removeUnstored(unstored.get(), ack.isResponseRequired())) {
+      return;
+    }
+    Optional<Position> found = store.locate(id);
+    if (found.isEmpty()) {
+      return;
+    }
+    Position position = found.get();
+    if (!isOneWay(ack)) {
+      commitRemoval(position, ack);
+    } else if (byConsumer) {
+      oneWay.take(tx -> tx.acknowledge(position));
+    } else {
+      dropped.add(position);
+    }
+  }
+
+  /**
+   * Withdraws the send of a message that was consumed before it was stored.
+   *
+   * @return false if it is too late for that, and the client waits for the removal
+   */
+  private boolean removeUnstored(PendingSend send, boolean clientWaits) throws IOException {
+    store.delayedWrites().delay().consumed(send.ageNanos());
+    boolean withdrawn =
+        send.withdraw(
+            store.gate().ask(MessageStore::begin), DestinationStore.durability(clientWaits));
+    if (withdrawn && clientWaits) {
+      send.awaitDone();
+    } else if (!withdrawn && !clientWaits) {
+      oneWay.takeWhenStored(send.position());
+    }
+    return withdrawn || !clientWaits;
+  }
+
+  private void commitRemoval(Position position, MessageAck ack) throws IOException {
+    try {
+      commit(ack, tx -> tx.remove(position));
+    } catch (IOException e) {
+      if (ack.getConsumerId() != null || !isHeld(e)) {
+        throw e;
+      }
+      // The broker itself drops it, and a purge would try again for ever.
+      transactions.prepared().dismiss(position);
+    }
+  }
+
+  private static boolean isHeld(IOException e) {
+    return e.getCause() instanceof StoreException refusal && refusal.code() == Code.MESSAGE_HELD;
+  }
+
+  /**
+   * Acknowledges a topic's message for one subscription.
+   *
+   * @param name the store's name for {@code subscription}
+   * @param ack null if the broker has none
+   */
+  public void settle(SubscriptionKey subscription, Bytes name, long sequence, MessageAck ack)
+      throws IOException {
+    if (isOneWay(ack)) {
+      oneWay.take(tx -> tx.settle(store.place(), name, sequence));
+      return;
+    }
+    commit(
+        ack,
+        tx -> {
+          tx.settle(store.place(), name, sequence);
+          if (ack != null && ack.isInTransaction()) {
+            tx.note(new DurableAck(store.getDestination(), subscription, ack.getConsumerId()));
+          }
+        });
+  }
+
+  /** A prepared branch may hold what the broker drops, so that has to be tried at once. */
+  private boolean isOneWay(MessageAck ack) {
+    return ack != null
+        && !ack.isInTransaction()
+        && !ack.isResponseRequired()
+        && (ack.getConsumerId() != null || transactions.prepared().isEmpty());
+  }
+
+  private void commit(MessageAck ack, Consumer<BrokerTransaction> step) throws IOException {
+    transactions.perform(
+        ack == null ? null : ack.getTransactionId(),
+        DestinationStore.durability(ack != null && ack.isResponseRequired()),
+        step);
+  }
+
+  /** Submits the batch of messages that the broker has expired or purged. */
+  void writeDropped() {
+    dropped.write();
+  }
+
+  /** Submits the removals that are still waiting, because a send may bring their message back. */
+  void writeDeferred() {
+    dropped.write();
+    oneWay.retryPostponedIfPossible();
+  }
+
+  /** Submits the acknowledgements again that a full disk has refused. */
+  public void retryPostponed() throws IOException {
+    oneWay.retryPostponed();
+  }
+}

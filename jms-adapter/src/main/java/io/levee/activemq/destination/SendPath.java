@@ -1,0 +1,431 @@
+package io.levee.activemq.destination;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.cursor.CursorFeed;
+import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.limit.PostponableSend;
+import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.scheduler.FiredJob;
+import io.levee.activemq.transaction.BrokerTransaction;
+import io.levee.store.CommitDurability;
+import io.levee.store.Message.Inline;
+import io.levee.store.MessageIdentity;
+import io.levee.store.Position;
+import io.levee.store.Receipt.Outcome;
+import io.levee.store.Receipt.Status;
+import io.levee.store.StoreTransaction;
+import io.levee.store.StoreTransaction.OnDuplicate;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.SuppressReplyException;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+import org.apache.activemq.command.ProducerId;
+import org.apache.activemq.command.TransactionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the messages that are sent to one destination. Every send enters at {@link #send}, and
+ * {@link #route} decides how it is committed: by the time the call returns, with its JMS
+ * transaction, or later as a {@link PendingSend}. Decisions 026 and 030 give the reasons.
+ */
+public final class SendPath {
+
+  /** When the calling destination is able to dispatch the message. */
+  public enum Dispatch {
+    /** Once the store has announced it. */
+    AFTER_STORE,
+    /** At once, from a queue's cache. The producer's reply waits for the pending send. */
+    FROM_CACHE,
+    /** When the pending send is done. A topic waits for it outside its lock. */
+    AFTER_WAIT
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  /** A larger body is streamed into the store first. A smaller one may never need a write. */
+  private static final int MAX_CONCURRENT_BYTES = 4 << 20;
+
+  /** Below the size from which a body is streamed ahead and would need cleaning up. */
+  private static final int MAX_SUBMITTED_BYTES = 256 << 10;
+
+  /** Beyond this a pipelined send waits for its commit. Flow control does not see these bytes. */
+  private static final long PIPELINE_BYTES = 2 << 20;
+
+  /** After so many sends in a row a producer commits on its own thread, which is faster alone. */
+  private static final int SENDS_UNTIL_ALONE = 8;
+
+  /** A cursor update takes the queue's locks, for which the committing thread must not wait. */
+  private static final Executor UPDATERS =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "levee-cursor-update");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  private final DestinationStore store;
+  private final StoreSession session;
+  private final Set<MessageId> beingSent = ConcurrentHashMap.newKeySet();
+  private final AtomicLong pipelinedBytes = new AtomicLong();
+  private final AtomicBoolean updateScheduled = new AtomicBoolean();
+  private ProducerId lastProducer; // guarded by the topic's lock, like the next field
+  private int sendsInARow;
+
+  SendPath(DestinationStore store) {
+    this.store = store;
+    this.session = store.session();
+  }
+
+  /**
+   * Stores a message.
+   *
+   * @param also runs in the same store transaction; only with {@link Dispatch#AFTER_STORE} on a
+   *     topic
+   * @return the send, if the caller has to wait for it
+   */
+  public Optional<PendingSend> send(
+      ConnectionContext context,
+      Message message,
+      Dispatch dispatch,
+      Consumer<BrokerTransaction> also)
+      throws IOException {
+    // A client can reconnect and resend while a full queue holds its first attempt back. Only one
+    // of
+    // the two may be dispatched first; the store then decides which is the duplicate.
+    MessageId id = message.getMessageId();
+    boolean first =
+        dispatch == Dispatch.FROM_CACHE && isConcurrencyOn(message) && beingSent.add(id);
+    Optional<PendingSend> pending = Optional.empty();
+    try {
+      PostponableSend.requireOpenTransaction(context);
+      pending = route(context, message, first, dispatch == Dispatch.AFTER_WAIT, also);
+      return pending;
+    } catch (IOException | SuppressReplyException e) {
+      RefusalFilter.reportIfDeferred(context, message, e);
+      throw e;
+    } finally {
+      if (first) {
+        pending.ifPresentOrElse(
+            send -> send.whenDone(failure -> beingSent.remove(id)), () -> beingSent.remove(id));
+      }
+    }
+  }
+
+  /** The one decision point. The first case that applies wins. */
+  private Optional<PendingSend> route(
+      ConnectionContext context,
+      Message message,
+      boolean canDispatchFirst,
+      boolean canWaitLater,
+      Consumer<BrokerTransaction> also)
+      throws IOException {
+    boolean sharesSync = canWaitLater && !isAlone(message.getProducerId());
+    Optional<FiredJob> job = FiredJob.of(context, message);
+    if (job.isPresent()) {
+      storeScheduled(job.get(), context, message, also);
+    } else if (canDispatchFirst && willBeAccepted(context, message)) {
+      return storeConcurrently(context, message);
+    } else if (DeadLetterSends.isUnderWay()) {
+      storeDeadLetter(context, message, also);
+    } else if (sharesSync && message.isResponseRequired() && isSmall(message) && store.isNeeded()) {
+      return Optional.of(submit(context, message));
+    } else if (store.getIndexListener() instanceof Queue queue && mayPipeline(context, message)) {
+      pipeline(queue, context, message);
+    } else {
+      store(message.getTransactionId(), requested(message), context, message, also);
+    }
+    return Optional.empty();
+  }
+
+  /** Stores a message at once, although it may still name the transaction that sent it. */
+  void storeOutsideTransaction(Message message) throws IOException {
+    store(null, requested(message), null, message, tx -> {});
+  }
+
+  // Commit before returning, or with a JMS transaction.
+
+  /** Adds a message to {@code transaction}, or commits it now if that is null. */
+  private void store(
+      TransactionId transaction,
+      CommitDurability durability,
+      ConnectionContext context,
+      Message message,
+      Consumer<BrokerTransaction> also)
+      throws IOException {
+    if (store.isNeeded()) {
+      store(transaction, durability, context, message, store.toStored(message), also);
+    }
+  }
+
+  private void store(
+      TransactionId transaction,
+      CommitDurability durability,
+      ConnectionContext context,
+      Message message,
+      io.levee.store.Message stored,
+      Consumer<BrokerTransaction> also)
+      throws IOException {
+    Consumer<Outcome> announcement = outcome -> announce(context, message, outcome);
+    Consumer<BrokerTransaction> add =
+        tx -> tx.add(store, message.getMessageId(), stored, announcement);
+    session.transactions().perform(transaction, durability, add.andThen(also));
+  }
+
+  /** Tells the broker where {@code message} was stored. Runs on the store's committing thread. */
+  private void announce(ConnectionContext context, Message message, Outcome outcome) {
+    MessageId id = message.getMessageId();
+    outcome.position().ifPresent(id::setEntryLocator);
+    // A prepared branch leaves a duplicate out, and knows nothing of it at its commit.
+    if (outcome.status() == Status.APPLIED) {
+      long sequence = outcome.position().orElseThrow().sequence();
+      id.setFutureOrSequenceLong(sequence);
+      store.feed().announceStored(context, message, sequence);
+    } else {
+      announceDuplicate(context, message);
+    }
+  }
+
+  private void announceDuplicate(ConnectionContext context, Message message) {
+    message.getMessageId().setFutureOrSequenceLong(DestinationStore.SEQUENCE_OF_DUPLICATE);
+    store.feed().announceDuplicate(context, message);
+  }
+
+  /** Stores the message of a scheduled job once, however often the job is fired. */
+  private void storeScheduled(
+      FiredJob job, ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
+      throws IOException {
+    synchronized (job) {
+      if (job.wasStoredIn(store.id())) {
+        announceDuplicate(context, message);
+        return;
+      }
+      try {
+        job.requireRoom();
+        Consumer<BrokerTransaction> note =
+            tx -> tx.join(more -> job.noteStoredIn(store.id(), more));
+        store(message.getTransactionId(), requested(message), context, message, also.andThen(note));
+        job.storedIn(store.id());
+      } catch (IOException | RuntimeException e) {
+        job.refused(e);
+        throw e;
+      }
+    }
+  }
+
+  /** A dead letter replaces its original, so it may use the disk reserve. */
+  private void storeDeadLetter(
+      ConnectionContext context, Message copy, Consumer<BrokerTransaction> also)
+      throws IOException {
+    boolean covered = DeadLetterSends.original().filter(this::isStillInThisLog).isPresent();
+    store(
+        null,
+        covered ? CommitDurability.BUFFERED : requested(copy),
+        context,
+        copy,
+        also.andThen(tx -> tx.join(StoreTransaction::useReserve)));
+  }
+
+  /**
+   * The removal of such an original follows its copy in the log. A power cut that loses the copy
+   * therefore loses the removal too, and a sync of the removal covers the copy.
+   */
+  private boolean isStillInThisLog(MessageReference original) {
+    return !original.isDropped()
+        && original.getRegionDestination() instanceof Destination region
+        && region.getMessageStore() instanceof DestinationStore source
+        && source.gate().equals(store.gate())
+        && source.hasPositionHere(original.getMessageId());
+  }
+
+  // Concurrent store and dispatch.
+
+  private boolean isConcurrencyOn(Message message) {
+    return session.earlyBodyBytes() >= 0
+        && store.getIndexListener() != null
+        && !message.isInTransaction();
+  }
+
+  /** Consumers must not see a message that the store might refuse or already have. */
+  private boolean willBeAccepted(ConnectionContext context, Message message) throws IOException {
+    // The same client may have sent it over another connection: before this one, or after it, if a
+    // full queue has held the message for longer than its connection lasted.
+    boolean mayBeResent = context.isReconnect() || context.getStopping().get();
+    return session.room().isThere()
+        && !removesOriginal(context)
+        && !(mayBeResent && mayBeStored(message.getMessageId()));
+  }
+
+  /** A bridge, and the broker itself, remove the original once the send has returned. */
+  private static boolean removesOriginal(ConnectionContext context) {
+    return context.isNetworkConnection()
+        || (context.getSecurityContext() != null && context.getSecurityContext().isBrokerContext());
+  }
+
+  /** The store forgets the least recently used producers, but still finds their messages. */
+  private boolean mayBeStored(MessageId id) throws IOException {
+    MessageIdentity identity = JmsMessages.identity(id);
+    OptionalLong last = store.gate().ask(open -> open.lastProducerSequence(identity.producer()));
+    return (last.isPresent() && identity.sequence() <= last.getAsLong())
+        || store.gate().ask(open -> open.locate(store.place(), identity)).isPresent();
+  }
+
+  /** Gives the message to the queue now and delays its write, unless it turns out too large. */
+  private Optional<PendingSend> storeConcurrently(ConnectionContext context, Message message)
+      throws IOException {
+    store.admit(message);
+    store.acks().writeDeferred();
+    io.levee.store.Message stored =
+        session.messages().toStored(message, store.laneOf(message), MAX_CONCURRENT_BYTES);
+    if (!(stored.body() instanceof Inline)
+        || stored.body().size() > session.earlyBodyBytes()
+        || stored.header().size() >= MAX_CONCURRENT_BYTES) {
+      store(null, requested(message), context, message, stored, tx -> {});
+      return Optional.empty();
+    }
+    MessageId id = message.getMessageId();
+    CursorFeed.Unstored entry = store.feed().newUnstored();
+    StoreTransaction transaction = enqueuing(stored);
+    PendingSend send = pending(message, stored, transaction);
+    transaction.beforeVisible(receipt -> notePosition(id, receipt.outcomes().get(0), send, entry));
+    id.setEntryLocator(send);
+    id.setFutureOrSequenceLong(send.position());
+    store
+        .delayedWrites()
+        .add(
+            send,
+            () -> {
+              session.sends().add(id.getProducerId(), send);
+              entry.announce(context, message);
+            });
+    if (!message.isResponseRequired()) { // the broker does not wait for it
+      send.whenDone(failure -> RefusalFilter.report(context, failure));
+      send.endDelay();
+    }
+    return Optional.of(send);
+  }
+
+  /** Runs on the store's committing thread, before a page can contain the message. */
+  private void notePosition(
+      MessageId id, Outcome outcome, PendingSend send, CursorFeed.Unstored entry) {
+    if (outcome.status() != Status.APPLIED) {
+      id.setFutureOrSequenceLong(DestinationStore.SEQUENCE_OF_DUPLICATE);
+      send.cancelPosition(); // its acknowledgement must not remove the stored original
+      return;
+    }
+    if (!send.isConsumed()) {
+      store.delayedWrites().delay().stored();
+    }
+    Position position = outcome.position().orElseThrow();
+    entry.stored(position);
+    id.setEntryLocator(position);
+    id.setFutureOrSequenceLong(position.sequence());
+    send.position().complete(position);
+  }
+
+  // Start the commit, and dispatch after it.
+
+  /** Starts a commit of only this message. The producers of a topic share syncs in this way. */
+  private PendingSend submit(ConnectionContext context, Message message) throws IOException {
+    io.levee.store.Message stored = store.toStored(message);
+    store.beforeStoring();
+    StoreTransaction transaction = enqueuing(stored);
+    transaction.beforeVisible(receipt -> announce(context, message, receipt.outcomes().get(0)));
+    PendingSend send = pending(message, stored, transaction);
+    send.start();
+    return send;
+  }
+
+  private boolean isAlone(ProducerId producer) {
+    boolean same = lastProducer != null && lastProducer.equals(producer);
+    sendsInARow = same ? Math.min(sendsInARow + 1, SENDS_UNTIL_ALONE) : 0;
+    lastProducer = producer;
+    return sendsInARow == SENDS_UNTIL_ALONE;
+  }
+
+  private boolean mayPipeline(ConnectionContext context, Message message) {
+    return session.replicated()
+        && !message.isResponseRequired()
+        && !message.isInTransaction()
+        && context != null
+        && context.getConnection() != null
+        && !removesOriginal(context)
+        && isSmall(message)
+        && pipelinedBytes.get() + message.getSize() <= PIPELINE_BYTES
+        && session.room().isThere();
+  }
+
+  /** Lets the asynchronous sends of one producer share Raft round trips. */
+  private void pipeline(Queue queue, ConnectionContext context, Message message)
+      throws IOException {
+    int bytes = message.getSize();
+    PendingSend send = submit(context, message);
+    pipelinedBytes.addAndGet(bytes);
+    send.whenDone(
+        failure -> {
+          pipelinedBytes.addAndGet(-bytes);
+          if (failure != null) {
+            PrivateMembers.abandonSend(queue, message);
+            UPDATERS.execute(() -> reportFailure(context, message, failure));
+          } else if (updateScheduled.compareAndSet(false, true)) {
+            UPDATERS.execute(() -> updateCursor(queue));
+          }
+        });
+    session.sends().add(message.getMessageId().getProducerId(), send);
+  }
+
+  private void updateCursor(Queue queue) {
+    updateScheduled.set(false);
+    try {
+      PrivateMembers.updateCursor(queue);
+    } catch (ReflectiveOperationException e) {
+      LOG.warn("Cannot add stored messages to the cursor of {}", queue.getActiveMQDestination(), e);
+    }
+  }
+
+  /** The producer hears of a refusal. Any other failure ends the leadership, which is logged. */
+  private static void reportFailure(ConnectionContext context, Message message, Throwable failure) {
+    if (!RefusalFilter.report(context, failure)) {
+      LOG.debug("{} may not have been stored", message.getMessageId(), failure);
+    }
+  }
+
+  private StoreTransaction enqueuing(io.levee.store.Message stored) throws IOException {
+    return store
+        .gate()
+        .ask(
+            open -> {
+              StoreTransaction transaction = open.begin();
+              transaction.enqueue(store.place(), stored, OnDuplicate.KEEP_STORED);
+              return transaction;
+            });
+  }
+
+  private PendingSend pending(
+      Message message, io.levee.store.Message stored, StoreTransaction transaction) {
+    return new PendingSend(store, stored.identity().orElseThrow(), transaction, requested(message));
+  }
+
+  private static boolean isSmall(Message message) {
+    return message.getSize() <= MAX_SUBMITTED_BYTES;
+  }
+
+  private static CommitDurability requested(Message message) {
+    return DestinationStore.durability(message.isResponseRequired());
+  }
+}
