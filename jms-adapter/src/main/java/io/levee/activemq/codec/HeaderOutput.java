@@ -1,8 +1,9 @@
 package io.levee.activemq.codec;
 
-import java.io.DataOutputStream;
-import java.io.IOException;
-import org.apache.activemq.util.ByteArrayOutputStream;
+import io.levee.store.Bytes;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.apache.activemq.util.ByteSequence;
 
 /**
@@ -10,33 +11,52 @@ import org.apache.activemq.util.ByteSequence;
  * own array; it is recognised by that, left out, and its place is remembered. So the broker's live
  * message needs neither a copy nor a change.
  */
-public final class HeaderOutput extends DataOutputStream {
+public final class HeaderOutput extends OutputStream {
 
   /** The place of the content in a message that has none. */
   public static final int NO_CONTENT = -1;
 
-  private final ByteArrayOutputStream bytes;
   private final ByteSequence content;
+  // A marshaller writes byte by byte, and a ByteArrayOutputStream would lock for each.
+  private byte[] bytes = new byte[512];
+  private int size = JmsMessages.PREFIX_BYTES;
   private int contentAt = NO_CONTENT;
 
-  HeaderOutput(ByteArrayOutputStream bytes, ByteSequence content) {
-    super(bytes);
-    this.bytes = bytes;
+  HeaderOutput(ByteSequence content) {
     this.content = content;
   }
 
   @Override
-  public synchronized void write(byte[] data, int offset, int length) throws IOException {
+  public void write(int value) {
+    reserve(1);
+    bytes[size++] = (byte) value;
+  }
+
+  @Override
+  public void write(byte[] data, int offset, int length) {
     if (contentAt == NO_CONTENT && isContent(data, offset, length)) {
-      contentAt = bytes.size();
+      contentAt = size - JmsMessages.PREFIX_BYTES;
     } else {
-      super.write(data, offset, length);
+      reserve(length);
+      System.arraycopy(data, offset, bytes, size, length);
+      size += length;
     }
   }
 
-  /** Where the content was left out, counted from the first byte written here; or none. */
-  int contentAt() {
-    return contentAt;
+  private void reserve(int length) {
+    if (length > bytes.length - size) {
+      bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, length), 2 * bytes.length));
+    }
+  }
+
+  /** Returns the stored header: the prefix, and what was written. */
+  Bytes toHeader(byte priority) {
+    ByteBuffer.wrap(bytes)
+        .put(JmsMessages.FORMAT)
+        .put((byte) OpenWire.VERSION)
+        .put(priority)
+        .putInt(contentAt);
+    return Bytes.copyOf(bytes, 0, size);
   }
 
   private boolean isContent(byte[] data, int offset, int length) {

@@ -8,6 +8,7 @@ import io.levee.store.Message.Body;
 import io.levee.store.Message.Inline;
 import io.levee.store.MessageIdentity;
 import io.levee.store.StoredMessage;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -15,7 +16,6 @@ import java.util.Optional;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.ProducerId;
-import org.apache.activemq.util.ByteArrayOutputStream;
 import org.apache.activemq.util.ByteSequence;
 
 /**
@@ -149,15 +149,9 @@ public final class JmsMessages {
 
   /** Marshals {@code message} and leaves {@code content} out, or nothing when that is null. */
   private Bytes header(Message message, ByteSequence content) throws IOException {
-    ByteArrayOutputStream marshalled = new ByteArrayOutputStream(512);
-    HeaderOutput out = new HeaderOutput(marshalled, content);
-    openWire.write(message, out);
-    out.flush();
-    ByteBuffer header = ByteBuffer.allocate(PREFIX_BYTES + marshalled.size());
-    header.put(FORMAT).put((byte) OpenWire.VERSION).put(message.getPriority());
-    header.putInt(out.contentAt());
-    header.put(marshalled.toByteArray());
-    return Bytes.wrap(header.array());
+    HeaderOutput out = new HeaderOutput(content);
+    openWire.write(message, new DataOutputStream(out));
+    return out.toHeader(message.getPriority());
   }
 
   /**

@@ -71,6 +71,9 @@ public final class DeadLetterSends extends BrokerFilter {
   public static boolean stays(ActiveMQDestination destination, MessageId id, MessageAck ack)
       throws IOException {
     MessageKey refused = STAYS.get();
+    if (refused == null) {
+      return false; // a removal would make every acknowledgement allocate the entry again
+    }
     STAYS.remove();
     boolean stays = new MessageKey(destination, id).equals(refused);
     if (stays && ack != null && ack.getConsumerId() != null) {

@@ -178,6 +178,20 @@ final class JmsMessagesTest {
   }
 
   @Test
+  void aHeaderThatOutgrowsItsBufferBeforeAndAfterTheContent() throws Exception {
+    ActiveMQTextMessage message = new ActiveMQTextMessage();
+    message.setText("body");
+    message.setCorrelationId("c".repeat(600));
+    message.setStringProperty("large", "p".repeat(5_000));
+
+    ActiveMQTextMessage stored = throughTheStore(message);
+
+    assertThat(stored.getText()).isEqualTo("body");
+    assertThat(stored.getCorrelationId()).isEqualTo("c".repeat(600));
+    assertThat(stored.getStringProperty("large")).isEqualTo("p".repeat(5_000));
+  }
+
+  @Test
   void theTextOfAForeignIdIsKept() throws Exception {
     ActiveMQTextMessage message = new ActiveMQTextMessage();
     message.setDestination(QUEUE);
