@@ -1,7 +1,7 @@
 package io.levee.perf;
 
 import io.levee.perf.baseline.BaselineBenchmark;
-import io.levee.perf.baseline.Build;
+import io.levee.perf.process.Build;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -56,7 +56,7 @@ final class ReportCommand implements Callable<Integer> {
     if (kept.isPresent()) {
       Files.createDirectories(kept.get());
       for (Run run : runs) {
-        ShortForm.of(run).write(kept.get().resolve(run.workload() + ".json"));
+        ShortForm.of(run).write(kept.get().resolve(run.name() + ".json"));
       }
     }
     if (html.isPresent()) {

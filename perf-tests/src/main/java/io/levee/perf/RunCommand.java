@@ -2,16 +2,21 @@ package io.levee.perf;
 
 import io.levee.perf.contest.Contest;
 import io.levee.perf.contest.Lengths;
+import io.levee.perf.contest.PeerJvms;
 import io.levee.perf.contest.Suites;
+import io.levee.perf.contest.Trial;
 import io.levee.perf.contest.Workload;
+import io.levee.perf.process.Build;
 import io.levee.perf.report.Tables;
 import io.levee.perf.result.Run;
+import io.levee.perf.result.SyncDelay;
 import io.levee.perf.result.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
@@ -30,7 +36,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Runs workloads on their peers in interleaved rounds, and compares the peers.",
       "Exits with status 1 if a required figure is missed; a missed goal is only reported.",
-      "Writes one result file per workload, which 'report' and 'compare' read."
+      "Writes one result file per workload and sync delay, which 'report' and 'compare' read."
     },
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
@@ -84,28 +90,65 @@ final class RunCommand implements Callable<Integer> {
       names = "--jvm",
       paramLabel = "OPTION",
       split = " ",
-      description = "JVM options for each peer.",
-      // With two cores, the JVM has one C2 thread, which starves beside a busy broker's threads.
-      defaultValue =
-          "-Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:CICompilerCount=6"
-              + " -XX:-UseDynamicNumberOfCompilerThreads")
-  private List<String> jvmOptions;
+      description =
+          "JVM options for each peer. Default: a stock heap for stock brokers, otherwise a"
+              + " fixed heap and more JIT compiler threads.",
+      showDefaultValue = Visibility.NEVER)
+  private List<String> jvmOptions = new ArrayList<>();
+
+  @Option(
+      names = "--sync-delay",
+      paramLabel = "DELAY",
+      split = ",",
+      description = {
+        "Runs once with each of these delays added to every sync: none, overlap-2ms (syncs"
+            + " overlap, as on a network volume) or queue-2ms (one sync at a time, as on one"
+            + " spindle), with any time in ms. Needs Linux and a C compiler.",
+        "Default: set by the workload."
+      },
+      showDefaultValue = Visibility.NEVER)
+  private List<String> syncDelays = new ArrayList<>();
+
+  @Option(
+      names = "--only",
+      paramLabel = "TRIAL",
+      split = ",",
+      description = "Runs only these trials (see 'list').",
+      showDefaultValue = Visibility.NEVER)
+  private List<String> onlyTrials = new ArrayList<>();
+
+  @Option(
+      names = "--peers",
+      paramLabel = "PEER",
+      split = ",",
+      description = "Measures only these peers, and the baseline if there is one.",
+      showDefaultValue = Visibility.NEVER)
+  private List<String> onlyPeers = new ArrayList<>();
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "DIR",
+      description = "Adds the Levee of this built checkout as the peer 'baseline'.",
+      showDefaultValue = Visibility.NEVER)
+  private Optional<Path> baselineCheckout = Optional.empty();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Map<String, Workload> workloads = new LinkedHashMap<>();
-    for (String name : Suites.expand(names)) {
-      workloads.put(name, withLengths(Workload.named(name)));
-    }
+    List<Job> jobs = jobs();
+    Optional<Build> baseline =
+        baselineCheckout.isPresent()
+            ? Optional.of(Build.ofCheckout(baselineCheckout.get()))
+            : Optional.empty();
     Files.createDirectories(results); // before there is anything to lose
-    announce(workloads);
+    announce(jobs);
+    requireSyncDelays(jobs);
     List<Verdict> verdicts = new ArrayList<>();
     List<String> failures = new ArrayList<>();
-    for (Map.Entry<String, Workload> each : workloads.entrySet()) {
+    for (Job job : jobs) {
       try {
-        verdicts.addAll(run(shortName(each.getKey()), each.getValue()).verdicts());
+        verdicts.addAll(run(job, baseline).verdicts());
       } catch (IOException | IllegalArgumentException e) {
-        failures.add(each.getKey() + ": " + e.getMessage()); // the others are worth having
+        failures.add(job.name() + ": " + e.getMessage()); // the others are worth having
       }
     }
     System.out.println(Tables.verdicts(verdicts));
@@ -116,17 +159,94 @@ final class RunCommand implements Callable<Integer> {
     return verdicts.stream().allMatch(Verdict::held) ? 0 : Scenario.NOT_HELD;
   }
 
-  private Workload withLengths(Workload workload) {
-    return workload.withLengths(
-        new Lengths(rounds.orElse(null), seconds.orElse(null), warmUp.orElse(null)));
+  /** One workload with one sync delay, which gives one result file. */
+  private record Job(String workloadName, Workload workload, SyncDelay delay) {
+
+    String name() {
+      return delay.qualifyName(workloadName);
+    }
   }
 
-  private void announce(Map<String, Workload> workloads) {
-    Duration all = Duration.ZERO;
+  private List<Job> jobs() throws IOException {
+    Map<String, Workload> workloads = new LinkedHashMap<>();
+    for (String name : Suites.expand(names)) {
+      Workload workload =
+          Workload.named(name)
+              .withLengths(
+                  new Lengths(rounds.orElse(null), seconds.orElse(null), warmUp.orElse(null)));
+      workloads.put(name, baselineCheckout.isPresent() ? workload.withBaseline() : workload);
+    }
+    requireKnownNames(workloads.values());
+    List<SyncDelay> delays = syncDelays.stream().map(SyncDelay::parse).distinct().toList();
+    List<Job> jobs = new ArrayList<>();
     for (Map.Entry<String, Workload> each : workloads.entrySet()) {
-      if (!isThere(shortName(each.getKey()))) {
-        System.out.printf("%-20s about %s%n", each.getKey(), told(each.getValue().duration()));
-        all = all.plus(each.getValue().duration());
+      Optional<Workload> selected = each.getValue().select(this::wantsTrial, this::wantsPeer);
+      if (selected.isPresent()) {
+        for (SyncDelay delay : delays.isEmpty() ? selected.get().syncDelays() : delays) {
+          jobs.add(
+              new Job(
+                  shortName(each.getKey()), selected.get().withSyncDelays(List.of(delay)), delay));
+        }
+      }
+    }
+    if (jobs.isEmpty()) {
+      throw new IllegalArgumentException(
+          "none of the trials %s has one of the peers %s; see 'levee perf list'"
+              .formatted(onlyTrials, onlyPeers));
+    }
+    return jobs;
+  }
+
+  private boolean wantsTrial(String trial) {
+    return onlyTrials.isEmpty() || onlyTrials.contains(trial);
+  }
+
+  private boolean wantsPeer(String peer) {
+    return onlyPeers.isEmpty() || onlyPeers.contains(peer) || peer.equals(Trial.BASELINE);
+  }
+
+  private void requireKnownNames(Collection<Workload> workloads) {
+    List<Trial> trials = workloads.stream().flatMap(each -> each.trials().stream()).toList();
+    requireKnown("trial", onlyTrials, trials.stream().map(Trial::name));
+    List<String> peers = trials.stream().flatMap(trial -> trial.contestants().stream()).toList();
+    requireKnown("peer", onlyPeers, peers.stream());
+    if (baselineCheckout.isPresent() && !peers.contains(Trial.BASELINE)) {
+      throw new IllegalArgumentException(
+          "--baseline needs a workload with the peer 'levee', which %s lacks; see 'levee perf list'"
+              .formatted(names));
+    }
+  }
+
+  private void requireKnown(String kind, List<String> wanted, Stream<String> available) {
+    List<String> known = available.distinct().toList();
+    for (String name : wanted) {
+      if (!known.contains(name)) {
+        throw new IllegalArgumentException(
+            "no %s '%s' in %s; available: %s"
+                .formatted(kind, name, names, String.join(", ", known)));
+      }
+    }
+  }
+
+  /** Reports a missing compiler at once, not after the workloads that need none. */
+  private void requireSyncDelays(List<Job> jobs) throws IOException {
+    for (Job job : jobs) {
+      if (!job.delay().equals(SyncDelay.NONE) && !isThere(job.name())) {
+        try (Workplace workplace = Workplace.below(directory)) {
+          Path place = Files.createDirectories(workplace.fresh("check"));
+          PeerJvms.withOptions(List.of()).withSyncDelay(job.delay(), place);
+        }
+        return;
+      }
+    }
+  }
+
+  private void announce(List<Job> jobs) {
+    Duration all = Duration.ZERO;
+    for (Job job : jobs) {
+      if (!isThere(job.name())) {
+        System.out.printf("%-20s about %s%n", job.name(), told(job.workload().duration()));
+        all = all.plus(job.workload().duration());
       }
     }
     System.out.printf("%-20s about %s%n", "total", told(all));
@@ -144,23 +264,30 @@ final class RunCommand implements Callable<Integer> {
     return results.resolve(name + ".json");
   }
 
-  private Run run(String name, Workload workload) throws IOException, InterruptedException {
+  private Run run(Job job, Optional<Build> baseline) throws IOException, InterruptedException {
+    String name = job.name();
     if (isThere(name)) {
-      return workload.explain(Run.read(file(name)));
+      return job.workload().explain(Run.read(file(name)));
     }
     long begin = System.nanoTime();
-    Run run = contest(name, workload);
+    Run run = contest(job, baseline);
     run.write(file(name));
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
     System.out.printf("%s took %s; results are in %s%n", name, told(took), file(name));
     return run;
   }
 
-  private Run contest(String name, Workload workload) throws IOException, InterruptedException {
+  private Run contest(Job job, Optional<Build> baseline) throws IOException, InterruptedException {
+    Workload workload = job.workload();
     try (Workplace workplace = Workplace.below(directory);
         Progress progress = new Progress(workload.turns())) {
       Path place = Files.createDirectories(workplace.fresh("contest"));
-      return new Contest(workload, place, jvmOptions, progress).run(name, Versions.measured());
+      PeerJvms jvms =
+          PeerJvms.withOptions(jvmOptions.isEmpty() ? workload.jvmOptions() : jvmOptions)
+              .withBaseline(baseline)
+              .withSyncDelay(job.delay(), place);
+      return new Contest(workload, place, jvms, progress)
+          .run(job.workloadName(), Versions.measured());
     }
   }
 

@@ -3,6 +3,7 @@ package io.levee.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.levee.perf.contest.SyncDelayLibraryTest;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Turn;
@@ -51,6 +52,63 @@ class ContestsTest {
         assertThat(turn.latencies()).isNotEmpty();
       }
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void stockBrokersRunWithTheSyncDelayAndRecordIt() throws IOException {
+    SyncDelayLibraryTest.assumeCompiler();
+    Path baseline = directory.resolve("baseline");
+    Files.createDirectories(baseline.resolve("levee-cli/target/lib"));
+
+    run(
+        "run",
+        "headline-stock",
+        "--only=cold,one",
+        "--peers=raw-log",
+        "--baseline=" + baseline,
+        "--sync-delay=queue-50ms",
+        "--rounds=1",
+        "--seconds=0.3",
+        "--warm-up=0.05");
+
+    Path file = directory.resolve("headline-stock-queue-50ms.json");
+    Run run = Run.read(file);
+    assertThat(run.environment().facts())
+        .containsEntry("sync delay in ms", "50")
+        .containsEntry("sync model", "queue")
+        .containsEntry("clients", "in another process")
+        .containsKey("baseline");
+    assertThat(run.results())
+        .extracting(Result::trial, result -> List.copyOf(result.turns().keySet()))
+        .containsExactly(
+            tuple("cold", List.of("baseline")), tuple("one", List.of("baseline", "raw-log")));
+    for (Result result : run.results()) {
+      for (List<Turn> turns : result.turns().values()) {
+        assertThat(turns.get(0).figures()).containsKeys("processor_us", "jit_percent");
+        assertThat(turns.get(0).figures().get("p50_ms")).isGreaterThanOrEqualTo(50);
+      }
+    }
+    assertThat(run("report", file.toString()))
+        .contains("Throughput of stock brokers, queued syncs of +50 ms", "Levee baseline");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          --only=stord                | no trial 'stord' in [headline-stock]; available: cold, stored
+          --peers=kaha                | no peer 'kaha' in [headline-stock]; available: levee, kahadb
+          --only=fill --peers=memory  | none of the trials [fill] has one of the peers [memory]
+          --sync-delay=2              | '2' is not a sync delay
+          --baseline=absent           | absent is not a built checkout
+          """)
+  void wrongSelectionIsRejectedBeforeAnythingRuns(String options, String message) {
+    assertThat(runToFailure(("run headline-stock " + options).split(" ", -1)))
+        .contains(message)
+        .hasLineCount(1);
   }
 
   @Test

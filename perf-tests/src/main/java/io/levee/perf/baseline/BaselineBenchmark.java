@@ -1,5 +1,6 @@
 package io.levee.perf.baseline;
 
+import io.levee.perf.process.Build;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.levee.perf.baseline;
 
+import io.levee.perf.process.Build;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.levee.perf.baseline;
 
+import io.levee.perf.process.Build;
 import io.levee.perf.work.StoredFiles;
 import java.io.IOException;
 import java.nio.file.Path;

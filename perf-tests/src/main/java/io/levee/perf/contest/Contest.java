@@ -44,7 +44,7 @@ public final class Contest {
 
   private final Workload workload;
   private final Path directory;
-  private final List<String> jvmOptions;
+  private final PeerJvms jvms;
   private final Observer observer;
   private int places;
 
@@ -52,12 +52,12 @@ public final class Contest {
    * Prepares a contest.
    *
    * @param directory where the contestants keep what they store and print
-   * @param jvmOptions for each contestant's process
+   * @param jvms starts each peer's process
    */
-  public Contest(Workload workload, Path directory, List<String> jvmOptions, Observer observer) {
+  public Contest(Workload workload, Path directory, PeerJvms jvms, Observer observer) {
     this.workload = workload;
     this.directory = directory;
-    this.jvmOptions = List.copyOf(jvmOptions);
+    this.jvms = jvms;
     this.observer = observer;
   }
 
@@ -70,6 +70,7 @@ public final class Contest {
   public Run run(String name, Map<String, String> versions)
       throws IOException, InterruptedException {
     Instant startedAt = Instant.now();
+    Map<String, String> conditions = conditions(versions); // a checkout can change during a run
     List<Result> results = new ArrayList<>();
 
     try (WorkerPool pool = new WorkerPool()) {
@@ -87,15 +88,16 @@ public final class Contest {
         workload.title(),
         workload.about(),
         startedAt.toString(),
-        Environment.here(directory, conditions(versions)),
+        Environment.here(directory, conditions),
         results,
-        workload.judge(results));
+        workload.judge(results, jvms.syncDelay()));
   }
 
   /** What another run needs to be the same. */
   private Map<String, String> conditions(Map<String, String> versions) {
     Map<String, String> all = new LinkedHashMap<>(versions);
-    all.put("java options", String.join(" ", jvmOptions));
+    all.putAll(jvms.facts());
+    all.put("clients", workload.stockBrokers() ? "in another process" : "in the peer's JVM");
     all.put("seed of the bodies", Long.toString(Payload.SEED));
     all.put("seconds of a turn", Double.toString(workload.seconds()));
     all.put("seconds to warm up", Double.toString(workload.warmUpSeconds()));
@@ -108,6 +110,10 @@ public final class Contest {
   private List<Result> sideBySide(
       Trial trial, List<Setting> settings, List<Result> earlier, WorkerPool pool)
       throws IOException, InterruptedException {
+    if (trial.cold()) {
+      pool.clear();
+      warmUpClients(trial, settings.get(0));
+    }
     List<Place> contestants = new ArrayList<>();
     try {
       for (Setting setting : settings) {
@@ -117,7 +123,8 @@ public final class Contest {
           place.begin(withPeak(trial, setting, earlier));
         }
       }
-      for (int round = 0; round <= workload.lengths(trial, false).rounds(); round++) {
+      int rounds = contestants.stream().mapToInt(place -> place.lengths.rounds()).max().orElse(0);
+      for (int round = 0; round <= rounds; round++) {
         // Another one begins each time, so that nobody always follows the same.
         List<Place> order = new ArrayList<>(contestants);
         Collections.rotate(order, -round);
@@ -126,11 +133,39 @@ public final class Contest {
         }
       }
     } finally {
-      for (Place place : contestants) {
-        place.close();
-      }
+      closeAll(contestants);
     }
     return settings.stream().map(setting -> result(trial, setting, contestants)).toList();
+  }
+
+  /** Closes every place, even if the clients of a failed broker cannot disconnect. */
+  private static void closeAll(List<Place> places) throws IOException {
+    if (!places.isEmpty()) {
+      try {
+        places.get(0).close();
+      } finally {
+        closeAll(places.subList(1, places.size()));
+      }
+    }
+  }
+
+  /** Uses throwaway brokers, so that a cold trial does not measure cold clients. */
+  private void warmUpClients(Trial trial, Setting setting)
+      throws IOException, InterruptedException {
+    double seconds = workload.clientWarmUpSeconds(trial);
+    if (seconds == 0) {
+      return;
+    }
+    // Without a consumer, the memory store would fill up and block the producers.
+    Setting consumed =
+        setting.with(Map.of("consumers", (long) Math.max(1, setting.get("consumers", 1))));
+    for (String peer : Workload.clientWarmUpPeers(trial)) {
+      try (WorkerPool throwaway = new WorkerPool();
+          Place place = new Place(trial, consumed, peer, ++places, throwaway)) {
+        place.begin(consumed);
+        place.clients.warmUp(seconds);
+      }
+    }
   }
 
   private static Setting withPeak(Trial trial, Setting setting, List<Result> earlier) {
@@ -163,6 +198,7 @@ public final class Contest {
     private Setting workerSetting;
     private Lengths lengths;
     private WorkerProcess process;
+    private RemoteClients clients; // null if the worker runs the clients itself
 
     Place(Trial trial, Setting setting, String contestant, int number, WorkerPool pool) {
       this.pool = pool;
@@ -176,19 +212,24 @@ public final class Contest {
     void begin(Setting withPeak) throws IOException, InterruptedException {
       workerSetting = withPeak;
       process = workload.reusesJvms(trial) ? pool.take(contestant).orElse(null) : null;
-      lengths = workload.lengths(trial, process != null);
+      lengths = workload.lengths(trial, contestant, process != null);
       if (process == null) {
         process = start();
       } else {
         process.open(trial.work(), files, workerSetting);
       }
-      process.prepare();
+      if (workload.stockBrokers() && !contestant.equals(Works.DISK_LIMIT)) {
+        clients = new RemoteClients(trial.work(), process, files, workerSetting);
+        clients.connect();
+      } else {
+        process.prepare();
+      }
       end();
     }
 
     private WorkerProcess start() throws IOException {
       Path log = directory.resolve(number + "-" + contestant + ".log");
-      return new WorkerProcess(trial.work(), contestant, files, workerSetting, jvmOptions, log);
+      return new WorkerProcess(trial.work(), contestant, files, workerSetting, jvms, log);
     }
 
     /** Between turns. */
@@ -214,7 +255,10 @@ public final class Contest {
         process = start();
       }
       if (!warmUp) {
-        turns.add(process.turn(lengths.seconds()));
+        turns.add(
+            clients != null ? clients.round(lengths.seconds()) : process.turn(lengths.seconds()));
+      } else if (clients != null) {
+        clients.warmUp(lengths.warmUpSeconds());
       } else if (trial.between() == Between.NOTHING) {
         process.warmUp(lengths.warmUpSeconds());
       } else {
@@ -227,6 +271,16 @@ public final class Contest {
     /** What it stored is deleted, for a run may store more than a disk has room for. */
     @Override
     public void close() throws IOException {
+      try {
+        if (clients != null) {
+          clients.close();
+        }
+      } finally {
+        closePeer();
+      }
+    }
+
+    private void closePeer() throws IOException {
       if (process != null && workload.reusesJvms(trial)) {
         pool.release(process);
       } else if (process != null) {

@@ -2,6 +2,7 @@ package io.levee.perf.contest;
 
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Spread;
+import io.levee.perf.result.SyncDelay;
 import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
 import java.util.Comparator;
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * @param toBestOf instead of {@code to}: the one of these peers with the best median. That is the
  *     lowest if there is an upper bound, and otherwise the highest
  * @param title if set, the label of its row in the report's table of results
+ * @param bySyncDelay bounds that replace those above in a run with that sync delay
  */
 public record Goal(
     String name,
@@ -43,7 +45,11 @@ public record Goal(
     Double goalAtLeast,
     Double goalAtMost,
     List<String> toBestOf,
-    String title) {
+    String title,
+    Map<SyncDelay, Bounds> bySyncDelay) {
+
+  /** The required figure and the goal for one sync delay; each may be null. */
+  public record Bounds(Double atLeast, Double atMost, Double goalAtLeast, Double goalAtMost) {}
 
   public Goal {
     figure = figure == null ? Turn.PER_SECOND : figure;
@@ -52,6 +58,7 @@ public record Goal(
     why = why == null ? "" : why;
     toBestOf = toBestOf == null ? List.of() : List.copyOf(toBestOf);
     title = title == null ? "" : title;
+    bySyncDelay = bySyncDelay == null ? Map.of() : Map.copyOf(bySyncDelay);
     if (name == null || of == null) {
       throw new IllegalArgumentException("a goal needs 'name' and 'of'");
     }
@@ -72,7 +79,7 @@ public record Goal(
       Double atLeast,
       Double atMost,
       String why) {
-    this(name, figure, of, to, when, against, atLeast, atMost, why, null, null, null, null);
+    this(name, figure, of, to, when, against, atLeast, atMost, why, null, null, null, null, null);
   }
 
   /** All peers that it names. */
@@ -82,7 +89,56 @@ public record Goal(
 
   /** Whether it has a required figure or a goal. */
   boolean hasBound() {
-    return atLeast != null || atMost != null || goalAtLeast != null || goalAtMost != null;
+    return atLeast != null
+        || atMost != null
+        || goalAtLeast != null
+        || goalAtMost != null
+        || !bySyncDelay.isEmpty();
+  }
+
+  /** Returns it with the bounds, name and title for a run with this sync delay. */
+  Goal at(SyncDelay delay) {
+    Bounds bounds =
+        bySyncDelay.getOrDefault(delay, new Bounds(atLeast, atMost, goalAtLeast, goalAtMost));
+    return new Goal(
+        delay.qualifyName(name),
+        figure,
+        of,
+        to,
+        when,
+        against,
+        bounds.atLeast(),
+        bounds.atMost(),
+        why,
+        bounds.goalAtLeast(),
+        bounds.goalAtMost(),
+        toBestOf,
+        delay.qualifyTitle(title),
+        null);
+  }
+
+  /** Returns it for a trial that has only these peers; empty if it needs another one. */
+  Optional<Goal> among(List<String> present) {
+    List<String> rivals = toBestOf.stream().filter(present::contains).toList();
+    Goal reduced =
+        new Goal(
+            name,
+            figure,
+            of,
+            to,
+            when,
+            against,
+            atLeast,
+            atMost,
+            why,
+            goalAtLeast,
+            goalAtMost,
+            rivals,
+            title,
+            bySyncDelay);
+    return present.containsAll(reduced.peers()) && rivals.isEmpty() == toBestOf.isEmpty()
+        ? Optional.of(reduced)
+        : Optional.empty();
   }
 
   /** What came of it in each setting that it is about, and in which nobody needed is missing. */

@@ -4,7 +4,7 @@ import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * The time that this JVM has spent compiling, which shows whether a round was warm.
+ * The time that a JVM has spent compiling, which shows whether a round was warm.
  *
  * @param compilingMillis summed over all compiler threads; NaN if the JVM does not report it
  * @param atNanos when it was read
@@ -21,9 +21,8 @@ record JitTime(double compilingMillis, long atNanos) {
         known ? (double) jit.getTotalCompilationTime() : Double.NaN, System.nanoTime());
   }
 
-  /** Compilation time as a share of the time since this reading. Several threads can exceed 100. */
-  double percentSince() {
-    JitTime now = now();
-    return 100 * (now.compilingMillis - compilingMillis) / ((now.atNanos - atNanos) / 1e6);
+  /** Compilation time as a share of the time since {@code before}. It can exceed 100. */
+  double percentSince(JitTime before) {
+    return 100 * (compilingMillis - before.compilingMillis) / ((atNanos - before.atNanos) / 1e6);
   }
 }

@@ -17,6 +17,9 @@ final class Order {
     /** Replaces the closed work with that of the request. */
     OPEN,
     PREPARE,
+    /** Instead of PREPARE: starts a stock broker for clients in another process. */
+    SERVE,
+    JIT_TIME,
     /** Repeats unmeasured rounds for its seconds. */
     WARM_UP,
     TURN,
@@ -36,7 +39,10 @@ final class Order {
   /** A kind of work in a setting, and the directory of its store. */
   record Task(String work, String directory, Setting setting) {}
 
-  /** Either what came of it, or why nothing did; both are missing when there is nothing to tell. */
+  /** At most one component is set: the result of TURN, SERVE or JIT_TIME, or the failure. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Answer(Turn turn, String failure) {}
+  record Answer(Turn turn, String address, JitTime jitTime, String failure) {
+
+    static final Answer DONE = new Answer(null, null, null, null);
+  }
 }

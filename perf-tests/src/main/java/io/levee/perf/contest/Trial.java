@@ -4,11 +4,16 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.levee.perf.peer.Participation;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Setting;
+import io.levee.perf.result.SyncDelay;
+import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
 import io.levee.perf.work.Works;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One kind of work in some settings, and who does it.
@@ -21,6 +26,8 @@ import java.util.Map;
  * @param goals what must hold, and what is only told
  * @param lengths those that differ from the workload's
  * @param peak the reference rate of a paced trial; without one, each peer uses its own peak
+ * @param cold whether it measures new stock brokers, in one round. Its warm-up is for the clients
+ *     only
  */
 public record Trial(
     String name,
@@ -30,7 +37,13 @@ public record Trial(
     Between between,
     List<Goal> goals,
     Lengths lengths,
-    Peak peak) {
+    Peak peak,
+    boolean cold) {
+
+  /** The peer that is {@code levee} of another build. */
+  public static final String BASELINE = "baseline";
+
+  private static final String LEVEE = "levee";
 
   /** What happens to a contestant's process between its turns. */
   public enum Between {
@@ -82,11 +95,31 @@ public record Trial(
       List<String> contestants,
       Between between,
       List<Goal> goals) {
-    this(name, work, choices, contestants, between, goals, null, null);
+    this(name, work, choices, contestants, between, goals, null, null, false);
   }
 
   Trial withLengths(Lengths others) {
-    return new Trial(name, work, choices, contestants, between, goals, others, peak);
+    return new Trial(name, work, choices, contestants, between, goals, others, peak, cold);
+  }
+
+  /** Returns the name that a peer has in its own JVM. */
+  static String implementation(String peer) {
+    return peer.equals(BASELINE) ? LEVEE : peer;
+  }
+
+  /** Returns it with {@link #BASELINE} after {@code levee}, if it has that peer. */
+  Trial withBaseline() {
+    List<String> peers = new ArrayList<>(contestants);
+    if (peers.contains(LEVEE) && !peers.contains(BASELINE)) {
+      peers.add(peers.indexOf(LEVEE) + 1, BASELINE);
+    }
+    return withPeers(peers);
+  }
+
+  /** Returns it with other peers, and without the goals that need a missing one. */
+  Trial withPeers(List<String> peers) {
+    List<Goal> left = goals.stream().flatMap(goal -> goal.among(peers).stream()).toList();
+    return new Trial(name, work, choices, peers, between, left, lengths, peak, cold);
   }
 
   /** The contestants that can take part here. */
@@ -100,9 +133,36 @@ public record Trial(
   }
 
   /** What its goals make of those results that are its own. */
-  List<Verdict> judge(List<Result> results) {
+  List<Verdict> judge(List<Result> results, SyncDelay delay) {
     List<Result> own = results.stream().filter(each -> each.trial().equals(name)).toList();
-    return goals.stream().flatMap(goal -> goal.judge(own).stream()).toList();
+    return Stream.concat(goals.stream(), baselineGoals())
+        .flatMap(goal -> goal.at(delay).judge(own).stream())
+        .toList();
+  }
+
+  /** Throughput and each goal's metric against the baseline; no verdicts in a run without one. */
+  private Stream<Goal> baselineGoals() {
+    String varied =
+        choices.keySet().stream()
+            .filter(key -> choices.get(key).size() > 1)
+            .map(key -> "-" + key + "{" + key + "}")
+            .collect(Collectors.joining());
+    return Stream.concat(Stream.of(Turn.PER_SECOND), goals.stream().map(Goal::figure))
+        .distinct()
+        .map(
+            figure -> {
+              String metric = figure.equals(Turn.PER_SECOND) ? "" : "-" + figure;
+              return new Goal(
+                  name + varied + metric + "-" + BASELINE,
+                  figure,
+                  LEVEE,
+                  BASELINE,
+                  null,
+                  null,
+                  null,
+                  null,
+                  null);
+            });
   }
 
   /**

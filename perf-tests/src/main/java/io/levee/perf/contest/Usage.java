@@ -1,12 +1,11 @@
 package io.levee.perf.contest;
 
-import com.sun.management.OperatingSystemMXBean;
 import io.levee.perf.process.DiskCounters;
+import io.levee.perf.process.Processes;
 import io.levee.perf.result.Turn;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.StoredFiles;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +18,8 @@ import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 
 /**
- * What this process has used since it began, as the operating system counts it. What Linux alone
- * tells is left out elsewhere.
+ * What a process has used since it began, as the operating system counts it. What Linux alone tells
+ * is left out elsewhere.
  *
  * @param processorNanos of all threads
  * @param writtenBytes given to the disk, or waiting for it. What was deleted while it waited never
@@ -44,8 +43,8 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
   private static final long LOOK_NANOS = 250_000_000;
   private static final long LONGEST_WORK_NANOS = 10_000_000_000L;
 
-  static Usage now(Path directory) throws IOException {
-    Usage process = ofProcess();
+  static Usage now(ProcessHandle handle, Path directory) throws IOException {
+    Usage process = ofProcess(handle);
     return new Usage(
         process.processorNanos,
         process.writtenBytes,
@@ -54,28 +53,28 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
   }
 
   /** Without a look at the files: that of a large store would pass for its work. */
-  private static Usage ofProcess() throws IOException {
+  private static Usage ofProcess(ProcessHandle process) throws IOException {
+    String io = "/proc/" + process.pid() + "/io";
     return new Usage(
-        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime(),
-        fromProc("/proc/self/io", "write_bytes:")
-            - Math.max(0, fromProc("/proc/self/io", "cancelled_write_bytes:")),
+        Processes.cpuNanos(List.of(process)),
+        fromProc(io, "write_bytes:") - Math.max(0, fromProc(io, "cancelled_write_bytes:")),
         UNKNOWN,
         UNKNOWN);
   }
 
   /**
-   * Waits until this process has nothing left to do of what it was asked for. A store may go on to
+   * Waits until the process has nothing left to do of what it was asked for. A store may go on to
    * rewrite its files: that belongs to its turn, and must not disturb the next one.
    *
    * @return for how many seconds it went on, in steps of a quarter; after ten nobody waits
    */
-  static double awaitQuiet() throws IOException, InterruptedException {
+  static double awaitQuiet(ProcessHandle process) throws IOException, InterruptedException {
     long begin = System.nanoTime();
     long busyNanos = 0;
-    Usage before = ofProcess();
+    Usage before = ofProcess(process);
     while (busyNanos < LONGEST_WORK_NANOS) {
       TimeUnit.NANOSECONDS.sleep(LOOK_NANOS);
-      Usage now = ofProcess();
+      Usage now = ofProcess(process);
       if (now.since(before).isIdle()) {
         break;
       }

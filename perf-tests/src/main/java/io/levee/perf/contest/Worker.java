@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.perf.contest.Order.Answer;
 import io.levee.perf.contest.Order.Request;
 import io.levee.perf.contest.Order.Task;
+import io.levee.perf.peer.BrokerMode;
+import io.levee.perf.peer.BrokerPeer;
+import io.levee.perf.peer.BrokerPeers;
 import io.levee.perf.peer.Participation;
+import io.levee.perf.peer.Transport;
 import io.levee.perf.result.Setting;
-import io.levee.perf.result.Turn;
-import io.levee.perf.work.Done;
 import io.levee.perf.work.Work;
 import io.levee.perf.work.Works;
 import java.io.BufferedReader;
@@ -16,7 +18,6 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -33,22 +34,22 @@ final class Worker {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** What is shorter is only tried out. */
-  private static final double LEAST_MEASURED_SECONDS = 0.5;
-
   private final String contestant;
-  private final boolean elsewhere; // whether the store is in another process
   private Work work;
   private Path directory;
+  private RoundRunner runner;
+  private BrokerPeer stockBroker;
 
   private Worker(String contestant) {
     this.contestant = contestant;
-    this.elsewhere = Participation.isElsewhere(contestant);
   }
 
   private void open(Task task) {
     directory = Path.of(task.directory());
     work = Works.open(task.work(), contestant, directory, task.setting());
+    runner =
+        new RoundRunner(
+            work, directory, new MeasuredJvm.Current(), Participation.isElsewhere(contestant));
   }
 
   /** Arguments: the kind of work, the contestant, its directory, the setting. */
@@ -82,39 +83,36 @@ final class Worker {
   private Answer answer(String line) throws IOException {
     Request request = JSON.readValue(line, Request.class);
     try {
-      return new Answer(
-          switch (request.kind()) {
-            case OPEN -> {
-              open(request.task());
-              yield null;
-            }
-            case WARM_UP -> {
-              warmUp(request.seconds());
-              yield null;
-            }
-            case PREPARE -> {
-              work.prepare();
-              yield null;
-            }
-            case TURN -> turn(request.seconds());
-            case WORK_ON -> {
-              workOn(request.seconds());
-              yield null;
-            }
-            case CLOSE -> {
-              closeWork();
-              yield null;
-            }
-          },
-          null);
+      switch (request.kind()) {
+        case OPEN -> open(request.task());
+        case PREPARE -> work.prepare();
+        case WARM_UP -> runner.warmUp(request.seconds());
+        case WORK_ON -> workOn(request.seconds());
+        case CLOSE -> closeWork();
+        case TURN -> {
+          return new Answer(runner.round(request.seconds()), null, null, null);
+        }
+        case SERVE -> {
+          stockBroker = BrokerPeers.open(contestant, directory, Transport.TCP, BrokerMode.STOCK);
+          return new Answer(null, stockBroker.address(), null, null);
+        }
+        case JIT_TIME -> {
+          return new Answer(null, null, JitTime.now(), null);
+        }
+      }
+      return Answer.DONE;
     } catch (Exception | LinkageError e) {
       StringWriter trace = new StringWriter();
       e.printStackTrace(new PrintWriter(trace, true));
-      return new Answer(null, trace.toString());
+      return new Answer(null, null, null, trace.toString());
     }
   }
 
   private void closeWork() throws IOException {
+    if (stockBroker != null) {
+      stockBroker.close();
+      stockBroker = null;
+    }
     if (work != null) { // null after an OPEN that failed
       work.close();
       work = null;
@@ -135,50 +133,5 @@ final class Worker {
     } catch (TimeoutException expected) {
       // It has not failed, and goes on.
     }
-  }
-
-  /** Work with an end of its own is repeated, so that a faster peer does not warm up less. */
-  private void warmUp(double seconds) throws Exception {
-    work.ready();
-    long end = System.nanoTime() + (long) (seconds * 1e9);
-    work.turn(seconds);
-    for (double left = secondsUntil(end);
-        left >= LEAST_MEASURED_SECONDS;
-        left = secondsUntil(end)) {
-      work.ready();
-      work.turn(left);
-    }
-    ManagementFactory.getMemoryMXBean().gc(); // as after a measured round
-    if (settles(seconds)) {
-      Usage.awaitQuiet();
-    }
-  }
-
-  private static double secondsUntil(long nanos) {
-    return (nanos - System.nanoTime()) / 1e9;
-  }
-
-  private boolean settles(double seconds) {
-    return seconds >= LEAST_MEASURED_SECONDS && work.rests();
-  }
-
-  private Turn turn(double seconds) throws Exception {
-    boolean settles = settles(seconds);
-    if (work.ready() && settles) {
-      Usage.awaitQuiet();
-    }
-    Usage before = Usage.now(directory);
-    JitTime jit = JitTime.now();
-    Done done = work.turn(seconds).with(JitTime.PERCENT, jit.percentSince());
-    double settlingSeconds = settles ? Usage.awaitQuiet() : 0;
-    Usage used = Usage.now(directory).since(before);
-    done = done.with(Memory.figures());
-    if (!settles) {
-      done = done.without(Usage.OF_SETTLING);
-    }
-    if (!work.isCountedWhole() || elsewhere) {
-      done = done.without(Usage.OF_WHOLE_TURN);
-    }
-    return used.tell(elsewhere ? done.without(Usage.OF_THIS_PROCESS) : done, settlingSeconds);
   }
 }

@@ -24,10 +24,16 @@ final class WorkerPool implements AutoCloseable {
     process.closeWork();
   }
 
-  @Override
-  public void close() throws IOException {
+  /** Ends the idle JVMs. */
+  void clear() throws IOException {
     for (WorkerProcess each : idle) {
       each.exit();
     }
+    idle.clear();
+  }
+
+  @Override
+  public void close() throws IOException {
+    clear();
   }
 }

@@ -5,20 +5,18 @@ import io.levee.perf.contest.Order.Answer;
 import io.levee.perf.contest.Order.Kind;
 import io.levee.perf.contest.Order.Request;
 import io.levee.perf.contest.Order.Task;
-import io.levee.perf.peer.Participation;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 import io.levee.testkit.process.ChildProcess;
-import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A contestant's process, seen from the one that leads the contest. Used by one thread. */
-final class WorkerProcess implements AutoCloseable {
+final class WorkerProcess implements MeasuredJvm, AutoCloseable {
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
@@ -29,22 +27,17 @@ final class WorkerProcess implements AutoCloseable {
 
   /** Starts it; {@code log} receives what it prints. */
   WorkerProcess(
-      String work,
-      String contestant,
-      Path directory,
-      Setting setting,
-      List<String> jvmOptions,
-      Path log)
+      String work, String contestant, Path directory, Setting setting, PeerJvms jvms, Path log)
       throws IOException {
     this.contestant = contestant;
     this.log = log;
-    List<String> options = new ArrayList<>();
-    options.add("-XX:+ExitOnOutOfMemoryError"); // a broker would go on for ever, and do nothing
-    options.addAll(Participation.jvmOptions(contestant));
-    options.addAll(jvmOptions);
     process =
-        Launcher.java(options, Worker.class)
-            .arguments(work, contestant, directory.toString(), JSON.writeValueAsString(setting))
+        jvms.launcher(contestant, Worker.class)
+            .arguments(
+                work,
+                Trial.implementation(contestant),
+                directory.toString(),
+                JSON.writeValueAsString(setting))
             .errorsTo(log)
             .start();
   }
@@ -64,6 +57,27 @@ final class WorkerProcess implements AutoCloseable {
 
   void prepare() throws IOException {
     ask(new Request(Kind.PREPARE, 0));
+  }
+
+  /** Starts a stock broker, and returns its address. */
+  String serve() throws IOException {
+    return ask(new Request(Kind.SERVE, 0)).address();
+  }
+
+  @Override
+  public ProcessHandle handle() {
+    return process.handle();
+  }
+
+  @Override
+  public JitTime jitTime() throws IOException {
+    return ask(new Request(Kind.JIT_TIME, 0)).jitTime();
+  }
+
+  /** Returns none: a forced collection would shrink a stock heap, and slow the next round. */
+  @Override
+  public Map<String, Double> memory() {
+    return Map.of();
   }
 
   Turn turn(double seconds) throws IOException {
@@ -96,7 +110,8 @@ final class WorkerProcess implements AutoCloseable {
     return line.substring(Order.ANSWER.length());
   }
 
-  private String tail() throws IOException {
+  /** Returns the last lines of its log. */
+  String tail() throws IOException {
     List<String> lines = Files.readAllLines(log);
     return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
   }

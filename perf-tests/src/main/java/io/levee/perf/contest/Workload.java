@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Setting;
+import io.levee.perf.result.SyncDelay;
 import io.levee.perf.result.Verdict;
+import io.levee.perf.work.Works;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -16,6 +18,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * What is measured, as its file says it.
@@ -32,6 +36,9 @@ import java.util.Objects;
  * @param reusedWarmUpSeconds if set, each peer keeps its JVM from one setting and trial to the
  *     next, with a new broker and directory. This is then the warm-up of a JVM that has run before,
  *     unless the trial has its own; neither is longer than {@code warmUpSeconds}
+ * @param stockBrokers whether each broker has its JVM to itself, with the settings of an installed
+ *     broker. The clients then run in the driver
+ * @param syncDelays the workload runs once with each; by default once, without a delay
  */
 public record Workload(
     String title,
@@ -42,7 +49,24 @@ public record Workload(
     double restSeconds,
     double besideSeconds,
     List<Trial> trials,
-    Double reusedWarmUpSeconds) {
+    Double reusedWarmUpSeconds,
+    boolean stockBrokers,
+    List<SyncDelay> syncDelays) {
+
+  /** The heap options of ActiveMQ's start script. */
+  private static final List<String> STOCK_JVM = List.of("-Xms64M", "-Xmx1G");
+
+  /** With two cores, the JVM has one C2 thread, which starves beside a busy broker's threads. */
+  private static final List<String> TUNED_JVM =
+      List.of(
+          "-Xms1g",
+          "-Xmx1g",
+          "-XX:+AlwaysPreTouch",
+          "-XX:CICompilerCount=6",
+          "-XX:-UseDynamicNumberOfCompilerThreads");
+
+  /** The plain file has little code to compile, and would write gigabytes in a long warm-up. */
+  private static final double DISK_LIMIT_WARM_UP_SECONDS = 1;
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
@@ -53,6 +77,10 @@ public record Workload(
   public Workload {
     about = about == null ? "" : about;
     trials = trials == null ? List.of() : List.copyOf(trials);
+    syncDelays =
+        syncDelays == null || syncDelays.isEmpty()
+            ? List.of(SyncDelay.NONE)
+            : syncDelays.stream().distinct().toList();
     List<String> names = trials.stream().map(Trial::name).toList();
     if (names.stream().distinct().count() < names.size()) {
       throw new IllegalArgumentException("trial names must be unique, but are " + names);
@@ -69,6 +97,7 @@ public record Workload(
     }
     for (int index = 0; index < trials.size(); index++) {
       Trial trial = trials.get(index);
+      requireSupported(trial, stockBrokers);
       if (trial.peak() != null) {
         for (Setting setting : trial.settings()) {
           trial.peak().requireIn(trials.subList(0, index), setting);
@@ -87,7 +116,31 @@ public record Workload(
       double restSeconds,
       double besideSeconds,
       List<Trial> trials) {
-    this(title, about, rounds, seconds, warmUpSeconds, restSeconds, besideSeconds, trials, null);
+    this(
+        title,
+        about,
+        rounds,
+        seconds,
+        warmUpSeconds,
+        restSeconds,
+        besideSeconds,
+        trials,
+        null,
+        false,
+        null);
+  }
+
+  private static void requireSupported(Trial trial, boolean stockBrokers) {
+    if (stockBrokers && !Works.REMOTE.contains(trial.work())) {
+      throw new IllegalArgumentException(
+          "work '%s' does not support 'stockBrokers'; only %s do"
+              .formatted(trial.work(), Works.REMOTE));
+    }
+    if (trial.cold() && !stockBrokers) {
+      throw new IllegalArgumentException(
+          "trial '%s' is 'cold', which needs 'stockBrokers' in its workload"
+              .formatted(trial.name()));
+    }
   }
 
   /** The names of those that come with the program. */
@@ -147,7 +200,72 @@ public record Workload(
         restSeconds,
         besideSeconds,
         trials.stream().map(trial -> trial.withLengths(trial.lengths().without(replaced))).toList(),
-        reusedWarmUpSeconds);
+        reusedWarmUpSeconds,
+        stockBrokers,
+        syncDelays);
+  }
+
+  /** Returns it with other sync delays. */
+  public Workload withSyncDelays(List<SyncDelay> delays) {
+    return with(trials, delays);
+  }
+
+  /** Returns it with the peer {@link Trial#BASELINE} in each trial that has Levee. */
+  public Workload withBaseline() {
+    return with(trials.stream().map(Trial::withBaseline).toList(), syncDelays);
+  }
+
+  /** Returns it with only the matching trials and peers; empty if nothing is left to measure. */
+  public Optional<Workload> select(Predicate<String> trialNames, Predicate<String> peers) {
+    List<Trial> selected =
+        trials.stream()
+            .filter(trial -> trialNames.test(trial.name()))
+            .map(trial -> trial.withPeers(trial.contestants().stream().filter(peers).toList()))
+            .filter(trial -> !trial.contestants().isEmpty())
+            .toList();
+    return selected.isEmpty() ? Optional.empty() : Optional.of(with(selected, syncDelays));
+  }
+
+  private Workload with(List<Trial> others, List<SyncDelay> delays) {
+    // The overhead is mostly per peer and trial.
+    double overhead = besideSeconds * peerCount(others) / Math.max(1, peerCount(trials));
+    return new Workload(
+        title,
+        about,
+        rounds,
+        seconds,
+        warmUpSeconds,
+        restSeconds,
+        overhead,
+        others,
+        reusedWarmUpSeconds,
+        stockBrokers,
+        delays);
+  }
+
+  private static int peerCount(List<Trial> trials) {
+    return trials.stream()
+        .mapToInt(trial -> trial.contestants().size() * trial.settings().size())
+        .sum();
+  }
+
+  /** Returns the options of the peers' JVMs, unless the command line replaces them. */
+  public List<String> jvmOptions() {
+    return stockBrokers ? STOCK_JVM : TUNED_JVM;
+  }
+
+  /** Returns the stock brokers, one per client library, that warm up the clients for a trial. */
+  static List<String> clientWarmUpPeers(Trial trial) {
+    return trial.present().stream()
+        .filter(peer -> trial.cold() && !peer.equals(Works.DISK_LIMIT))
+        .map(peer -> peer.equals("artemis") ? peer : "memory")
+        .distinct()
+        .toList();
+  }
+
+  double clientWarmUpSeconds(Trial trial) {
+    return Math.min(
+        warmUpSeconds, Objects.requireNonNullElse(trial.lengths().warmUpSeconds(), warmUpSeconds));
   }
 
   /** Whether a peer's JVM is kept after this trial, and may come from an earlier one. */
@@ -156,7 +274,18 @@ public record Workload(
   }
 
   /** All lengths of a trial, for a peer in a new or a reused JVM. */
-  Lengths lengths(Trial trial, boolean reused) {
+  Lengths lengths(Trial trial, String peer, boolean reused) {
+    Lengths all = lengths(trial, reused);
+    if (trial.cold()) {
+      return new Lengths(1, all.seconds(), 0.0);
+    }
+    return stockBrokers && peer.equals(Works.DISK_LIMIT)
+        ? new Lengths(
+            all.rounds(), all.seconds(), Math.min(all.warmUpSeconds(), DISK_LIMIT_WARM_UP_SECONDS))
+        : all;
+  }
+
+  private Lengths lengths(Trial trial, boolean reused) {
     if (!reusesJvms(trial)) {
       return trial.lengths().or(new Lengths(rounds, seconds, warmUpSeconds));
     }
@@ -165,14 +294,17 @@ public record Workload(
     return new Lengths(own.rounds(), own.seconds(), warmUp);
   }
 
-  /** About how long it takes. */
+  /** About how long it takes with all of its sync delays. */
   public Duration duration() {
     double all = besideSeconds;
+    for (Trial trial : trials) {
+      all += trial.groups().size() * clientWarmUpPeers(trial).size() * clientWarmUpSeconds(trial);
+    }
     for (Lengths each : places()) {
       all += each.rounds() * (each.seconds() + restSeconds);
       all += each.warmUpSeconds() > 0 ? each.warmUpSeconds() + restSeconds : 0;
     }
-    return Duration.ofSeconds((long) all);
+    return Duration.ofSeconds((long) all * syncDelays.size());
   }
 
   /**
@@ -180,14 +312,16 @@ public record Workload(
    * workload, which only has the same name, is left as it is.
    */
   public Run explain(Run run) {
-    return Objects.equals(run.title(), title) ? run.explained(about, judge(run.results())) : run;
+    return Objects.equals(run.title(), title)
+        ? run.explained(about, judge(run.results(), run.syncDelay()))
+        : run;
   }
 
-  List<Verdict> judge(List<Result> results) {
-    return trials.stream().flatMap(trial -> trial.judge(results).stream()).toList();
+  List<Verdict> judge(List<Result> results, SyncDelay delay) {
+    return trials.stream().flatMap(trial -> trial.judge(results, delay).stream()).toList();
   }
 
-  /** How many turns there are, those to warm up included. */
+  /** How many turns there are per sync delay, those to warm up included. */
   public int turns() {
     return places().stream()
         .mapToInt(each -> each.rounds() + (each.warmUpSeconds() > 0 ? 1 : 0))
@@ -201,8 +335,11 @@ public record Workload(
     for (Trial trial : trials) {
       for (List<Setting> group : trial.groups()) {
         List<String> peers = group.stream().flatMap(setting -> trial.present().stream()).toList();
+        if (trial.cold()) {
+          idleJvms.clear();
+        }
         for (String peer : peers) {
-          places.add(lengths(trial, reusesJvms(trial) && idleJvms.remove(peer)));
+          places.add(lengths(trial, peer, reusesJvms(trial) && idleJvms.remove(peer)));
         }
         if (reusesJvms(trial)) {
           idleJvms.addAll(peers);

@@ -5,8 +5,6 @@ import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import javax.management.ObjectName;
-import org.apache.activemq.ActiveMQConnectionFactory;
-import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
 import org.apache.activemq.broker.jmx.QueueViewMBean;
@@ -19,7 +17,7 @@ import org.apache.activemq.store.PersistenceAdapter;
 final class ActiveMqBroker implements BrokerPeer {
 
   private final BrokerService broker = new BrokerService();
-  private final String address;
+  private final RemoteBroker clientSide;
 
   ActiveMqBroker(
       String name, PersistenceAdapter store, Path directory, Transport transport, BrokerMode mode)
@@ -28,24 +26,28 @@ final class ActiveMqBroker implements BrokerPeer {
     broker.setBrokerName(name);
     broker.setDataDirectoryFile(directory.toFile());
     broker.setPersistenceAdapter(store);
-    broker.setUseJmx(mode == BrokerMode.JMX);
-    if (mode == BrokerMode.JMX) {
+    broker.setUseJmx(mode == BrokerMode.JMX || mode == BrokerMode.STOCK);
+    if (broker.isUseJmx()) {
       broker.getManagementContext().setCreateConnector(false);
     }
     if (mode == BrokerMode.NO_EXPIRY_SCAN) {
       broker.setDestinationPolicy(withoutExpiryScan());
     }
     broker.setUseShutdownHook(false);
-    broker.setAdvisorySupport(false);
+    broker.setAdvisorySupport(mode == BrokerMode.STOCK);
+    if (mode == BrokerMode.STOCK) {
+      broker.getSystemUsage().getMemoryUsage().setPercentOfJvmHeap(70);
+    }
     if (transport == Transport.TCP) {
       broker.addConnector("tcp://127.0.0.1:0");
     }
     broker.start();
     broker.waitUntilStarted();
-    address =
+    String address =
         transport == Transport.TCP
             ? "tcp://127.0.0.1:" + broker.getTransportConnectors().get(0).getConnectUri().getPort()
             : "vm://" + name + "?create=false";
+    clientSide = RemoteBroker.activeMq(address);
   }
 
   private static PolicyMap withoutExpiryScan() {
@@ -68,18 +70,18 @@ final class ActiveMqBroker implements BrokerPeer {
   }
 
   @Override
+  public String address() {
+    return clientSide.address();
+  }
+
+  @Override
   public ConnectionFactory clients() {
-    ActiveMQConnectionFactory clients = new ActiveMQConnectionFactory(address);
-    clients.setWatchTopicAdvisories(false);
-    clients.getRedeliveryPolicy().setMaximumRedeliveries(0); // a dead letter when it is refused
-    return clients;
+    return clientSide.clients();
   }
 
   @Override
   public XAConnectionFactory xaClients() {
-    ActiveMQXAConnectionFactory clients = new ActiveMQXAConnectionFactory(address);
-    clients.setWatchTopicAdvisories(false);
-    return clients;
+    return clientSide.xaClients();
   }
 
   @Override

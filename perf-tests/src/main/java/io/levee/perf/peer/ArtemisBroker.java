@@ -14,7 +14,6 @@ import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.server.JournalType;
 import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
-import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
 /** ActiveMQ Artemis with its journal on files, which it forces as it comes. */
 final class ArtemisBroker implements BrokerPeer {
@@ -25,14 +24,15 @@ final class ArtemisBroker implements BrokerPeer {
   private static final int TRIES = 5;
 
   private final EmbeddedActiveMQ broker = new EmbeddedActiveMQ();
-  private final ActiveMQConnectionFactory clients;
+  private final RemoteBroker clientSide;
 
-  ArtemisBroker(Path directory, Transport transport) throws Exception {
+  ArtemisBroker(Path directory, Transport transport, BrokerMode mode) throws Exception {
     boolean tcp = transport == Transport.TCP;
     Configuration configuration = configuration(directory);
+    configuration.setJMXManagementEnabled(mode == BrokerMode.STOCK);
     configuration.addAcceptorConfiguration(ACCEPTOR, tcp ? "tcp://127.0.0.1:0" : "vm://0");
     broker.setConfiguration(configuration).start();
-    clients = new ActiveMQConnectionFactory(tcp ? "tcp://127.0.0.1:" + port() : "vm://0");
+    clientSide = RemoteBroker.artemis(tcp ? "tcp://127.0.0.1:" + port() : "vm://0");
   }
 
   private static Configuration configuration(Path directory) throws IOException {
@@ -45,8 +45,7 @@ final class ArtemisBroker implements BrokerPeer {
     int forceNanos = forcedWriteNanos(directory);
     return new ConfigurationImpl()
         .setSecurityEnabled(false)
-        .setJMXManagementEnabled(false)
-        .setJournalType(JournalType.NIO)
+        .setJournalType(JournalType.NIO) // libaio would bypass a sync delay
         .setJournalBufferTimeout_NIO(forceNanos)
         .setPageSyncTimeout(forceNanos)
         .setJournalDirectory(directory.resolve("journal").toString())
@@ -89,18 +88,23 @@ final class ArtemisBroker implements BrokerPeer {
   }
 
   @Override
+  public String address() {
+    return clientSide.address();
+  }
+
+  @Override
   public ConnectionFactory clients() {
-    return clients;
+    return clientSide.clients();
   }
 
   @Override
   public XAConnectionFactory xaClients() {
-    return clients;
+    return clientSide.xaClients();
   }
 
   @Override
   public void close() throws IOException {
-    clients.close();
+    clientSide.close();
     try {
       broker.stop();
     } catch (Exception e) {

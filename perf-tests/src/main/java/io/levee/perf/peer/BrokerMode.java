@@ -7,5 +7,7 @@ public enum BrokerMode {
   /** JMX is on, without a remote connector. */
   JMX,
   /** Queues are not scanned periodically for expired messages. */
-  NO_EXPIRY_SCAN
+  NO_EXPIRY_SCAN,
+  /** As in the distribution's activemq.xml: JMX, advisories, and 70 % of the heap for messages. */
+  STOCK
 }

@@ -4,8 +4,18 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
 
-/** A broker in this process that JMS clients connect to. */
+/** A broker that JMS clients connect to. */
 public interface BrokerPeer extends AutoCloseable {
+
+  /**
+   * Returns the URL for {@link BrokerPeers#connect}.
+   *
+   * @throws UnsupportedOperationException if the broker cannot run in a process of its own
+   */
+  default String address() {
+    throw new UnsupportedOperationException(
+        "only ActiveMQ Classic and Artemis run as stock brokers; remove this peer from the workload");
+  }
 
   /** For clients that connect as the {@link Transport} says. */
   ConnectionFactory clients();

@@ -39,15 +39,22 @@ public enum BrokerPeers {
     return open(name, directory, transport, BrokerMode.DEFAULT);
   }
 
-  /** The same with ActiveMQ in the given mode; the other brokers ignore it. */
+  /** The same in the given mode. Artemis knows only {@link BrokerMode#STOCK}, and Qpid none. */
   public static BrokerPeer open(String name, Path directory, Transport transport, BrokerMode mode)
       throws Exception {
     BrokerPeers peer = Named.find(List.of(values()), name, "broker");
     return switch (peer) {
-      case ARTEMIS -> new ArtemisBroker(directory, transport);
+      case ARTEMIS -> new ArtemisBroker(directory, transport, mode);
       case QPID -> new QpidBroker(directory, transport);
       default -> new ActiveMqBroker(name, peer.store(directory), directory, transport, mode);
     };
+  }
+
+  /** Returns the client side of a broker that another process runs at {@code address}. */
+  public static BrokerPeer connect(String name, String address) {
+    return Named.find(List.of(values()), name, "broker") == ARTEMIS
+        ? RemoteBroker.artemis(address)
+        : RemoteBroker.activeMq(address);
   }
 
   /**

@@ -59,7 +59,8 @@ final class Contents {
                 + " and `./levee perf report` writes this report; `--html` adds charts."));
     blocks.add(
         new Text(
-            "Clients run in their broker's JVM and count towards its CPU time and memory. Fsyncs"
+            "Clients run in their broker's JVM and count towards its CPU time and memory, unless a"
+                + " workload's environment says that they run in another process. Fsyncs"
                 + " are counted for the whole disk. Background work after a round, such as"
                 + " compaction, counts towards CPU time and bytes written, but not towards"
                 + " throughput. The sustainable rate is between the throughput with and without"
@@ -135,7 +136,7 @@ final class Contents {
   }
 
   private void run(Run run) {
-    blocks.add(new Heading(2, run.title()));
+    blocks.add(new Heading(2, run.syncDelay().qualifyTitle(run.title())));
     String day = run.startedAt().substring(0, "2026-01-01".length());
     boolean uniform =
         run.results().stream()

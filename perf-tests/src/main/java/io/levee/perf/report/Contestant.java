@@ -32,6 +32,12 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   0,
                   false),
               new Contestant(
+                  "baseline",
+                  "Levee baseline",
+                  "another build of Levee, whose commit is in the environment",
+                  3,
+                  false),
+              new Contestant(
                   "levee-store",
                   "Levee without adapter",
                   "the embedded store, without the ActiveMQ adapter",

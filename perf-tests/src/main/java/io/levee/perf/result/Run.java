@@ -43,9 +43,19 @@ public record Run(
     return new Run(workload, title, newAbout, startedAt, environment, results, newVerdicts);
   }
 
-  /** Workload and commit: what tells it from other runs. */
+  /** Returns the delay that was added to the peers' syncs. */
+  public SyncDelay syncDelay() {
+    return SyncDelay.of(environment);
+  }
+
+  /** Returns the workload's name with the sync delay, which is also the name of its file. */
+  public String name() {
+    return syncDelay().qualifyName(workload);
+  }
+
+  /** Name and commit, which distinguish it from other runs. */
   public String label() {
-    return (workload + " " + environment.facts().getOrDefault("levee", "")).strip();
+    return (name() + " " + environment.facts().getOrDefault("levee", "")).strip();
   }
 
   /** How many turns of each contestant were measured. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.activemq.ActiveMQConnection;
 
 /**
@@ -34,6 +35,7 @@ abstract class BrokerWork implements Work {
   private final Payload payload;
   private final List<Connection> connections = new ArrayList<>();
   private BrokerPeer broker;
+  private Optional<String> remoteAddress = Optional.empty();
 
   BrokerWork(String contestant, Path directory, Setting setting) {
     this.contestant = contestant;
@@ -42,10 +44,18 @@ abstract class BrokerWork implements Work {
     this.payload = new Payload(setting.get("bytes", 1024));
   }
 
+  /** Makes {@link #prepare} connect to a running broker instead of starting one. */
+  final void useBrokerAt(String address) {
+    remoteAddress = Optional.of(address);
+  }
+
   @Override
   public void prepare() throws Exception {
     Transport transport = setting.get("vm", 0) == 1 ? Transport.VM : Transport.TCP;
-    broker = BrokerPeers.open(contestant, directory, transport, mode());
+    broker =
+        remoteAddress.isPresent()
+            ? BrokerPeers.connect(contestant, remoteAddress.get())
+            : BrokerPeers.open(contestant, directory, transport, mode());
   }
 
   BrokerMode mode() {

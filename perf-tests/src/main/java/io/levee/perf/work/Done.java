@@ -39,6 +39,11 @@ public record Done(
     return new Done(operations, otherSeconds, payloadBytes, nanos, stalls, figures, series);
   }
 
+  /** Counts each operation as {@code factor} operations. */
+  Done times(int factor) {
+    return new Done(operations * factor, seconds, payloadBytes, nanos, stalls, figures, series);
+  }
+
   /** The same with more times in which nothing went on. */
   Done stalling(List<Stall> more) {
     List<Stall> all = Stream.concat(stalls.stream(), more.stream()).toList();

@@ -13,6 +13,12 @@ public final class Works {
   /** The kinds whose turn opens what an earlier process stored. */
   public static final List<String> REOPENING = List.of("restarts", "store-backlogs");
 
+  /** The kinds whose clients can use a broker in another process. */
+  public static final List<String> REMOTE = List.of("sends", "xa-transactions");
+
+  /** The peer that has no broker in {@code sends}, and shows the disk's limit. */
+  public static final String DISK_LIMIT = "raw-log";
+
   /** The kind that sends at a share of a peak rate. */
   public static final String PACED = "steady-sends";
 
@@ -30,7 +36,7 @@ public final class Works {
           Map.ofEntries(
               Map.entry("store-sends", StoreSends::new),
               Map.entry("store-backlogs", StoreBacklogs::new),
-              Map.entry("sends", Sends::new),
+              Map.entry("sends", Works::sends),
               Map.entry(PACED, SteadySends::new),
               Map.entry("durable-topic-sends", DurableTopicSends::new),
               Map.entry("fan-outs", FanOuts::new),
@@ -63,5 +69,19 @@ public final class Works {
           "unknown work '%s'; available: %s".formatted(name, names()));
     }
     return maker.make(contestant, directory, setting);
+  }
+
+  /** Returns one of the {@link #REMOTE} kinds, for the broker at {@code address}. */
+  public static Work openRemote(
+      String name, String contestant, Path directory, Setting setting, String address) {
+    BrokerWork work = (BrokerWork) open(name, contestant, directory, setting);
+    work.useBrokerAt(address);
+    return work;
+  }
+
+  private static Work sends(String contestant, Path directory, Setting setting) {
+    return contestant.equals(DISK_LIMIT)
+        ? new DiskLimit(contestant, directory, setting)
+        : new Sends(contestant, directory, setting);
   }
 }

@@ -1,8 +1,10 @@
 package io.levee.perf.work;
 
+import com.arjuna.ats.arjuna.common.CoordinatorEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBean;
 import com.arjuna.ats.arjuna.common.CoreEnvironmentBeanException;
 import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
+import com.arjuna.ats.arjuna.objectstore.StoreManager;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.perf.result.Setting;
 import jakarta.jms.JMSException;
@@ -12,6 +14,7 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,13 +44,16 @@ final class XaTransactions extends BrokerWork {
     }
   }
 
-  /** The one manager of this process; where its log lies is settled by the first call. */
+  /** Returns the one manager of this process. Peers that share the process share one log. */
   private static TransactionManager narayana(Path log) throws CoreEnvironmentBeanException {
     for (String store : new String[] {null, "communicationStore", "stateStore"}) {
       BeanPopulator.getNamedInstance(ObjectStoreEnvironmentBean.class, store)
           .setObjectStoreDir(log.toString());
     }
     BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class).setNodeIdentifier("perf");
+    // Only remote recovery needs it, and at exit it would recreate the deleted log directory.
+    BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class)
+        .setTransactionStatusManagerEnable(false);
     return com.arjuna.ats.jta.TransactionManager.transactionManager();
   }
 
@@ -83,5 +89,11 @@ final class XaTransactions extends BrokerWork {
   @Override
   public Done turn(double seconds) throws Exception {
     return Clients.run(clients, Plan.seconds(seconds), bodyBytes());
+  }
+
+  @Override
+  public void close() throws IOException {
+    StoreManager.shutdown(); // the next trial has another log directory
+    super.close();
   }
 }

@@ -48,7 +48,8 @@ class GoalTest {
   void aGoalIsJudgedApartFromTheRequiredFigure() {
     Goal goal =
         new Goal(
-            "goal", null, "levee", "kahadb", null, null, 5.0, null, null, 12.0, null, null, null);
+            "goal", null, "levee", "kahadb", null, null, 5.0, null, null, 12.0, null, null, null,
+            null);
 
     assertThat(goal.judge(RESULTS))
         .extracting(Verdict::held, Verdict::goalMet)
@@ -85,7 +86,8 @@ class GoalTest {
   private static Goal againstTheBetter(Double atLeast, Double atMost) {
     List<String> peers = List.of("erratic", "steady");
     return new Goal(
-        "best", null, "levee", null, null, null, atLeast, atMost, null, null, null, peers, null);
+        "best", null, "levee", null, null, null, atLeast, atMost, null, null, null, peers, null,
+        null);
   }
 
   @Test

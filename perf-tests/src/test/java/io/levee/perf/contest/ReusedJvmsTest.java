@@ -41,7 +41,7 @@ class ReusedJvmsTest {
     Rounds rounds = new Rounds();
     List<String> jvm = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
-    Run run = new Contest(workload, place, jvm, rounds).run("own", Map.of());
+    Run run = new Contest(workload, place, PeerJvms.withOptions(jvm), rounds).run("own", Map.of());
 
     try (Stream<Path> left = Files.list(place)) {
       assertThat(left.map(file -> file.getFileName().toString()))
@@ -67,7 +67,7 @@ class ReusedJvmsTest {
   void theCommandLineOverridesRoundsAndCapsWarmUps() throws IOException {
     Workload workload = workload(WORKLOAD).withLengths(new Lengths(1, null, 2.0));
 
-    assertThat(workload.lengths(workload.trials().get(1), true))
+    assertThat(workload.lengths(workload.trials().get(1), "levee", true))
         .isEqualTo(new Lengths(1, 10.0, 2.0));
   }
 

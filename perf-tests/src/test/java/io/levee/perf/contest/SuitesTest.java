@@ -18,8 +18,9 @@ class SuitesTest {
 
   @Test
   void everyGoalIsInASuite() throws IOException {
-    List<String> inSuites = Suites.expand(List.of("goals", "goals-long"));
+    List<String> inSuites = Suites.expand(List.of("goals", "goals-long", "headline-stock"));
 
+    assertThat(Suites.all().get("headline")).contains("headline-stock");
     assertThat(Workload.names()).containsAll(inSuites);
     for (String name : Workload.names()) {
       boolean asks =

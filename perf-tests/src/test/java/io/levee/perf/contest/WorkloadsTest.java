@@ -117,9 +117,9 @@ class WorkloadsTest {
 
   private static Turn turn(Work work, Path place) throws Exception {
     work.ready();
-    Usage before = Usage.now(place);
+    Usage before = Usage.now(ProcessHandle.current(), place);
     Done done = work.turn(SECONDS);
-    return Usage.now(place).since(before).tell(done, 0);
+    return Usage.now(ProcessHandle.current(), place).since(before).tell(done, 0);
   }
 
   /** For those who need options of the JVM. */
@@ -127,7 +127,8 @@ class WorkloadsTest {
       throws IOException {
     Path log = place.resolveSibling(place.getFileName() + ".log");
     try (WorkerProcess process =
-        new WorkerProcess(trial.work(), contestant, place, setting, List.of(), log)) {
+        new WorkerProcess(
+            trial.work(), contestant, place, setting, PeerJvms.withOptions(List.of()), log)) {
       process.prepare();
       check(trial, process.turn(SECONDS));
       check(trial, process.turn(SECONDS));

@@ -1,4 +1,4 @@
-package io.levee.perf.baseline;
+package io.levee.perf.process;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.testkit.process.Launcher;
@@ -50,16 +50,17 @@ public final class Build {
         throw new IOException("Class path entry " + entry + " does not exist.");
       }
     }
-    // The benchmark comes last: the manifest of its jar adds this build's own jars.
-    return new Build(classPath + File.pathSeparator + locationOf(Worker.class), entries.get(0));
+    // This build comes last, and supplies the benchmark and the other peers.
+    return new Build(classPath + File.pathSeparator + running().classPath, entries.get(0));
   }
 
-  String classPath() {
+  /** Returns the class path of a child JVM. */
+  public String classPath() {
     return classPath;
   }
 
   /** The commit that is checked out where the build's classes are. */
-  String commit() {
+  public String commit() {
     Path absolute = location.toAbsolutePath();
     Path directory = Files.isDirectory(absolute) ? absolute : absolute.getParent();
     try {

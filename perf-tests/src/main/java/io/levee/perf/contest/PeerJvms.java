@@ -1,0 +1,92 @@
+package io.levee.perf.contest;
+
+import io.levee.perf.peer.Participation;
+import io.levee.perf.process.Build;
+import io.levee.perf.result.SyncDelay;
+import io.levee.testkit.process.Launcher;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Starts the JVMs of all peers of a run with the same options and the same sync delay. */
+public final class PeerJvms {
+
+  private final List<String> options;
+  private final SyncDelay syncDelay;
+  private final Optional<SyncDelayLibrary> library;
+  private final Optional<Build> baseline;
+
+  private PeerJvms(
+      List<String> options,
+      SyncDelay syncDelay,
+      Optional<SyncDelayLibrary> library,
+      Optional<Build> baseline) {
+    this.options = List.copyOf(options);
+    this.syncDelay = syncDelay;
+    this.library = library;
+    this.baseline = baseline;
+  }
+
+  /** Returns JVMs of this build, without a sync delay. */
+  public static PeerJvms withOptions(List<String> options) {
+    return new PeerJvms(options, SyncDelay.NONE, Optional.empty(), Optional.empty());
+  }
+
+  /** Adds the build that the peer {@link Trial#BASELINE} runs. */
+  public PeerJvms withBaseline(Optional<Build> build) {
+    return new PeerJvms(options, syncDelay, library, build);
+  }
+
+  /** Adds a sync delay, whose library is compiled into {@code directory}. */
+  public PeerJvms withSyncDelay(SyncDelay delay, Path directory) throws IOException {
+    String compiler = System.getenv().getOrDefault("CC", "cc");
+    Optional<SyncDelayLibrary> compiled =
+        delay.equals(SyncDelay.NONE)
+            ? Optional.empty()
+            : Optional.of(SyncDelayLibrary.compile(delay, compiler, directory));
+    return new PeerJvms(options, delay, compiled, baseline);
+  }
+
+  SyncDelay syncDelay() {
+    return syncDelay;
+  }
+
+  /** Returns the entries for the run's environment. */
+  Map<String, String> facts() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    baseline.ifPresent(build -> facts.put(Trial.BASELINE, build.commit()));
+    facts.put("java options", String.join(" ", options));
+    facts.putAll(syncDelay.facts());
+    return facts;
+  }
+
+  /** Returns the command that starts {@code main} for a peer. */
+  Launcher launcher(String peer, Class<?> main) {
+    if (library.isPresent() && Participation.isElsewhere(peer)) {
+      throw new IllegalArgumentException(
+          "the peer '%s' syncs in its own server, which the delay %s cannot reach; leave it out with --peers"
+              .formatted(peer, syncDelay));
+    }
+    List<String> all = new ArrayList<>();
+    all.add("-XX:+ExitOnOutOfMemoryError"); // a broker would go on for ever, and do nothing
+    all.addAll(Participation.jvmOptions(peer));
+    all.addAll(options);
+    Launcher java = Launcher.java(build(peer).classPath(), all, main);
+    return library.map(each -> each.preloadInto(java)).orElse(java);
+  }
+
+  private Build build(String peer) {
+    if (!peer.equals(Trial.BASELINE)) {
+      return Build.running();
+    }
+    return baseline.orElseThrow(
+        () ->
+            new IllegalArgumentException(
+                "the peer '%s' needs another build; name its checkout with --baseline"
+                    .formatted(peer)));
+  }
+}

@@ -1,0 +1,70 @@
+package io.levee.perf.contest;
+
+import io.levee.perf.result.SyncDelay;
+import io.levee.testkit.process.Launcher;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The compiled form of {@code sync-delay.c}, which slows the syncs of a child process. */
+final class SyncDelayLibrary {
+
+  private static final String SOURCE = "sync-delay.c";
+  private static final String PRELOAD = "LD_PRELOAD";
+
+  private final Path file;
+
+  private SyncDelayLibrary(Path file) {
+    this.file = file;
+  }
+
+  /** Compiles the library into {@code directory}, and checks that a process can load it. */
+  static SyncDelayLibrary compile(SyncDelay delay, String compiler, Path directory)
+      throws IOException {
+    Path source = directory.resolve(SOURCE);
+    try (InputStream text = SyncDelayLibrary.class.getResourceAsStream("/" + SOURCE)) {
+      Files.write(source, text.readAllBytes());
+    }
+    Path file = directory.resolve("sync-delay.so");
+    try {
+      Launcher.of(compiler, "-O2", "-shared", "-fPIC", "-pthread", "-o", file.toString())
+          .arguments("-DDELAY_MICROS=" + delay.micros() + "L")
+          .arguments("-DQUEUED=" + (delay.model() == SyncDelay.Model.QUEUE ? 1 : 0))
+          .arguments(source.toString(), "-ldl")
+          .run();
+    } catch (IOException e) {
+      throw new IOException(
+          ("the sync delay %s needs a C compiler, but '%s' is missing or failed. Install gcc or"
+                  + " clang, name another compiler in CC, or use --sync-delay=none. %s")
+              .formatted(delay, compiler, e.getMessage()),
+          e);
+    }
+    SyncDelayLibrary library = new SyncDelayLibrary(file);
+    library.requireLoadable();
+    return library;
+  }
+
+  /** The loader only warns about a library that it cannot preload, and syncs would stay fast. */
+  private void requireLoadable() throws IOException {
+    Path maps = Path.of("/proc/self/maps");
+    String mapped = file.toRealPath().toString();
+    if (!Files.exists(maps)
+        || preloadInto(Launcher.of("cat", maps.toString()))
+            .run()
+            .lines()
+            .noneMatch(line -> line.endsWith(mapped))) {
+      throw new IOException(
+          ("cannot preload %s. A sync delay needs Linux, and a --dir that has no space or colon in"
+                  + " its name and is not mounted noexec")
+              .formatted(file));
+    }
+  }
+
+  /** Adds the library to those that the command inherits, such as a profiler's. */
+  Launcher preloadInto(Launcher command) {
+    String inherited = System.getenv(PRELOAD);
+    return command.environment(
+        PRELOAD, inherited == null ? file.toString() : file + ":" + inherited);
+  }
+}
