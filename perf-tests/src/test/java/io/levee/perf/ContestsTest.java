@@ -119,6 +119,7 @@ class ContestsTest {
         """
         // A workload of somebody's own.
         {"title": "own", "rounds": 1, "seconds": 0.1, "warmUpSeconds": 0.1, "restSeconds": 0,
+         "reusedWarmUpSeconds": 0.1,
          "trials": [{"name": "store", "work": "store-sends", "contestants": ["raw-log"],
                      "settings": {"threads": [1, 2], "bytes": [10]}}]}
         """);
@@ -141,7 +142,8 @@ class ContestsTest {
             """
             {"title": "own", "rounds": 1, "seconds": 0.4, "warmUpSeconds": 0, "restSeconds": 0,
              "trials": [{"name": "killed", "work": "restarts", "between": "killed-at-work",
-                         "contestants": ["levee"], "settings": {"waiting": [1], "bytes": [10]}}]}
+                         "contestants": ["levee"],
+                         "settings": {"waiting": [1], "traffic": [20], "bytes": [10]}}]}
             """);
 
     assertThat(run("run", workload.toString(), "--results=" + directory.resolve("kept")))

@@ -71,6 +71,7 @@ class ReportPageTest {
         workload,
         """
         {"title": "own", "rounds": 2, "seconds": 0.1, "warmUpSeconds": 0.1, "restSeconds": 0,
+         "reusedWarmUpSeconds": 0.1,
          "trials": [{"name": "store", "work": "store-sends", "contestants": ["levee-store", "raw-log"],
                      "settings": {"threads": [1, 2], "bytes": [10]},
                      "goals": [{"name": "limit", "of": "levee-store", "to": "raw-log", "atLeast": 0}]},

@@ -10,13 +10,13 @@ import java.util.List;
 
 /**
  * A broker starts in which {@code waiting} messages wait; measured is the time until a consumer has
- * the first. Then it works a little, and leaves as many as it found: what the next start has to
+ * the first. Then it sends and consumes {@code traffic} messages, which the next start has to
  * recover.
  */
 final class Restarts extends BrokerWork {
 
   private static final String QUEUE = "orders";
-  private static final int TRAFFIC = 10_000;
+  private static final int DEFAULT_TRAFFIC = 10_000;
   private static final int TOGETHER = 10;
   private static final long PATIENCE_MILLIS = 300_000;
 
@@ -40,8 +40,8 @@ final class Restarts extends BrokerWork {
       MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
       take(consumer);
       double took = (System.nanoTime() - begin) / 1e9;
-      fill(QUEUE, TRAFFIC);
-      for (int taken = 1; taken < TRAFFIC; taken++) {
+      long sent = fill(QUEUE, setting().get("traffic", DEFAULT_TRAFFIC));
+      for (int taken = 1; taken < sent; taken++) {
         take(consumer);
       }
       return Done.of(1, took, 0).with("first_delivery_ms", took * 1e3);

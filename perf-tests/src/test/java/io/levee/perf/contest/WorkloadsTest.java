@@ -3,7 +3,11 @@ package io.levee.perf.contest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.levee.perf.peer.BrokerMode;
+import io.levee.perf.peer.BrokerPeer;
+import io.levee.perf.peer.BrokerPeers;
 import io.levee.perf.peer.Participation;
+import io.levee.perf.peer.Transport;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 import io.levee.perf.work.Done;
@@ -12,7 +16,7 @@ import io.levee.perf.work.Works;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,44 +33,60 @@ class WorkloadsTest {
   private static final double SECONDS = 0.05;
   private static final long LARGEST_SETTING = 20;
 
+  /** Enough to run concurrently; each further client costs a connection and adds no code path. */
+  private static final long CLIENTS = 2;
+
   @TempDir private Path directory;
+
+  /** One peer in one trial, scaled down. */
+  private record Case(String title, Trial trial, String peer, Setting setting, boolean stock) {}
 
   @TestFactory
   List<DynamicTest> everyKindOfWorkRuns() throws IOException {
-    Map<String, DynamicTest> tests = new LinkedHashMap<>();
-    for (String name : Workload.names()) {
-      for (Trial trial : Workload.named(name).trials()) {
-        Path place = directory.resolve(trial.work());
-        String contestant = trial.contestants().get(0);
-        tests.putIfAbsent(
-            trial.work(),
-            dynamicTest(trial.work(), () -> work(trial, contestant, place, smallest(trial))));
-      }
-    }
-    assertThat(tests.keySet()).hasSameElementsAs(Works.names());
-    return List.copyOf(tests.values());
+    Map<String, Case> first = firstOfEachKind(distinctCases());
+    assertThat(first.keySet()).hasSameElementsAs(Works.names());
+    return tests(first.values());
   }
 
+  /** The cases that {@link #everyKindOfWorkRuns} leaves. */
   @TestFactory
   @Tag("slow")
   List<DynamicTest> everyContestantOfEveryWorkloadWorks() throws IOException {
-    List<DynamicTest> tests = new ArrayList<>();
-    Set<List<Object>> seen = new HashSet<>();
+    List<Case> cases = distinctCases();
+    cases.removeAll(firstOfEachKind(cases).values());
+    return tests(cases);
+  }
+
+  private static List<Case> distinctCases() throws IOException {
+    Map<List<Object>, Case> cases = new LinkedHashMap<>();
     for (String name : Workload.names()) {
-      for (Trial trial : Workload.named(name).trials()) {
-        for (String contestant : trial.present()) {
-          String title = name + " " + trial.name() + " " + contestant;
-          Setting setting = smallest(trial);
-          // This test closes the peer for every kind of restart.
-          boolean reopens = trial.between() != Trial.Between.NOTHING;
-          if (seen.add(List.of(trial.work(), reopens, contestant, setting))) {
-            Path place = directory.resolve(title);
-            tests.add(dynamicTest(title, () -> work(trial, contestant, place, setting)));
-          }
+      Workload workload = Workload.named(name);
+      for (Trial trial : workload.trials()) {
+        Setting setting = smallest(trial);
+        // This test closes the peer for every kind of restart.
+        boolean reopens = trial.between() != Trial.Between.NOTHING;
+        for (String peer : trial.present()) {
+          String title = name + " " + trial.name() + " " + peer;
+          boolean stock = workload.stockBrokers() && !peer.equals(Works.DISK_LIMIT);
+          cases.putIfAbsent(
+              List.of(trial.work(), reopens, peer, setting),
+              new Case(title, trial, peer, setting, stock));
         }
       }
     }
-    return tests;
+    return new ArrayList<>(cases.values());
+  }
+
+  private static Map<String, Case> firstOfEachKind(List<Case> cases) {
+    Map<String, Case> first = new LinkedHashMap<>();
+    cases.forEach(each -> first.putIfAbsent(each.trial().work(), each));
+    return first;
+  }
+
+  private List<DynamicTest> tests(Collection<Case> cases) {
+    return cases.stream()
+        .map(each -> dynamicTest(each.title(), () -> work(each, directory.resolve(each.title()))))
+        .toList();
   }
 
   @Test
@@ -89,12 +109,24 @@ class WorkloadsTest {
         .containsEntry("settled_per_second", 200.0);
   }
 
-  private static void work(Trial trial, String contestant, Path place, Setting setting)
-      throws Exception {
-    if (Participation.jvmOptions(contestant).isEmpty()) {
-      workHere(trial, contestant, place, setting);
+  private static void work(Case each, Path place) throws Exception {
+    if (each.stock()) {
+      workRemotely(each.trial(), each.peer(), place, each.setting());
+    } else if (Participation.jvmOptions(each.peer()).isEmpty()) {
+      workHere(each.trial(), each.peer(), place, each.setting());
     } else {
-      workElsewhere(trial, contestant, place, setting);
+      workElsewhere(each.trial(), each.peer(), place, each.setting());
+    }
+  }
+
+  /** The clients know only the address of the stock broker, which saves a JVM by running here. */
+  private static void workRemotely(Trial trial, String peer, Path place, Setting setting)
+      throws Exception {
+    try (BrokerPeer broker = BrokerPeers.open(peer, place, Transport.TCP, BrokerMode.STOCK);
+        Work work = Works.openRemote(trial.work(), peer, place, setting, broker.address())) {
+      work.prepare();
+      check(trial, turn(work, place));
+      check(trial, turn(work, place));
     }
   }
 
@@ -126,9 +158,9 @@ class WorkloadsTest {
   private static void workElsewhere(Trial trial, String contestant, Path place, Setting setting)
       throws IOException {
     Path log = place.resolveSibling(place.getFileName() + ".log");
+    PeerJvms jvms = PeerJvms.withOptions(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     try (WorkerProcess process =
-        new WorkerProcess(
-            trial.work(), contestant, place, setting, PeerJvms.withOptions(List.of()), log)) {
+        new WorkerProcess(trial.work(), contestant, place, setting, jvms, log)) {
       process.prepare();
       check(trial, process.turn(SECONDS));
       check(trial, process.turn(SECONDS));
@@ -144,12 +176,21 @@ class WorkloadsTest {
   private static Setting smallest(Trial trial) {
     List<Setting> settings = trial.settings();
     Map<String, Long> values = new LinkedHashMap<>(settings.get(settings.size() - 1).values());
+    if (trial.work().equals("sends")) {
+      values.putIfAbsent("consumers", 1L); // the default, so that equal cases are recognized
+    }
+    if (trial.work().equals("restarts")) {
+      values.put("traffic", LARGEST_SETTING);
+    }
     values.replaceAll(WorkloadsTest::smaller);
     return new Setting(values);
   }
 
   /** The options of the store have bounds of their own. */
   private static long smaller(String name, long value) {
+    if (Set.of("threads", "consumers", "subscriptions").contains(name)) {
+      return value == 0 ? 0 : CLIENTS;
+    }
     return name.endsWith("Bytes")
         ? value
         : name.endsWith("Seconds") ? 0 : Math.min(value, LARGEST_SETTING);
