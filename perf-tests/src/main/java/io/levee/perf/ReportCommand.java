@@ -73,35 +73,37 @@ final class ReportCommand implements Callable<Integer> {
 
   /**
    * The runs in these files and directories, judged by what their workloads ask by now. Those of a
-   * directory are in the order of the workloads.
+   * directory are in the order of the workloads, and then of their sync delays.
    */
   private static List<Run> runs(List<Path> places) throws IOException {
     List<Run> runs = new ArrayList<>();
+    List<String> known = Workload.names();
     for (Path place : places) {
+      List<Run> found = new ArrayList<>();
       for (Path file : Files.isDirectory(place) ? filesOf(place) : List.of(place)) {
         Run run = Run.read(file);
-        boolean known = Workload.names().contains(run.workload());
-        runs.add(known ? Workload.named(run.workload()).explain(run) : run);
+        found.add(
+            known.contains(run.workload()) ? Workload.named(run.workload()).explain(run) : run);
       }
+      found.sort(
+          Comparator.comparingInt((Run run) -> rank(known, run))
+              .thenComparing(Run::workload)
+              .thenComparingLong(run -> run.syncDelay().micros()));
+      runs.addAll(found);
     }
     return runs;
   }
 
   private static List<Path> filesOf(Path directory) throws IOException {
-    List<String> order = Workload.names().stream().map(name -> name + ".json").toList();
     try (Stream<Path> all = Files.list(directory)) {
-      return all.filter(file -> file.toString().endsWith(".json"))
-          .sorted(
-              Comparator.comparingInt((Path file) -> place(order, file))
-                  .thenComparing(Path::getFileName))
-          .toList();
+      return all.filter(file -> file.toString().endsWith(".json")).sorted().toList();
     }
   }
 
-  /** Workloads of somebody's own come last. */
-  private static int place(List<String> order, Path file) {
-    int place = order.indexOf(file.getFileName().toString());
-    return place < 0 ? order.size() : place;
+  /** The user's own workloads come last. */
+  private static int rank(List<String> known, Run run) {
+    int index = known.indexOf(run.workload());
+    return index < 0 ? known.size() : index;
   }
 
   /** What a reader types to have it written again; where somebody's files lie is left out. */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.levee.perf.contest.SyncDelayLibraryTest;
+import io.levee.perf.result.Environment;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
+import io.levee.perf.result.SyncDelay;
 import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
 import java.io.ByteArrayOutputStream;
@@ -210,6 +212,22 @@ class ContestsTest {
     assertThat(html).content().contains("<canvas", "p99 latency (ms)", "Plain file");
     assertThat(markdown).content().contains("| p99 latency (ms)", "| seconds per round");
     assertThat(run("report", compact.toString())).contains("| p99 latency (ms)", "Plain file");
+  }
+
+  @Test
+  void reportKeepsTheSyncDelaysOfOneWorkloadApartAndInOrder() throws IOException {
+    Path compact = directory.resolve("compact");
+    for (String delay : List.of("none", "queue-2ms", "overlap-10ms")) {
+      Environment environment = new Environment(SyncDelay.parse(delay).facts());
+      Run run = new Run("own", "Own", "", "2026-01-01", environment, List.of(), List.of());
+      run.write(directory.resolve(run.name() + ".json"));
+    }
+
+    run("report", directory.toString(), "--keep=" + compact);
+
+    assertThat(run("report", compact.toString()).lines())
+        .containsSubsequence(
+            "## Own", "## Own, queued syncs of +2 ms", "## Own, overlapping syncs of +10 ms");
   }
 
   @Test
