@@ -68,7 +68,8 @@ public final class PeerJvms {
   Launcher launcher(String peer, Class<?> main) {
     if (library.isPresent() && Participation.isElsewhere(peer)) {
       throw new IllegalArgumentException(
-          "the peer '%s' syncs in its own server, which the delay %s cannot reach; leave it out with --peers"
+          ("the peer '%s' syncs in its own server, which the delay %s cannot reach; leave it out"
+                  + " with --peers")
               .formatted(peer, syncDelay));
     }
     List<String> all = new ArrayList<>();

@@ -304,7 +304,7 @@ public record Workload(
       all += each.rounds() * (each.seconds() + restSeconds);
       all += each.warmUpSeconds() > 0 ? each.warmUpSeconds() + restSeconds : 0;
     }
-    return Duration.ofSeconds((long) all * syncDelays.size());
+    return Duration.ofSeconds((long) (all * syncDelays.size()));
   }
 
   /**

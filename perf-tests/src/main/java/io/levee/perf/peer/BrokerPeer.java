@@ -14,7 +14,7 @@ public interface BrokerPeer extends AutoCloseable {
    */
   default String address() {
     throw new UnsupportedOperationException(
-        "only ActiveMQ Classic and Artemis run as stock brokers; remove this peer from the workload");
+        "only ActiveMQ Classic and Artemis run as stock brokers; remove this peer");
   }
 
   /** For clients that connect as the {@link Transport} says. */
