@@ -3,8 +3,11 @@ package io.levee.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.levee.perf.contest.SyncDelayLibraryTest;
+import io.levee.perf.result.Environment;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
+import io.levee.perf.result.SyncDelay;
 import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
 import java.io.ByteArrayOutputStream;
@@ -54,6 +57,63 @@ class ContestsTest {
   }
 
   @Test
+  @Tag("slow")
+  void stockBrokersRunWithTheSyncDelayAndRecordIt() throws IOException {
+    SyncDelayLibraryTest.assumeCompiler();
+    Path baseline = directory.resolve("baseline");
+    Files.createDirectories(baseline.resolve("levee-cli/target/lib"));
+
+    run(
+        "run",
+        "headline-stock",
+        "--only=cold,one",
+        "--peers=raw-log",
+        "--baseline=" + baseline,
+        "--sync-delay=queue-50ms",
+        "--rounds=1",
+        "--seconds=0.3",
+        "--warm-up=0.05");
+
+    Path file = directory.resolve("headline-stock-queue-50ms.json");
+    Run run = Run.read(file);
+    assertThat(run.environment().facts())
+        .containsEntry("sync delay in ms", "50")
+        .containsEntry("sync model", "queue")
+        .containsEntry("clients", "in another process")
+        .containsKey("baseline");
+    assertThat(run.results())
+        .extracting(Result::trial, result -> List.copyOf(result.turns().keySet()))
+        .containsExactly(
+            tuple("cold", List.of("baseline")), tuple("one", List.of("baseline", "raw-log")));
+    for (Result result : run.results()) {
+      for (List<Turn> turns : result.turns().values()) {
+        assertThat(turns.get(0).figures()).containsKeys("processor_us", "jit_percent");
+        assertThat(turns.get(0).figures().get("p50_ms")).isGreaterThanOrEqualTo(50);
+      }
+    }
+    assertThat(run("report", file.toString()))
+        .contains("Throughput of stock brokers, queued syncs of +50 ms", "Levee baseline");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          --only=stord                | no trial 'stord' in [headline-stock]; available: cold, stored
+          --peers=kaha                | no peer 'kaha' in [headline-stock]; available: levee, kahadb
+          --only=fill --peers=memory  | none of the trials [fill] has one of the peers [memory]
+          --sync-delay=2              | '2' is not a sync delay
+          --baseline=absent           | absent is not a built checkout
+          """)
+  void wrongSelectionIsRejectedBeforeAnythingRuns(String options, String message) {
+    assertThat(runToFailure(("run headline-stock " + options).split(" ", -1)))
+        .contains(message)
+        .hasLineCount(1);
+  }
+
+  @Test
   void twoRunsAreSetSideBySide() throws IOException {
     Path workload = directory.resolve("own.json");
     Files.writeString(
@@ -61,6 +121,7 @@ class ContestsTest {
         """
         // A workload of somebody's own.
         {"title": "own", "rounds": 1, "seconds": 0.1, "warmUpSeconds": 0.1, "restSeconds": 0,
+         "reusedWarmUpSeconds": 0.1,
          "trials": [{"name": "store", "work": "store-sends", "contestants": ["raw-log"],
                      "settings": {"threads": [1, 2], "bytes": [10]}}]}
         """);
@@ -83,7 +144,8 @@ class ContestsTest {
             """
             {"title": "own", "rounds": 1, "seconds": 0.4, "warmUpSeconds": 0, "restSeconds": 0,
              "trials": [{"name": "killed", "work": "restarts", "between": "killed-at-work",
-                         "contestants": ["levee"], "settings": {"waiting": [1], "bytes": [10]}}]}
+                         "contestants": ["levee"],
+                         "settings": {"waiting": [1], "traffic": [20], "bytes": [10]}}]}
             """);
 
     assertThat(run("run", workload.toString(), "--results=" + directory.resolve("kept")))
@@ -150,6 +212,22 @@ class ContestsTest {
     assertThat(html).content().contains("<canvas", "p99 latency (ms)", "Plain file");
     assertThat(markdown).content().contains("| p99 latency (ms)", "| seconds per round");
     assertThat(run("report", compact.toString())).contains("| p99 latency (ms)", "Plain file");
+  }
+
+  @Test
+  void reportKeepsTheSyncDelaysOfOneWorkloadApartAndInOrder() throws IOException {
+    Path compact = directory.resolve("compact");
+    for (String delay : List.of("none", "queue-2ms", "overlap-10ms")) {
+      Environment environment = new Environment(SyncDelay.parse(delay).facts());
+      Run run = new Run("own", "Own", "", "2026-01-01", environment, List.of(), List.of());
+      run.write(directory.resolve(run.name() + ".json"));
+    }
+
+    run("report", directory.toString(), "--keep=" + compact);
+
+    assertThat(run("report", compact.toString()).lines())
+        .containsSubsequence(
+            "## Own", "## Own, queued syncs of +2 ms", "## Own, overlapping syncs of +10 ms");
   }
 
   @Test
