@@ -1,6 +1,7 @@
 package io.levee.leveldb.commit;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -32,7 +33,7 @@ final class GroupPipeline {
       released.complete(null);
       lock.lock();
       try {
-        groups--;
+        groups.decrementAndGet();
         changed.signalAll();
       } finally {
         lock.unlock();
@@ -48,8 +49,8 @@ final class GroupPipeline {
   private long newestNanos;
   private volatile Thread inTurn;
 
-  // Written under the lock. They are volatile so that a fast disk's commits need not take it.
-  private volatile int groups;
+  // Written under the lock, but read without it, so that a fast disk's commits need not take it.
+  private final AtomicInteger groups = new AtomicInteger();
   private volatile boolean overlaps;
 
   /** Without {@code supported}, the engine confirms one write at a time. */
@@ -63,7 +64,7 @@ final class GroupPipeline {
   }
 
   boolean isEmpty() {
-    return groups == 0;
+    return groups.get() == 0;
   }
 
   /** Whether a group may start now. */
@@ -104,10 +105,10 @@ final class GroupPipeline {
 
   /** A burst must not take all slots at once: the next commit would wait for a whole sync. */
   private long nanosUntilRoom() {
-    if (groups >= policy.depth()) {
+    if (groups.get() >= policy.depth()) {
       return Long.MAX_VALUE;
     }
-    return groups < 2 ? 0 : newestNanos + policy.spacingNanos() - System.nanoTime();
+    return groups.get() < 2 ? 0 : newestNanos + policy.spacingNanos() - System.nanoTime();
   }
 
   /**
@@ -129,7 +130,7 @@ final class GroupPipeline {
           };
       newest = slot.released;
       newestNanos = System.nanoTime();
-      groups++;
+      groups.incrementAndGet();
       return task;
     } finally {
       lock.unlock();
@@ -144,7 +145,7 @@ final class GroupPipeline {
   void awaitEmpty() {
     lock.lock();
     try {
-      while (groups > 0) {
+      while (groups.get() > 0) {
         changed.awaitUninterruptibly();
       }
     } finally {
