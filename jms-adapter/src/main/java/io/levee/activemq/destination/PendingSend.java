@@ -52,6 +52,7 @@ public final class PendingSend implements ListenableFuture<Object> {
   private volatile StoreTransaction unstarted; // changed under the monitor
   private CompletableFuture<Receipt> commit;
   private volatile boolean consumed;
+  private volatile long startedNanos;
 
   /** A send whose {@code transaction} is not committed yet. */
   PendingSend(
@@ -72,6 +73,11 @@ public final class PendingSend implements ListenableFuture<Object> {
 
   long ageNanos() {
     return System.nanoTime() - createdNanos;
+  }
+
+  /** The time since its commit was submitted. */
+  long commitNanos() {
+    return System.nanoTime() - startedNanos;
   }
 
   /** Whether it is neither started nor withdrawn. */
@@ -98,6 +104,7 @@ public final class PendingSend implements ListenableFuture<Object> {
   synchronized void start() {
     StoreTransaction transaction = unstarted;
     if (transaction != null) {
+      startedNanos = System.nanoTime();
       commit = transaction.commitAsync(durability);
       unstarted = null;
       whenDone(commit, this::committed);

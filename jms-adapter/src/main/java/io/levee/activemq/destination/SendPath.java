@@ -327,6 +327,7 @@ public final class SendPath {
       send.cancelPosition(); // its acknowledgement must not remove the stored original
       return;
     }
+    store.delayedWrites().delay().committed(send.commitNanos());
     if (!send.isConsumed()) {
       store.delayedWrites().delay().stored();
     }

@@ -7,15 +7,17 @@ package io.levee.activemq.destination;
  */
 final class WriteDelay {
 
-  private static final long MAX_NANOS = 2_000_000;
+  private static final long MIN_LIMIT_NANOS = 2_000_000;
+  private static final long MAX_LIMIT_NANOS = 10_000_000;
   private static final double WEIGHT = 1.0 / 32;
 
   private double share; // of the messages that were consumed in time
   private double tookNanos;
+  private double commitNanos;
 
   /** A message was acknowledged before it was stored, or while it was. */
   synchronized void consumed(long afterNanos) {
-    if (afterNanos > MAX_NANOS) {
+    if (afterNanos > limitNanos()) {
       stored();
       return;
     }
@@ -29,6 +31,16 @@ final class WriteDelay {
   }
 
   synchronized long nanos() {
-    return share < 0.5 ? 0 : Math.min(MAX_NANOS, (long) (2 * tookNanos));
+    return share < 0.5 ? 0 : Math.min(limitNanos(), (long) (2 * tookNanos));
+  }
+
+  /** A message's commit took {@code nanos}. */
+  synchronized void committed(long nanos) {
+    commitNanos += (Math.min(nanos, MAX_LIMIT_NANOS) - commitNanos) * WEIGHT;
+  }
+
+  /** The slower the disk, the longer it pays to wait for a consumer. */
+  private long limitNanos() {
+    return Math.min(MAX_LIMIT_NANOS, Math.max(MIN_LIMIT_NANOS, (long) (2 * commitNanos)));
   }
 }
