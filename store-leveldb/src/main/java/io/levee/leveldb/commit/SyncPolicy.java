@@ -3,8 +3,8 @@ package io.levee.leveldb.commit;
 import java.util.Arrays;
 
 /**
- * Decides from measured sync times whether syncs overlap. They do if one sync alone is slow, and if
- * several at once take about as long as one. Not thread-safe.
+ * Decides from measured sync times whether syncs overlap. They do if all recent syncs were slow,
+ * and if several at once take about as long as one. Not thread-safe.
  */
 final class SyncPolicy {
 
@@ -13,8 +13,11 @@ final class SyncPolicy {
 
   static final int MAX_SYNCS = 4;
 
-  /** Each decision uses the median of this many syncs, so a single stall changes nothing. */
+  /** Each decision covers this many syncs, so a single stall changes nothing. */
   static final int WINDOW = 16;
+
+  /** A busy CPU makes hundreds of syncs in a row look slow, so one fast sync counts this long. */
+  private static final int FAST_DISK_WINDOWS = 128;
 
   private static final int MIN_BACKOFF_WINDOWS = 4;
   private static final int MAX_BACKOFF_WINDOWS = 512;
@@ -52,14 +55,14 @@ final class SyncPolicy {
     window[samples++] = nanos;
     if (samples == WINDOW) {
       Arrays.sort(window);
-      decide(window[WINDOW / 2]);
+      decide(window[0], window[WINDOW / 2]);
       samples = 0;
       overlapped = 0;
       queued = 0;
     }
   }
 
-  private void decide(long medianNanos) {
+  private void decide(long fastestNanos, long medianNanos) {
     if (overlapped < WINDOW / 4) {
       aloneNanos = medianNanos;
     } else if (4 * queued >= 3 * overlapped) {
@@ -71,7 +74,10 @@ final class SyncPolicy {
       backoffWindows /= 2;
       aloneNanos = Math.min(aloneNanos, medianNanos);
     }
-    overlaps = windowsToSkip == 0 && aloneNanos >= SLOW_SYNC_NANOS;
+    if (fastestNanos < SLOW_SYNC_NANOS) {
+      windowsToSkip = Math.max(windowsToSkip, FAST_DISK_WINDOWS);
+    }
+    overlaps = windowsToSkip == 0;
     windowsToSkip = Math.max(0, windowsToSkip - 1);
   }
 }

@@ -34,6 +34,14 @@ final class SyncPolicyTest {
     }
   }
 
+  @Test
+  void aBusyCpuDoesNotMakeADiskSlow() {
+    for (int i = 0; i < SYNCS; i++) {
+      sync(i % 1_000 == 0 ? MILLI / 5 : 3 * MILLI, false, 0);
+      assertThat(policy.depth()).isOne();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(doubles = {0.25, 0.5, 0.75})
   void slowSyncsOverlapIfTheDiskRunsThemTogether(double startInterval) {
@@ -52,6 +60,7 @@ final class SyncPolicyTest {
     assertThat(overlappedShare(2 * MILLI, false, 0.25)).isGreaterThan(0.5);
     assertThat(overlappedShare(10 * MILLI, false, 0.25)).isGreaterThan(0.99);
     assertThat(overlappedShare(MILLI / 5, false, 0.25)).isLessThan(0.01);
+    assertThat(overlappedShare(2 * MILLI, false, 0.25)).isGreaterThan(0.85);
   }
 
   private double overlappedShare(long syncNanos, boolean queues, double startInterval) {
