@@ -1,7 +1,5 @@
 package io.levee.store;
 
-import java.nio.charset.StandardCharsets;
-
 /**
  * What the store knows of a collection, as of one committed state.
  *
@@ -11,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record CollectionInfo(String name, long count, long bytes) {
   public CollectionInfo {
-    if (name.isEmpty() || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
+    if (name.isEmpty() || !Unicode.isValid(name)) {
       throw new IllegalArgumentException(
           "A collection name must be non-empty, valid Unicode text, not '" + name + "'");
     }

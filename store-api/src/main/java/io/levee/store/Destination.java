@@ -1,6 +1,5 @@
 package io.levee.store;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
@@ -30,7 +29,7 @@ public record Destination(Kind kind, String name) implements Comparable<Destinat
     if (name.isEmpty()) {
       throw new IllegalArgumentException("A destination name must not be empty");
     }
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
+    if (!Unicode.isValid(name)) {
       throw new IllegalArgumentException(
           "A destination name must be valid Unicode, but this one has an unpaired surrogate: "
               + name);
@@ -50,6 +49,17 @@ public record Destination(Kind kind, String name) implements Comparable<Destinat
   /** Returns the dead-letter channel with this name. */
   public static Destination deadLetterChannel(String name) {
     return new Destination(Kind.DEAD_LETTER_CHANNEL, name);
+  }
+
+  // Written out for speed, as in Position.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Destination that && kind == that.kind && name.equals(that.name);
+  }
+
+  @Override
+  public int hashCode() {
+    return kind.hashCode() * 31 + name.hashCode();
   }
 
   @Override

@@ -19,6 +19,21 @@ public record Position(int destinationId, int lane, long sequence) implements Co
     }
   }
 
+  // Written out, because the generated methods use method handles, which are slow until the JIT
+  // has optimized each caller.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Position that
+        && sequence == that.sequence
+        && destinationId == that.destinationId
+        && lane == that.lane;
+  }
+
+  @Override
+  public int hashCode() {
+    return (destinationId * 31 + lane) * 31 + Long.hashCode(sequence);
+  }
+
   @Override
   public int compareTo(Position other) {
     int byDestination = Integer.compare(destinationId, other.destinationId);

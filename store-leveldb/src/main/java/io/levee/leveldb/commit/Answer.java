@@ -2,6 +2,7 @@ package io.levee.leveldb.commit;
 
 import io.levee.store.Receipt;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,6 +52,20 @@ final class Answer extends CompletableFuture<Receipt> {
 
   @Override
   public boolean cancel(boolean mayInterrupt) {
-    return decided.compareAndSet(false, true) && super.cancel(mayInterrupt);
+    return decided.compareAndSet(false, true) && completeExceptionally(new Cancelled());
+  }
+
+  /** Has no stack trace, because a broker cancels a commit for each message that is consumed. */
+  private static final class Cancelled extends CancellationException {
+    private static final long serialVersionUID = 1L;
+
+    Cancelled() {
+      super("The commit was cancelled before it started. Nothing was changed.");
+    }
+
+    @Override
+    public Throwable fillInStackTrace() {
+      return this;
+    }
   }
 }

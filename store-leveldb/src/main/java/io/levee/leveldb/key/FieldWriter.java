@@ -1,19 +1,11 @@
 package io.levee.leveldb.key;
 
 import io.levee.store.Bytes;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Appends fixed-width big-endian fields to a growing array. */
 final class FieldWriter {
-
-  private static final VarHandle U32 =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle U64 =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private byte[] bytes;
   private int length;
@@ -34,14 +26,15 @@ final class FieldWriter {
 
   FieldWriter u32(int value) {
     reserve(Integer.BYTES);
-    U32.set(bytes, length, value);
+    u32At(length, value);
     length += Integer.BYTES;
     return this;
   }
 
   FieldWriter u64(long value) {
     reserve(Long.BYTES);
-    U64.set(bytes, length, value);
+    u32At(length, (int) (value >>> 32));
+    u32At(length + Integer.BYTES, (int) value);
     length += Long.BYTES;
     return this;
   }
@@ -90,7 +83,12 @@ final class FieldWriter {
 
   /** Sets a field that was appended before at {@code offset}. */
   void u32At(int offset, int value) {
-    U32.set(bytes, offset, value);
+    // Plain stores: a VarHandle or a ByteBuffer gives the JIT many times the code to compile.
+    byte[] out = bytes;
+    out[offset] = (byte) (value >>> 24);
+    out[offset + 1] = (byte) (value >>> 16);
+    out[offset + 2] = (byte) (value >>> 8);
+    out[offset + 3] = (byte) value;
   }
 
   /** What was appended, behind it the seal; the stored form under {@code key}. */

@@ -526,7 +526,7 @@ public final class Keys {
   }
 
   private static byte[] place(KeyFamily family, int destinationId, int lane, long sequence) {
-    return start(family, 13).putInt(destinationId).put((byte) lane).putLong(sequence).array();
+    return new FieldWriter(14).u8(family.tag()).u32(destinationId).u8(lane).u64(sequence).toArray();
   }
 
   private static Position positionAt(byte[] key, int offset) {

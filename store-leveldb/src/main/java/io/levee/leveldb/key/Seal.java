@@ -4,7 +4,6 @@ import io.levee.engine.EngineException;
 import io.levee.store.StoreException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 
@@ -24,9 +23,7 @@ public final class Seal {
 
   /** The stored form of {@code value} under {@code key}. */
   public static byte[] close(byte[] key, byte[] value) {
-    byte[] sealed = Arrays.copyOf(value, value.length + SEAL_BYTES);
-    ByteBuffer.wrap(sealed).putInt(value.length, checksum(key, value, value.length));
-    return sealed;
+    return new FieldWriter(value.length + SEAL_BYTES).raw(value).sealed(key);
   }
 
   /** How many bytes of a stored value are not its seal. */

@@ -17,6 +17,7 @@ import io.levee.store.Item;
 import io.levee.store.ItemRequest;
 import io.levee.store.Page;
 import io.levee.store.StoreException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,7 +69,12 @@ public final class CollectionReader implements Collections {
 
   @Override
   public List<CollectionInfo> list() {
-    return access.reading(() -> visible.all().stream().map(CollectionReader::info).toList());
+    access.requireOpen();
+    List<CollectionInfo> all = new ArrayList<>();
+    for (View view : visible.all()) { // no stream: a broker asks before each send
+      all.add(info(view));
+    }
+    return List.copyOf(all);
   }
 
   private static CollectionInfo info(View view) {

@@ -199,6 +199,8 @@ public abstract class TransactionContract extends StoreContractCase {
       if (!answer.cancel(false)) {
         kept.add("m" + i);
         assertThat(answer.join().appliedCount()).isEqualTo(1);
+      } else {
+        assertThat(answer).isCancelled();
       }
     }
 
