@@ -2,7 +2,6 @@ package io.levee.cli.transfer.format;
 
 import io.levee.store.Bytes;
 import java.math.BigDecimal;
-import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -86,13 +85,13 @@ public record Value(String name, Object json) {
     }
   }
 
-  /** Reads milliseconds since the epoch, or an ISO 8601 time with an offset. */
+  /** Reads milliseconds since the epoch, or a time as {@link Times#parse} does. */
   public long time() {
     OptionalLong millis = exact();
     try {
       return millis.isPresent()
           ? millis.getAsLong()
-          : OffsetDateTime.parse(String.valueOf(json)).toInstant().toEpochMilli();
+          : Times.parse(String.valueOf(json)).toEpochMilli();
     } catch (DateTimeParseException | ArithmeticException e) {
       throw expected("milliseconds since 1970, or a time such as \"2030-01-31T12:00:00Z\"");
     }
