@@ -689,6 +689,10 @@
           <version>3.5.0</version>
           <configuration>
             <archive>
+              <manifest>
+                <!-- The broker, a cluster's node and the command report this version. -->
+                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+              </manifest>
               <manifestEntries>
                 <Automatic-Module-Name>${levee.module.name}</Automatic-Module-Name>
               </manifestEntries>
@@ -873,6 +877,25 @@
                   </module>
                   <overwriteExistingFiles>true</overwriteExistingFiles>
                   <failOnWarning>false</failOnWarning>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- ModiTect replaces the jar with a temporary file, which has mode 0600. -->
+                <id>readable-jars</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <chmod dir="${project.build.directory}" includes="*.jar modules/*.jar" perm="a+r" />
+                  </target>
                 </configuration>
               </execution>
             </executions>

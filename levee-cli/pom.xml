@@ -165,7 +165,6 @@
               <classpathPrefix>lib/</classpathPrefix>
               <mainClass>io.levee.cli.Main</mainClass>
               <useUniqueVersions>false</useUniqueVersions>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
             <manifestEntries>
               <!-- Read by Java 22 and later, which warns about LevelDB's library without it. -->

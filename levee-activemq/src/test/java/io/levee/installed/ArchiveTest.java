@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an operator gets, and that it is no more than ActiveMQ lacks. */
 final class ArchiveTest {
@@ -56,6 +59,22 @@ final class ArchiveTest {
             "lib/extra/levee-store-engine.jar",
             "lib/extra/levee-store-leveldb.jar",
             "lib/extra/leveldbjni-all.jar");
+  }
+
+  /** A service account must be able to run what root has built. */
+  @ParameterizedTest
+  @ValueSource(strings = {"store-api", "store-engine", "store-leveldb"})
+  void aJarWithAModuleDescriptorIsReadableByOtherUsers(String module) throws IOException {
+    try (Stream<Path> files = Files.list(Path.of("..", module, "target"))) {
+      List<Path> jars = files.filter(file -> file.toString().endsWith(".jar")).toList();
+
+      assertThat(jars)
+          .isNotEmpty()
+          .allSatisfy(
+              jar ->
+                  assertThat(Files.getPosixFilePermissions(jar))
+                      .contains(PosixFilePermission.OTHERS_READ));
+    }
   }
 
   @Test
