@@ -5,6 +5,7 @@ import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.lifecycle.FailureReporter;
+import io.levee.activemq.lifecycle.StartLine;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
@@ -206,7 +207,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
     TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
     registerMBean();
-    LOG.info("The store in {} is open, {} bytes on disk", place(), lifecycle.diskBytes());
+    String line = handle.gate().ask(store -> StartLine.of(place(), store));
+    LOG.info("{}", line);
   }
 
   private StartSettings startSettings() {

@@ -55,6 +55,8 @@ final class InstalledBrokerTest {
     // Started again with every setting that the configuration explains.
     installation.configure(configuration.withEverythingOn());
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
+      assertThat(broker.console())
+          .containsPattern("Levee: \\d\\S+, index: .+ last stop: not clean");
       openwire.settle(JmsClient.overOpenWire(broker.address("tcp")));
       amqp.settle(JmsClient.overAmqp(broker.address("amqp")));
       stomp.settle(new StompClient(broker.address("stomp")));

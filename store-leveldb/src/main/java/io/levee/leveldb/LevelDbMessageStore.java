@@ -4,6 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.engine.ClusterFormat;
+import io.levee.leveldb.engine.StartState;
 import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.leveldb.transaction.StreamingContentWriter;
 import io.levee.store.Bytes;
@@ -17,6 +18,7 @@ import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
 import io.levee.store.DiskUse;
 import io.levee.store.DtxStore;
+import io.levee.store.Internal;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
@@ -315,6 +317,12 @@ public final class LevelDbMessageStore implements MessageStore {
   @Override
   public Optional<Scrubber> scrubber() {
     return parts.engine.service(Scrubber.class);
+  }
+
+  /** What was found when the store's files were opened; empty if read-only or without files. */
+  @Internal
+  public Optional<StartState> startState() {
+    return parts.engine.service(StartState.class);
   }
 
   @Override

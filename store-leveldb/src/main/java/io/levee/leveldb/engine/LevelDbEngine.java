@@ -64,16 +64,19 @@ public final class LevelDbEngine implements RawEngine {
   private final DiskUsage usage;
   private final BackgroundScrubber scrubber;
   private final boolean created;
+  private final StartState startState;
 
   LevelDbEngine(
       Held held,
       EngineOptions options,
       RecoveredState state,
+      StartState startState,
       CommitLog commitLog,
       Index index,
       Duration stallTime) {
     this.held = held;
     this.options = options;
+    this.startState = startState;
     this.location = held.location();
     this.space = held.space();
     this.commitLog = commitLog;
@@ -311,6 +314,9 @@ public final class LevelDbEngine implements RawEngine {
 
   @Override
   public <T> Optional<T> service(Class<T> type) {
+    if (type == StartState.class) {
+      return Optional.of(type.cast(startState));
+    }
     return type == Scrubber.class ? Optional.of(type.cast(scrubber)) : Optional.empty();
   }
 

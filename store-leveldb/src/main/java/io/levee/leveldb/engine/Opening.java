@@ -6,6 +6,7 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.GuardedEngine;
 import io.levee.engine.IndexType;
 import io.levee.engine.spi.DatabaseSettings;
+import io.levee.leveldb.engine.StartState.LastStop;
 import io.levee.leveldb.engine.directory.Ballast;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DiskSpace;
@@ -151,7 +152,7 @@ record Opening(
       throw e;
     }
     return new OpenedEngine(
-        new GuardedEngine(start(held, index, state)),
+        new GuardedEngine(start(held, index, state, new StartState(type, LastStop.NONE))),
         new OpenReport(true, 0, 0, released, Optional.empty(), false));
   }
 
@@ -179,11 +180,12 @@ record Opening(
     List<String> damage =
         new ArrayList<>(
             validation.keepOriginals(store.path(), epoch.door(), state, options.toleratesDamage()));
+    LastStop lastStop = validation.files().wasClosed() ? LastStop.CLEAN : LastStop.UNCLEAN;
     ballast(store, held.space()).refill();
     validation.prepare(epoch);
     StoreDirectory.markFormat(epoch.door(), type);
-    LevelDbEngine engine =
-        start(held, NativeIndex.open(type, store.path(), epoch, settings, false), state);
+    Index index = NativeIndex.open(type, store.path(), epoch, settings, false);
+    LevelDbEngine engine = start(held, index, state, new StartState(type, lastStop));
     try {
       damage.addAll(engine.moveFormat1Values());
       return new OpenedEngine(
@@ -203,7 +205,8 @@ record Opening(
         asked.id());
   }
 
-  private LevelDbEngine start(Held held, Index opened, RecoveredState state) throws IOException {
+  private LevelDbEngine start(Held held, Index opened, RecoveredState state, StartState found)
+      throws IOException {
     Index index = indexDecorator.apply(opened);
     CommitLog commitLog;
     try {
@@ -212,7 +215,8 @@ record Opening(
       index.close();
       throw e;
     }
-    LevelDbEngine engine = new LevelDbEngine(held, options, state, commitLog, index, stallTime);
+    LevelDbEngine engine =
+        new LevelDbEngine(held, options, state, found, commitLog, index, stallTime);
     try {
       engine.start();
       return engine;
