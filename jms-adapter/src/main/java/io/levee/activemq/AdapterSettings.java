@@ -91,7 +91,7 @@ abstract class AdapterSettings extends ReplicationSettings {
    * The store that the broker had before: KahaDB or mKahaDB, set up as it was. When the broker
    * starts with a new store of ours, its queues, durable subscriptions and scheduled messages are
    * copied first. That happens once, and the former store is left as it is. The broker does not
-   * start when something cannot be copied.
+   * start when something cannot be copied, or with any other kind of store.
    */
   public void setCopyFrom(PersistenceAdapter former) {
     copyFrom = Optional.of(former);

@@ -35,6 +35,7 @@ final class BackupRun implements Snapshot.Receiver {
   private final BackupWriter writer;
   private final ProgressListener progress;
   private final List<PieceId> pieces = new ArrayList<>();
+  private final IncompleteMigration migration = new IncompleteMigration();
   private FormatRecord format;
   private HeadRecord head;
   private long expectedBytes;
@@ -61,6 +62,7 @@ final class BackupRun implements Snapshot.Receiver {
     Optional<String> broker = Optional.empty();
     String index = "";
     if (source.directory().isPresent()) {
+      IncompleteMigration.refuseIfRestarting(BrokerLayout.storeIn(source.directory().get()));
       broker = BrokerLayout.brokerOf(source.directory().get());
       SourceDirectory files = SourceDirectory.of(BrokerLayout.storeIn(source.directory().get()));
       index = files.index().id();
@@ -118,7 +120,11 @@ final class BackupRun implements Snapshot.Receiver {
     if (pieces.isEmpty()) {
       identify(piece);
     }
-    piece.forEachEntry(BackupRun::requireSealed);
+    piece.forEachEntry(
+        (key, value) -> {
+          requireSealed(key, value);
+          migration.refuseIfNoted(key, value);
+        });
     try {
       copiedBytes += writer.add(piece);
     } catch (IOException e) {

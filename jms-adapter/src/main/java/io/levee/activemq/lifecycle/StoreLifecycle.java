@@ -55,6 +55,9 @@ public final class StoreLifecycle {
       throws Exception {
     Path place = settings.place();
     String brokerName = settings.brokerName();
+    if (settings.copyFrom().isPresent()) {
+      StoreCopy.requireSupported(settings.copyFrom().get());
+    }
     Files.createDirectories(place.getParent());
     if (!brokerName.isEmpty()) {
       settings.otherBroker().admit(brokerName, place.getParent()); // before anything is deleted

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.BrokerService;
@@ -46,6 +47,11 @@ public final class StoreCopy implements AutoCloseable {
   private static final Bytes BEGUN = Bytes.utf8("begun");
   private static final String SCHEDULER = "JMS"; // the broker has this one only
 
+  private static final Set<String> SOURCES =
+      Set.of(
+          "org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter",
+          "org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter");
+
   private final BrokerStores stores;
   private final StoredJobSchedulers jobs;
   private final BrokerService broker;
@@ -76,7 +82,7 @@ public final class StoreCopy implements AutoCloseable {
    */
   public static MessageStore openWhole(Path place, Callable<MessageStore> opening, boolean again)
       throws Exception {
-    Path partial = place.resolveSibling(place.getFileName() + ".partial");
+    Path partial = partialOf(place);
     if (!Files.exists(partial)) {
       MessageStore store = opening.call();
       if (!isIncomplete(store)) {
@@ -112,6 +118,31 @@ public final class StoreCopy implements AutoCloseable {
       empty.close();
       throw e;
     }
+  }
+
+  private static Path partialOf(Path place) {
+    return place.resolveSibling(place.getFileName() + ".partial");
+  }
+
+  /**
+   * Refuses a source other than KahaDB. It would look empty, because it has no journal files.
+   * Compares names, because KahaDB's jar may be missing.
+   */
+  public static void requireSupported(PersistenceAdapter former) throws IOException {
+    for (Class<?> type = former.getClass(); type != null; type = type.getSuperclass()) {
+      if (SOURCES.contains(type.getName())) {
+        return;
+      }
+    }
+    throw new IOException(
+        ("copyFrom takes a KahaDB or mKahaDB store, not %s. Nothing was changed. Remove copyFrom,"
+                + " and forward the old store's queues from a second broker.")
+            .formatted(former.getClass().getName()));
+  }
+
+  /** Whether the broker's next start would discard {@code store}, which is in {@code place}. */
+  public static boolean isIncomplete(Path place, MessageStore store) {
+    return Files.exists(partialOf(place)) || isIncomplete(store);
   }
 
   /** Whether {@code store} holds only part of a migration. */
@@ -314,7 +345,15 @@ public final class StoreCopy implements AutoCloseable {
     from.setDirectory(directory);
     from.start();
     try {
-      progress.jobs(jobs.copy(SCHEDULER, from, former::inPresentFormat));
+      long copied = jobs.copy(SCHEDULER, from, former::inPresentFormat);
+      progress.jobs(copied);
+      if (copied > 0 && !broker.isSchedulerSupport()) {
+        LOG.warn(
+            "The {} scheduled messages from {} are stored, but will not be sent while schedulerSupport is off."
+                + " Set schedulerSupport=\"true\" on the broker element.",
+            copied,
+            directory);
+      }
     } finally {
       from.stop();
     }

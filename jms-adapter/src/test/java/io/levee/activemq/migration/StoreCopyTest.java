@@ -54,6 +54,7 @@ import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
+import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -370,6 +371,28 @@ final class StoreCopyTest extends FaultCase {
     startWithACopyOf(kahaDb());
     assertThat(drainStored()).isEmpty();
     assertThat(log.has("was already copied into this store")).isTrue();
+  }
+
+  @Test
+  void anotherKindOfStoreIsRefusedByNameBeforeAStoreIsCreated() throws Exception {
+    adapter.setCopyFrom(new MemoryPersistenceAdapter());
+
+    assertThat(refusal())
+        .hasStackTraceContaining("mKahaDB store, not " + MemoryPersistenceAdapter.class.getName());
+    assertThat(store()).doesNotExist();
+  }
+
+  @Test
+  void copiedJobsAreReportedIfTheSchedulerIsOff() throws Exception {
+    BrokerService former = startFormer(kahaDb());
+    inSession(session -> schedule(session, "later", ScheduledMessage.AMQ_SCHEDULED_DELAY, AN_HOUR));
+    stop(former);
+    adapter.setCopyFrom(kahaDb());
+
+    start();
+
+    assertThat(log.has("The 1 scheduled messages from")).isTrue();
+    assertThat(log.has("will not be sent while schedulerSupport is off")).isTrue();
   }
 
   @Test

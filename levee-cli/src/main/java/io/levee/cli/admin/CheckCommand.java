@@ -7,7 +7,10 @@ import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreCheck;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Exit status:",
       "  0  no faults found",
-      "  1  the store is damaged",
+      "  1  the store is damaged, or holds an incomplete migration",
       "  2  invalid command line",
       "  3  the store could not be checked"
     })
@@ -57,16 +60,19 @@ public final class CheckCommand implements Callable<Integer> {
     }
   }
 
+  /** What a check found. An incomplete migration is a fault, but not one that a repair fixes. */
+  private record Findings(List<String> faults, boolean damaged) {}
+
   @Override
   public Integer call() throws Exception {
     StorePlace place = StorePlace.in(directory, output::warn);
-    List<String> faults;
+    Findings found;
     try (ProgressBar bar = output.progressBar()) {
-      faults = faults(place, bar);
+      found = check(place, bar);
     }
-    Report report = new Report(place.path().toString(), faults.isEmpty(), faults);
+    Report report = new Report(place.path().toString(), found.faults().isEmpty(), found.faults());
     output.print(report, report::print);
-    if (!report.ok()) {
+    if (found.damaged()) {
       output.warn(ADVICE);
     }
     return report.ok() ? Exit.DONE : Exit.BAD;
@@ -74,17 +80,23 @@ public final class CheckCommand implements Callable<Integer> {
 
   /** The faults of a store. One that is too damaged to be opened has at least that fault. */
   public static List<String> faults(StorePlace place) throws Exception {
-    return faults(place, ProgressListener.NONE);
+    return check(place, ProgressListener.NONE).faults();
   }
 
-  private static List<String> faults(StorePlace place, ProgressListener progress) {
+  private static Findings check(StorePlace place, ProgressListener progress) {
     try (Engine engine = place.openEngineReadOnly()) {
-      return StoreCheck.faults(engine, progress);
+      List<String> faults = StoreCheck.faults(engine, progress);
+      if (!faults.isEmpty()) {
+        return new Findings(faults, true);
+      }
+      try (MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT)) {
+        return new Findings(place.incompleteMigration(store).stream().toList(), false);
+      }
     } catch (EngineException e) {
       if (e.code() != EngineException.Code.CORRUPT) {
         throw e;
       }
-      return List.of(e.detail());
+      return new Findings(List.of(e.detail()), true);
     }
   }
 }

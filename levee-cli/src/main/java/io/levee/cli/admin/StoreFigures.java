@@ -4,8 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.activemq.scheduler.JobEntry;
 import io.levee.activemq.scheduler.OfflineJobs;
 import io.levee.engine.Engine;
-import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.Destination;
@@ -76,7 +74,7 @@ public record StoreFigures(
 
   static StoreFigures of(StorePlace place, ProgressListener progress) throws IOException {
     Engine engine = place.openEngineReadOnly();
-    try (MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT)) {
+    try (MessageStore store = place.openReadOnly(engine)) {
       List<Place> places = new ArrayList<>();
       for (DestinationInfo info : store.destinations()) {
         boolean channel = info.destination().kind() == Kind.DEAD_LETTER_CHANNEL;

@@ -1,6 +1,8 @@
 package io.levee.cli.admin;
 
+import io.levee.activemq.migration.StoreCopy;
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.EngineOptions;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -48,7 +51,56 @@ public record StorePlace(Path path, Consumer<String> warnings) {
 
   /** Opens the store without changing or migrating it. */
   public MessageStore openReadOnly() {
-    return LevelDbMessageStore.openReadOnly(openEngineReadOnly(), StoreOptions.DEFAULT);
+    return openReadOnly(openEngineReadOnly());
+  }
+
+  /** Opens the store over {@code engine}, and warns if it holds an incomplete migration. */
+  public MessageStore openReadOnly(Engine engine) {
+    MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT);
+    try {
+      incompleteMigration(store).ifPresent(warnings);
+    } catch (StoreException e) { // the rest of a damaged store can still be read
+      warnOfUnknownMigration(e);
+    }
+    return store;
+  }
+
+  /** For a command that has just written this store from another one. */
+  public void warnOfIncompleteMigration() {
+    try {
+      openReadOnly(LevelDbEngine.openReadOnly(path, StoreOptions.DEFAULT.engineOptions()).engine())
+          .close();
+    } catch (EngineException | StoreException e) { // the command itself has succeeded
+      warnOfUnknownMigration(e);
+    }
+  }
+
+  private void warnOfUnknownMigration(RuntimeException cause) {
+    warnings.accept("Cannot check " + path + " for an incomplete migration: " + cause.getMessage());
+  }
+
+  /** Says that {@code store} holds only part of a migration; empty if it does not. */
+  Optional<String> incompleteMigration(MessageStore store) {
+    return StoreCopy.isIncomplete(path, store)
+        ? Optional.of(
+            path
+                + " holds an incomplete migration from KahaDB, which the broker's next start"
+                + " discards and repeats. KahaDB still has every message.")
+        : Optional.empty();
+  }
+
+  /** Closes and refuses a store with an incomplete migration, where any change would be lost. */
+  private MessageStore writable(MessageStore store) throws IOException {
+    try {
+      Optional<String> incomplete = incompleteMigration(store);
+      if (incomplete.isPresent()) {
+        throw new IOException(incomplete.get() + " Nothing was changed.");
+      }
+      return store;
+    } catch (IOException | RuntimeException e) {
+      store.close();
+      throw e;
+    }
   }
 
   /** Opens what is below the store without changing or migrating it. */
@@ -82,8 +134,9 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   public MessageStore open() throws IOException {
     StoreOptions options =
         StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
-    return Ownership.of(path)
-        .open(MessageStore.class, () -> LevelDbMessageStore.open(openExisting(), options));
+    return writable(
+        Ownership.of(path)
+            .open(MessageStore.class, () -> LevelDbMessageStore.open(openExisting(), options)));
   }
 
   /**
@@ -96,13 +149,14 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     if (toMake) {
       TargetChecks.requireOutsideStores(path);
     }
-    return Ownership.of(path)
-        .open(
-            MessageStore.class,
-            () ->
-                toMake
-                    ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
-                    : LevelDbMessageStore.open(openExisting(), StoreOptions.DEFAULT));
+    return writable(
+        Ownership.of(path)
+            .open(
+                MessageStore.class,
+                () ->
+                    toMake
+                        ? LevelDbMessageStore.open(path, StoreOptions.DEFAULT)
+                        : LevelDbMessageStore.open(openExisting(), StoreOptions.DEFAULT)));
   }
 
   /**

@@ -1,8 +1,10 @@
 package io.levee.cli.backup;
 
 import io.levee.cli.admin.Ownership;
+import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Output;
 import io.levee.engine.IndexType;
+import io.levee.leveldb.BackupInfo;
 import io.levee.leveldb.StoreBackup;
 import io.levee.leveldb.StoreOptions;
 import java.io.IOException;
@@ -62,7 +64,12 @@ public final class RestoreCommand implements Callable<Integer> {
           output,
           backup,
           "Restored " + backup + " to " + directory + ".",
-          progress -> StoreBackup.restore(backup, directory, options, progress));
+          progress -> {
+            BackupInfo restored = StoreBackup.restore(backup, directory, options, progress);
+            // Earlier releases backed such a store up.
+            StorePlace.in(directory, output::warn).warnOfIncompleteMigration();
+            return restored;
+          });
     }
   }
 }

@@ -59,6 +59,7 @@ public final class ConvertCommand implements Callable<Integer> {
     Path store = StorePlace.in(directory, output::warn).path();
     IndexConversion.Result result = convert(store);
     result.warnings().forEach(output::warn);
+    new StorePlace(store, output::warn).warnOfIncompleteMigration();
     if (result.migrated()) {
       output.warn(
           "Migrated the store in "

@@ -12,8 +12,6 @@ import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.engine.Engine;
-import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
@@ -104,7 +102,7 @@ abstract class EditCommand implements Callable<Integer> {
       place.requireSingleStore();
     }
     Engine engine = place.openEngineReadOnly();
-    try (MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT)) {
+    try (MessageStore store = place.openReadOnly(engine)) {
       inspect(engine);
       EditReport plan = run(store, selection, true);
       if (dryRun || plan.changed() == 0) {

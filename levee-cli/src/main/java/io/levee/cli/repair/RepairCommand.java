@@ -88,6 +88,7 @@ public final class RepairCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Path source = StorePlace.in(directory, output::warn).path();
     RepairReport report = repair(source);
+    StorePlace.in(newDirectory, output::warn).warnOfIncompleteMigration();
     Path lostFile =
         newDirectory.resolve(directory.relativize(source)).resolve(RepairReport.LOST_FILE);
     Result result =

@@ -93,7 +93,7 @@ final class ImportTarget implements AutoCloseable {
   }
 
   void begin() throws IOException {
-    if (StoreCopy.isIncomplete(store)) {
+    if (StoreCopy.isIncomplete(place.path(), store)) {
       throw new IOException(
           place.path()
               + " holds an incomplete migration from KahaDB. Start the broker to finish it first.");

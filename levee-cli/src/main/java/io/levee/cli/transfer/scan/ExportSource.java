@@ -58,7 +58,7 @@ public final class ExportSource implements AutoCloseable {
         new ExportSource(
             engine, openOver(new OverlayEngine(engine), engine, inDoubt, totals), names, totals);
     try {
-      if (StoreCopy.isIncomplete(source.store)) {
+      if (StoreCopy.isIncomplete(place.path(), source.store)) {
         throw new IOException(
             place.path()
                 + " holds an incomplete migration from KahaDB. The KahaDB directory still has every message.");

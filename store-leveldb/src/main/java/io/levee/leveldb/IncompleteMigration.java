@@ -1,0 +1,55 @@
+package io.levee.leveldb;
+
+import io.levee.engine.EngineException;
+import io.levee.leveldb.key.CollectionRecord;
+import io.levee.leveldb.key.ItemRecord;
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.Bytes;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Finds the note of a broker's unfinished migration among the entries of a backup. A running store
+ * offers nothing but those entries.
+ */
+final class IncompleteMigration {
+
+  private static final String COLLECTION = "activemq.copy";
+  private static final Bytes STATE = Bytes.utf8("state");
+  private static final Bytes BEGUN = Bytes.utf8("begun");
+
+  private final Set<Integer> collectionsWithNote = new HashSet<>();
+
+  /** Call in key order, in which all items precede the collections that name them. */
+  void refuseIfNoted(byte[] key, byte[] value) {
+    if (key[0] == KeyFamily.ITEM.tag()) {
+      if (Keys.userKeyOf(key).equals(STATE)
+          && ItemRecord.fromBytes(key, value).value().equals(BEGUN)) {
+        collectionsWithNote.add(Keys.idOf(key));
+      }
+    } else if (key[0] == KeyFamily.COLLECTION.tag()
+        && collectionsWithNote.contains(Keys.idOf(key))
+        && CollectionRecord.fromBytes(key, value).name().equals(COLLECTION)) {
+      throw refusal();
+    }
+  }
+
+  /** While a broker discards an earlier attempt, only that attempt's directory tells of it. */
+  static void refuseIfRestarting(Path store) {
+    if (BrokerLayout.isBrokersStore(store)
+        && Files.exists(
+            store.toAbsolutePath().normalize().resolveSibling(BrokerLayout.STORE + ".partial"))) {
+      throw refusal();
+    }
+  }
+
+  private static EngineException refusal() {
+    return new EngineException(
+        EngineException.Code.DIRECTORY,
+        "The store holds an incomplete migration from KahaDB, so it was not backed up. Let the"
+            + " broker finish the migration. Until then, KahaDB has every message.");
+  }
+}
