@@ -4,6 +4,7 @@ import io.levee.perf.contest.Contest;
 import io.levee.perf.report.Tables;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Setting;
+import java.io.PrintStream;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
@@ -15,11 +16,15 @@ final class Progress implements Contest.Observer, AutoCloseable {
   private static final int COLUMNS = 100;
 
   private final ProgressBar bar;
+  private final PrintStream out;
 
-  /**
-   * For so many turns; the bar goes to the standard error, what was found to the standard output.
-   */
+  /** The bar goes to standard error, and the results to standard output. */
   Progress(int turns) {
+    this(turns, System.out);
+  }
+
+  private Progress(int turns, PrintStream out) {
+    this.out = out;
     bar =
         new ProgressBarBuilder()
             .setInitialMax(turns)
@@ -29,9 +34,14 @@ final class Progress implements Contest.Observer, AutoCloseable {
             .build();
   }
 
+  /** Leaves standard output to the caller. */
+  static Progress onStandardError(int turns) {
+    return new Progress(turns, System.err);
+  }
+
   @Override
   public void leftOut(String trial, String contestant, String why) {
-    System.out.printf("%n%s: skipping %s: %s%n", trial, contestant, why);
+    out.printf("%n%s: skipping %s: %s%n", trial, contestant, why);
   }
 
   @Override
@@ -46,8 +56,8 @@ final class Progress implements Contest.Observer, AutoCloseable {
 
   @Override
   public void result(Result result) {
-    System.out.println();
-    System.out.println(Tables.contestants(result));
+    out.println();
+    out.println(Tables.contestants(result));
   }
 
   @Override

@@ -24,7 +24,7 @@ public record Lengths(Integer rounds, Double seconds, Double warmUpSeconds) {
   }
 
   /** These lengths, with the missing ones taken from {@code defaults}. */
-  Lengths or(Lengths defaults) {
+  public Lengths or(Lengths defaults) {
     return new Lengths(
         rounds != null ? rounds : defaults.rounds,
         seconds != null ? seconds : defaults.seconds,

@@ -18,27 +18,36 @@ public final class PeerJvms {
   private final List<String> options;
   private final SyncDelay syncDelay;
   private final Optional<SyncDelayLibrary> library;
+  private final Build current;
   private final Optional<Build> baseline;
 
   private PeerJvms(
       List<String> options,
       SyncDelay syncDelay,
       Optional<SyncDelayLibrary> library,
+      Build current,
       Optional<Build> baseline) {
     this.options = List.copyOf(options);
     this.syncDelay = syncDelay;
     this.library = library;
+    this.current = current;
     this.baseline = baseline;
   }
 
   /** Returns JVMs of this build, without a sync delay. */
   public static PeerJvms withOptions(List<String> options) {
-    return new PeerJvms(options, SyncDelay.NONE, Optional.empty(), Optional.empty());
+    return new PeerJvms(
+        options, SyncDelay.NONE, Optional.empty(), Build.running(), Optional.empty());
   }
 
   /** Adds the build that the peer {@link Trial#BASELINE} runs. */
   public PeerJvms withBaseline(Optional<Build> build) {
-    return new PeerJvms(options, syncDelay, library, build);
+    return new PeerJvms(options, syncDelay, library, current, build);
+  }
+
+  /** Replaces the build that all other peers run. */
+  public PeerJvms withCurrent(Build build) {
+    return new PeerJvms(options, syncDelay, library, build, baseline);
   }
 
   /** Adds a sync delay, whose library is compiled into {@code directory}. */
@@ -48,7 +57,7 @@ public final class PeerJvms {
         delay.equals(SyncDelay.NONE)
             ? Optional.empty()
             : Optional.of(SyncDelayLibrary.compile(delay, compiler, directory));
-    return new PeerJvms(options, delay, compiled, baseline);
+    return new PeerJvms(options, delay, compiled, current, baseline);
   }
 
   SyncDelay syncDelay() {
@@ -82,7 +91,7 @@ public final class PeerJvms {
 
   private Build build(String peer) {
     if (!peer.equals(Trial.BASELINE)) {
-      return Build.running();
+      return current;
     }
     return baseline.orElseThrow(
         () ->

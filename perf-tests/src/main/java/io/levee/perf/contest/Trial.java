@@ -43,7 +43,8 @@ public record Trial(
   /** The peer that is {@code levee} of another build. */
   public static final String BASELINE = "baseline";
 
-  private static final String LEVEE = "levee";
+  /** The peer that is the build under test. */
+  public static final String LEVEE = "levee";
 
   /** What happens to a contestant's process between its turns. */
   public enum Between {

@@ -160,9 +160,7 @@ public record Workload(
    */
   public static Workload named(String name) throws IOException {
     if (names().contains(name)) {
-      try (InputStream file = resource(name + ".json").openStream()) {
-        return JSON.readValue(file, Workload.class);
-      }
+      return bundled(name);
     }
     if (Files.isRegularFile(Path.of(name))) {
       try {
@@ -174,6 +172,13 @@ public record Workload(
     throw new IllegalArgumentException(
         "no workload or file named '%s'; available: %s"
             .formatted(name, String.join(", ", names())));
+  }
+
+  /** Returns a workload that comes with the program, even if {@link #names} does not list it. */
+  public static Workload bundled(String name) throws IOException {
+    try (InputStream file = resource(name + ".json").openStream()) {
+      return JSON.readValue(file, Workload.class);
+    }
   }
 
   private static URL resource(String name) {

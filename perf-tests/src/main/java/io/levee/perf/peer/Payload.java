@@ -15,7 +15,9 @@ public final class Payload {
   /** What all bodies are made from: every run stores the same. */
   public static final long SEED = 1;
 
-  private static final int HEADER_BYTES = 200;
+  /** The size of each header. */
+  public static final int HEADER_BYTES = 200;
+
   private static final int LEAST_VARIETY = 64;
 
   /** So far apart are two that are the same: no compression looks as far back. */

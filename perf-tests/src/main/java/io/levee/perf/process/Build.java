@@ -15,6 +15,7 @@ public final class Build {
 
   private final String classPath;
   private final Path location;
+  private String commit;
 
   private Build(String classPath, Path location) {
     this.classPath = classPath;
@@ -59,8 +60,15 @@ public final class Build {
     return classPath;
   }
 
-  /** The commit that is checked out where the build's classes are. */
+  /** The commit that is checked out where the build's classes are, as of the first call. */
   public String commit() {
+    if (commit == null) {
+      commit = describe();
+    }
+    return commit;
+  }
+
+  private String describe() {
     Path absolute = location.toAbsolutePath();
     Path directory = Files.isDirectory(absolute) ? absolute : absolute.getParent();
     try {

@@ -1,5 +1,6 @@
 package io.levee.perf.work;
 
+import io.levee.perf.peer.Payload;
 import io.levee.perf.result.Setting;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +12,8 @@ import java.util.TreeMap;
 public final class Works {
 
   /** The kinds whose turn opens what an earlier process stored. */
-  public static final List<String> REOPENING = List.of("restarts", "store-backlogs");
+  public static final List<String> REOPENING =
+      List.of("restarts", "store-backlogs", "embedded-opens");
 
   /** The kinds whose clients can use a broker in another process. */
   public static final List<String> REMOTE = List.of("sends", "xa-transactions");
@@ -48,7 +50,13 @@ public final class Works {
               Map.entry("restarts", Restarts::new),
               Map.entry("xa-transactions", XaTransactions::new),
               Map.entry("logs", Logs::new),
-              Map.entry("log-groups", LogGroups::new)));
+              Map.entry("log-groups", LogGroups::new),
+              Map.entry("embedded-backlogs", Works::embeddedBacklogs),
+              Map.entry("embedded-opens", EmbeddedOpens::new),
+              Map.entry("embedded-transactions", EmbeddedTransactions::new),
+              Map.entry("embedded-xa", EmbeddedXa::new),
+              Map.entry("embedded-topics", EmbeddedTopics::new),
+              Map.entry("embedded-reclaims", EmbeddedReclaims::new)));
 
   private Works() {}
 
@@ -77,6 +85,15 @@ public final class Works {
     BrokerWork work = (BrokerWork) open(name, contestant, directory, setting);
     work.useBrokerAt(address);
     return work;
+  }
+
+  private static Work embeddedBacklogs(String contestant, Path directory, Setting setting) {
+    if (!contestant.equals(DISK_LIMIT)) {
+      return new EmbeddedBacklogs(contestant, directory, setting);
+    }
+    // The file's records get the size of the store's messages, whose headers are shorter.
+    long bytes = Math.max(0, setting.get("bytes") + Bodies.HEADER_BYTES - Payload.HEADER_BYTES);
+    return new StoreSends(contestant, directory, setting.with(Map.of("bytes", bytes)));
   }
 
   private static Work sends(String contestant, Path directory, Setting setting) {

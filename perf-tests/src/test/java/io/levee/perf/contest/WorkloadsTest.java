@@ -59,22 +59,34 @@ class WorkloadsTest {
 
   private static List<Case> distinctCases() throws IOException {
     Map<List<Object>, Case> cases = new LinkedHashMap<>();
-    for (String name : Workload.names()) {
-      Workload workload = Workload.named(name);
+    List<String> names = new ArrayList<>(Workload.names());
+    names.add("baseline");
+    for (String name : names) {
+      Workload workload = Workload.bundled(name);
       for (Trial trial : workload.trials()) {
         Setting setting = smallest(trial);
         // This test closes the peer for every kind of restart.
         boolean reopens = trial.between() != Trial.Between.NOTHING;
-        for (String peer : trial.present()) {
+        for (String peer : trial.present().stream().map(Trial::implementation).toList()) {
           String title = name + " " + trial.name() + " " + peer;
           boolean stock = workload.stockBrokers() && !peer.equals(Works.DISK_LIMIT);
           cases.putIfAbsent(
               List.of(trial.work(), reopens, peer, setting),
-              new Case(title, trial, peer, setting, stock));
+              new Case(title, withGoalsOf(trial, peer), peer, setting, stock));
         }
       }
     }
     return new ArrayList<>(cases.values());
+  }
+
+  /** Beside the embedded store, the plain file is the reference of only some goals. */
+  private static Trial withGoalsOf(Trial trial, String peer) {
+    if (!trial.work().equals("embedded-backlogs") || !peer.equals(Works.DISK_LIMIT)) {
+      return trial;
+    }
+    List<Goal> own = trial.goals().stream().filter(goal -> goal.peers().contains(peer)).toList();
+    return new Trial(
+        trial.name(), trial.work(), trial.choices(), trial.contestants(), trial.between(), own);
   }
 
   private static Map<String, Case> firstOfEachKind(List<Case> cases) {

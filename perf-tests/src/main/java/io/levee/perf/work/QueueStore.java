@@ -1,4 +1,4 @@
-package io.levee.perf.baseline;
+package io.levee.perf.work;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -18,7 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-/** An open store with default options, and the queue operations that the workloads share. */
+/**
+ * An open store with default options, and the queue operations that each {@link EmbeddedWork} uses.
+ */
 final class QueueStore implements AutoCloseable {
 
   private static final int DRAIN_PAGE = 200;

@@ -1,5 +1,6 @@
-package io.levee.perf.baseline;
+package io.levee.perf.work;
 
+import io.levee.perf.peer.Payload;
 import io.levee.store.Bytes;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
@@ -8,46 +9,35 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Message bodies generated in advance, so that neither sending nor comparing pays for them. */
 final class Bodies {
 
   static final int HEADER_BYTES = 128;
-  static final int SMALL_BYTES = 1 << 10;
 
-  // The pool sizes are prime and span 8 MiB: no queue repeats a body within a compression window.
-  private static final int SMALL_POOL = 8191;
-  private static final int LARGE_POOL = 127;
+  // A pool of this size, with a prime count, repeats no body within a compression window.
+  private static final int POOL_BYTES = 8 << 20;
+  private static final int MAX_POOL_COUNT = 8_000;
   private static final List<String> STATES = List.of("created", "paid", "packed", "shipped");
 
   private final byte[] header = new byte[HEADER_BYTES];
   private final List<Bytes> pool;
 
-  private Bodies(int count, Function<Random, Bytes> generator) {
-    Random random = new Random(1);
+  /** Random bytes or, with {@code json}, orders with repeated keys and random values. */
+  Bodies(int size, boolean json) {
+    Random random = new Random(Payload.SEED);
     random.nextBytes(header);
-    pool = Stream.generate(() -> generator.apply(random)).limit(count).toList();
-  }
-
-  /** Random bodies of 1 KiB. */
-  static Bodies small() {
-    return new Bodies(SMALL_POOL, random -> randomBody(random, SMALL_BYTES));
-  }
-
-  /** Random bodies of 64 KiB. */
-  static Bodies large() {
-    return new Bodies(LARGE_POOL, random -> randomBody(random, 64 << 10));
-  }
-
-  /** JSON orders of about 1 KiB, with repeated keys and random values. */
-  static Bodies json() {
-    return new Bodies(SMALL_POOL, Bodies::jsonBody);
+    int count = Math.min(MAX_POOL_COUNT, POOL_BYTES / size);
+    pool =
+        Stream.generate(() -> json ? jsonBody(random, size) : randomBody(random, size))
+            .limit(BigInteger.valueOf(count).nextProbablePrime().longValue())
+            .toList();
   }
 
   Bytes body(long number) {
@@ -91,10 +81,10 @@ final class Bodies {
     return Bytes.wrap(body);
   }
 
-  private static Bytes jsonBody(Random random) {
+  private static Bytes jsonBody(Random random, int size) {
     StringBuilder json = new StringBuilder("{\"order\":\"");
     json.append(new UUID(random.nextLong(), random.nextLong())).append("\",\"items\":[");
-    while (json.length() < SMALL_BYTES - 50) {
+    while (json.length() < size - 50) {
       json.append("{\"sku\":\"SKU-").append(random.nextInt(100_000));
       json.append("\",\"quantity\":").append(1 + random.nextInt(9));
       json.append(",\"priceCents\":").append(random.nextInt(20_000));

@@ -1,4 +1,4 @@
-package io.levee.perf.baseline;
+package io.levee.perf.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** The disk writes and background work of this process. */
-final class ProcessActivity {
+public final class ProcessActivity {
 
   private static final Duration QUIET_PERIOD = Duration.ofMillis(500);
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
@@ -16,13 +16,13 @@ final class ProcessActivity {
   private ProcessActivity() {}
 
   /** Bytes written to storage, less those deleted before they left the page cache. */
-  static long bytesWritten() throws IOException {
+  public static long bytesWritten() throws IOException {
     List<String> counters = Files.readAllLines(Path.of("/proc/self/io"));
     return counter(counters, "write_bytes: ") - counter(counters, "cancelled_write_bytes: ");
   }
 
   /** Waits for a period with almost no writes and less than a tenth of a core in use. */
-  static void settle() throws IOException, InterruptedException {
+  public static void settle() throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (System.nanoTime() - start < TIMEOUT.toNanos()) {
       long bytes = bytesWritten();
