@@ -53,37 +53,33 @@ final class BackupPause extends Scenario {
   private Path[] forked;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     if (forked != null) {
-      tell(report, StoreBackup.create(forked[0], forked[1], ProgressListener.NONE));
+      printCopied(StoreBackup.create(forked[0], forked[1], ProgressListener.NONE));
       return;
     }
     Path broker = workplace.fresh("broker");
     Path backup = workplace.fresh("backup");
     SampleStore.write(broker, new SampleStore.Shape(messages, bodyBytes, 4, 0, 1_000), n -> {});
-    report.line("Synced commits of %d threads beside %,d stored messages:", writers, messages);
+    print("Synced commits of %d threads beside %,d stored messages:", writers, messages);
     try (LevelDbMessageStore store =
         LevelDbMessageStore.openExisting(broker.resolve("store"), StoreOptions.DEFAULT)) {
       store.declare(QUEUE);
-      report.figure(
-          "no_backup_longest_commit", during(store, report, "no_backup", this::idle), "ms");
-      judge(store, report, "other_process_full", () -> fork(broker, backup));
-      judge(store, report, "other_process_incremental", () -> fork(broker, backup));
+      metric("no_backup_longest_commit", during(store, "no_backup", this::idle), "ms");
+      judge(store, "other_process_full", () -> fork(broker, backup));
+      judge(store, "other_process_incremental", () -> fork(broker, backup));
       StoredFiles.delete(backup);
-      judge(store, report, "own_process_full", () -> tell(report, store.backupTo(backup)));
-      judge(store, report, "own_process_incremental", () -> tell(report, store.backupTo(backup)));
+      judge(store, "own_process_full", () -> printCopied(store.backupTo(backup)));
+      judge(store, "own_process_incremental", () -> printCopied(store.backupTo(backup)));
     }
   }
 
-  private void judge(MessageStore store, Report report, String name, Callable<Void> backup)
-      throws Exception {
-    report.atMost(
-        name + "_longest_commit", during(store, report, name, backup), LIMIT_MILLIS, "ms");
+  private void judge(MessageStore store, String name, Callable<Void> backup) throws Exception {
+    atMost(name + "_longest_commit", during(store, name, backup), LIMIT_MILLIS, "ms");
   }
 
   /** Returns the longest commit in milliseconds. */
-  private double during(MessageStore store, Report report, String name, Callable<Void> work)
-      throws Exception {
+  private double during(MessageStore store, String name, Callable<Void> work) throws Exception {
     AtomicBoolean done = new AtomicBoolean();
     ExecutorService pool = Executors.newFixedThreadPool(writers);
     List<Future<Histogram>> results = new ArrayList<>();
@@ -103,9 +99,9 @@ final class BackupPause extends Scenario {
     for (Future<Histogram> result : results) {
       nanos.add(result.get());
     }
-    report.figure(name + "_duration", seconds, "s");
-    report.figure(name + "_rate", nanos.getTotalCount() / seconds, "commits/s");
-    report.figure(name + "_p99", nanos.getValueAtPercentile(99) / 1e6, "ms");
+    metric(name + "_duration", seconds, "s");
+    metric(name + "_rate", nanos.getTotalCount() / seconds, "commits/s");
+    metric(name + "_p99", nanos.getValueAtPercentile(99) / 1e6, "ms");
     return nanos.getMaxValue() / 1e6;
   }
 
@@ -135,14 +131,14 @@ final class BackupPause extends Scenario {
   private Void fork(Path store, Path backup) throws IOException, InterruptedException {
     List<String> arguments =
         List.of("backup-pause", "--dir=" + directory(), "--back-up", "" + store, "" + backup);
-    if (Fork.run("256m", arguments) != 0) {
+    if (runInChild("256m", arguments) != 0) {
       throw new IOException("the backup's process failed");
     }
     return null;
   }
 
-  private static Void tell(Report report, BackupInfo info) {
-    report.line("Copied %,d of %,d bytes:", info.copiedBytes(), info.bytes());
+  private static Void printCopied(BackupInfo info) {
+    print("Copied %,d of %,d bytes:", info.copiedBytes(), info.bytes());
     return null;
   }
 }

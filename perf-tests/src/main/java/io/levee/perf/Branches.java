@@ -4,6 +4,7 @@ import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.perf.peer.Load;
 import io.levee.perf.peer.Payload;
+import io.levee.perf.result.Spread;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "branches",
     description = "Measures opening a store with many in-doubt XA branches, and listing them.")
-final class Branches extends Scenario {
+final class Branches extends SmallHeapScenario {
 
   private static final Destination QUEUE = Destination.queue("orders");
   private static final double OPENS_WITHIN_MILLIS = 10_000;
@@ -59,49 +60,30 @@ final class Branches extends Scenario {
   @Option(names = "--rounds", description = "Times that each store is opened.", defaultValue = "7")
   private int rounds;
 
-  @Option(names = "--heap", description = "Maximum heap of the child JVM.", defaultValue = "256m")
-  private String heap;
-
-  @Option(names = "--here", description = "Measures in this JVM instead of a child JVM.")
-  private boolean here;
-
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
-    if (here) {
-      measureHere(workplace, report);
-    } else {
-      report.partEnded(Fork.run(heap, commandForFork()));
-    }
-  }
-
-  private List<String> commandForFork() {
-    List<String> command = new ArrayList<>(List.of("branches", "--here", "--dir=" + directory()));
-    command.addAll(List.of("--branches=" + branches, "--bytes=" + bodyBytes, "--page=" + page));
-    command.addAll(List.of("--threads=" + threads, "--rounds=" + rounds));
-    json().ifPresent(file -> command.add("--json=" + file));
-    return command;
-  }
-
-  private void measureHere(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     Path empty = workplace.fresh("empty");
     Path full = workplace.fresh("full");
     open(empty).close();
     long begin = System.nanoTime();
     fill(full);
-    report.figure("branches_filled_in", millisSince(begin) / 1e3, "s");
-    Samples opensEmpty = new Samples();
-    Samples opensFull = new Samples();
-    Samples pages = new Samples();
+    metric("branches_filled_in", millisSince(begin) / 1e3, "s");
+    List<Double> opensEmpty = new ArrayList<>();
+    List<Double> opensFull = new ArrayList<>();
+    List<Double> pages = new ArrayList<>();
     for (int round = 0; round < rounds; round++) {
-      opensEmpty.add(openAndList(empty, new Samples(), 0));
+      opensEmpty.add(openAndList(empty, new ArrayList<>(), 0));
       opensFull.add(openAndList(full, pages, branches));
     }
-    report.figure("branches_open_empty", opensEmpty.median(), "ms");
-    report.figure("branches_open_to_empty", opensFull.median() / opensEmpty.median(), "times");
-    report.figure("branches_open_median", opensFull.median(), "ms");
-    report.atMost("branches_open_max", opensFull.max(), OPENS_WITHIN_MILLIS, "ms");
-    report.figure("branches_page_median", pages.median(), "ms");
-    report.atMost("branches_page_max", pages.max(), PAGE_WITHIN_MILLIS, "ms");
+    metric("branches_open_empty", Spread.over(opensEmpty).median(), "ms");
+    metric(
+        "branches_open_to_empty",
+        Spread.over(opensFull).median() / Spread.over(opensEmpty).median(),
+        "times");
+    metric("branches_open_median", Spread.over(opensFull).median(), "ms");
+    atMost("branches_open_max", Spread.over(opensFull).max(), OPENS_WITHIN_MILLIS, "ms");
+    metric("branches_page_median", Spread.over(pages).median(), "ms");
+    atMost("branches_page_max", Spread.over(pages).max(), PAGE_WITHIN_MILLIS, "ms");
   }
 
   private static MessageStore open(Path directory) {
@@ -153,7 +135,7 @@ final class Branches extends Scenario {
   }
 
   /** Opens the store and lists every branch; answers how many milliseconds the opening took. */
-  private double openAndList(Path directory, Samples pages, int expected) {
+  private double openAndList(Path directory, List<Double> pages, int expected) {
     long begin = System.nanoTime();
     try (MessageStore store = open(directory)) {
       final double opened = millisSince(begin);
@@ -165,7 +147,7 @@ final class Branches extends Scenario {
     }
   }
 
-  private int list(DtxStore dtx, Samples pages) {
+  private int list(DtxStore dtx, List<Double> pages) {
     int listed = 0;
     long after = 0;
     Page<BranchInfo> found;

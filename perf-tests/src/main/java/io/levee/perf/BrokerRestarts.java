@@ -40,18 +40,18 @@ final class BrokerRestarts extends Scenario {
   private boolean withoutClientAudit;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     BrokerRestartCampaign.Counts counts =
         new BrokerRestartCampaign(
                 this::newAdapter, workplace.fresh("broker"), !withoutClientAudit, System.out)
             .run(restarts, clients, Duration.ofMillis((long) (upSeconds * 1_000)));
-    report.figure("restarts", restarts, "times");
-    report.figure("sent", (double) counts.sent(), "messages");
-    report.figure("received_in_doubt", (double) counts.inDoubt(), "messages");
-    report.atMost("received_twice", (double) counts.receivedTwice(), 0, "messages");
-    report.atMost("lost", (double) counts.lost(), 0, "messages");
-    report.atMost("dead_lettered", (double) counts.deadLettered(), 0, "messages");
-    report.atMost("left", (double) counts.left(), 0, "messages");
+    metric("restarts", restarts, "times");
+    metric("sent", (double) counts.sent(), "messages");
+    metric("received_in_doubt", (double) counts.inDoubt(), "messages");
+    atMost("received_twice", (double) counts.receivedTwice(), 0, "messages");
+    atMost("lost", (double) counts.lost(), 0, "messages");
+    atMost("dead_lettered", (double) counts.deadLettered(), 0, "messages");
+    atMost("left", (double) counts.left(), 0, "messages");
   }
 
   private PersistenceAdapter newAdapter() {

@@ -3,9 +3,12 @@ package io.levee.perf;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.perf.peer.BrokerMessages;
 import io.levee.perf.peer.Payload;
+import io.levee.perf.result.Spread;
 import io.levee.perf.work.StoredFiles;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.SubscriptionInfo;
@@ -89,7 +92,7 @@ final class DurableSubscriptions extends Scenario {
   }
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     Payload payload = new Payload(bodyBytes);
     Path ofOne = workplace.fresh("one");
     Path ofMany = workplace.fresh("many");
@@ -101,21 +104,21 @@ final class DurableSubscriptions extends Scenario {
       double before = usedHeapBytes();
       many.subscribe(subscriptions);
       double each = (usedHeapBytes() - before) / subscriptions;
-      report.atMost("subscription_heap", each, HEAP_BYTES_EACH, "bytes each");
-      Samples ratio = new Samples();
+      atMost("subscription_heap", each, HEAP_BYTES_EACH, "bytes each");
+      List<Double> ratio = new ArrayList<>();
       one.publish(messages);
       many.publish(messages);
       for (int round = 0; round < rounds; round++) {
         double alone = one.publish(messages);
         ratio.add(many.publish(messages) / alone);
       }
-      report.atMost("publish_many_to_one", ratio.median(), PUBLISHES_WITHIN_TIMES, "times");
+      atMost("publish_many_to_one", Spread.over(ratio).median(), PUBLISHES_WITHIN_TIMES, "times");
     }
     double bodies = (double) bodyBytes * messages * (rounds + 1);
     double disk = StoredFiles.bytes(ofMany) - empty;
-    report.figure("disk_to_bodies", disk / bodies, "times");
+    metric("disk_to_bodies", disk / bodies, "times");
     double alone = StoredFiles.bytes(ofOne) - empty;
-    report.atMost("disk_many_to_one", disk / alone, DISK_WITHIN_TIMES, "times");
+    atMost("disk_many_to_one", disk / alone, DISK_WITHIN_TIMES, "times");
   }
 
   /** What is still used after a collection. */

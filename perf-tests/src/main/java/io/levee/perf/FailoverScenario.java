@@ -2,8 +2,10 @@ package io.levee.perf;
 
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
+import io.levee.perf.TakeoverLog.Phases;
 import io.levee.perf.process.PeakHeap;
 import io.levee.perf.process.Processes;
+import io.levee.perf.result.Spread;
 import io.levee.perf.sample.SampleStore;
 import io.levee.perf.work.GapProbe;
 import io.levee.perf.work.StoredFiles;
@@ -12,6 +14,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +48,7 @@ final class FailoverScenario extends Scenario {
   @Mixin private BrokerOptions brokers;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     require(
         rounds >= 1 && bodyBytes >= 0 && backlogs.stream().allMatch(backlog -> backlog >= 0),
         "--rounds must be at least 1, and --backlog and --bytes at least 0.");
@@ -58,25 +61,25 @@ final class FailoverScenario extends Scenario {
               .jvmOptions("-Xlog:gc:file=\"" + directory.resolve("gc-%p.log") + "\"::filecount=0")
               .build()) {
         try {
-          measure(cluster, backlog, report);
+          measure(cluster, backlog);
         } catch (Exception e) {
           BrokerOptions.printLogs(cluster);
           throw e;
         }
       }
-      reportHeap(directory, prefix(backlog), report);
+      reportHeap(directory, prefix(backlog));
       StoredFiles.delete(directory);
     }
   }
 
-  private void measure(BrokerCluster cluster, long backlog, Report report) throws Exception {
-    report.line("Killing the leader of three brokers with %,d messages waiting:", backlog);
+  private void measure(BrokerCluster cluster, long backlog) throws Exception {
+    print("Killing the leader of three brokers with %,d messages waiting:", backlog);
     if (backlog > 0) {
       SampleStore.Shape shape = new SampleStore.Shape(backlog, bodyBytes, 4, 0, 1_000);
       SampleStore.write(cluster.nodes().get(0).directory(), shape, written -> {});
     }
     cluster.start();
-    Gaps gaps = new Gaps();
+    List<Round> kills = new ArrayList<>();
     long peakResidentBytes = 0;
     String url = "failover:(" + cluster.urls() + ")";
     try (GapProbe stock = new GapProbe(url, QUEUE, bodyBytes);
@@ -92,7 +95,10 @@ final class FailoverScenario extends Scenario {
         leader.kill();
         awaitSends(cluster, stock, tuned);
         TakeoverLog takeover = TakeoverLog.parse(Files.readAllLines(cluster.awaitActive().log()));
-        gaps.add(stock.longestGapAfter(killed), tuned.longestGapAfter(killed), takeover, report);
+        Round kill =
+            new Round(stock.longestGapAfter(killed), tuned.longestGapAfter(killed), takeover);
+        kill.print();
+        kills.add(kill);
 
         peakResidentBytes = Math.max(peakResidentBytes, peakResidentBytes(cluster.others(leader)));
         if (round < rounds) {
@@ -100,8 +106,8 @@ final class FailoverScenario extends Scenario {
         }
       }
     }
-    gaps.report(prefix(backlog), report);
-    report.figure(prefix(backlog) + "peak_rss", peakResidentBytes / 0x1p20, "MiB");
+    report(prefix(backlog), kills);
+    metric(prefix(backlog) + "peak_rss", peakResidentBytes / 0x1p20, "MiB");
   }
 
   private static void awaitSends(BrokerCluster cluster, GapProbe stock, GapProbe tuned)
@@ -114,7 +120,7 @@ final class FailoverScenario extends Scenario {
     return Processes.peakResidentBytes(nodes.stream().map(BrokerProcess::handle).toList());
   }
 
-  private static void reportHeap(Path directory, String prefix, Report report) throws IOException {
+  private void reportHeap(Path directory, String prefix) throws IOException {
     StringBuilder logs = new StringBuilder();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "gc-*.log")) {
       for (Path file : files) {
@@ -122,53 +128,46 @@ final class FailoverScenario extends Scenario {
       }
     }
     PeakHeap heap = PeakHeap.of(logs.toString());
-    report.figure(prefix + "peak_heap", (double) heap.beforeCollection(), "MiB");
-    report.figure(prefix + "peak_heap_after_gc", (double) heap.afterCollection(), "MiB");
+    metric(prefix + "peak_heap", (double) heap.beforeCollection(), "MiB");
+    metric(prefix + "peak_heap_after_gc", (double) heap.afterCollection(), "MiB");
   }
 
   private static String prefix(long backlog) {
     return "backlog_" + backlog + "_";
   }
 
-  /** The rounds of one cluster. */
-  static final class Gaps {
+  /** Reports the rounds of one cluster. */
+  void report(String prefix, List<Round> rounds) {
+    Spread stock = Spread.over(rounds, Round::stock);
+    atMost(prefix + "gap", stock.median(), LIMIT_SECONDS, "s");
+    metric(prefix + "gap_max", stock.max(), "s");
+    List<Phases> phases = rounds.stream().map(Round::phases).toList();
+    metric(prefix + "election", Spread.over(phases, Phases::election).median(), "s");
+    metric(prefix + "store_open", Spread.over(phases, Phases::storeOpen).median(), "s");
+    metric(prefix + "broker_start", Spread.over(phases, Phases::brokerStart).median(), "s");
+    metric(prefix + "reconnect", Spread.over(phases, Phases::reconnect).median(), "s");
+    Spread tuned = Spread.over(rounds, Round::tuned);
+    metric(prefix + "tuned_gap", tuned.median(), "s");
+    metric(prefix + "tuned_gap_max", tuned.max(), "s");
+  }
 
-    private final Samples stock = new Samples();
-    private final Samples tuned = new Samples();
-    private final Samples election = new Samples();
-    private final Samples storeOpen = new Samples();
-    private final Samples brokerStart = new Samples();
-    private final Samples reconnect = new Samples();
-
-    void add(GapProbe.Gap stockGap, GapProbe.Gap tunedGap, TakeoverLog takeover, Report report) {
-      TakeoverLog.Phases phases = takeover.split(stockGap.begin(), stockGap.end());
-      stock.add(stockGap.seconds());
-      tuned.add(tunedGap.seconds());
-      election.add(phases.election());
-      storeOpen.add(phases.storeOpen());
-      brokerStart.add(phases.brokerStart());
-      reconnect.add(phases.reconnect());
-      report.line(
-          "  %.2f s = election %.2f + store open %.2f + broker start %.2f + reconnect %.2f;"
-              + " %.2f s with %s",
-          stock.last(),
-          election.last(),
-          storeOpen.last(),
-          brokerStart.last(),
-          reconnect.last(),
-          tuned.last(),
-          TUNED);
+  /** One kill: each client's gap in seconds, and the phases of the stock client's. */
+  record Round(double stock, double tuned, Phases phases) {
+    Round(GapProbe.Gap stock, GapProbe.Gap tuned, TakeoverLog takeover) {
+      this(stock.seconds(), tuned.seconds(), takeover.split(stock.begin(), stock.end()));
     }
 
-    void report(String prefix, Report report) {
-      report.atMost(prefix + "gap", stock.median(), LIMIT_SECONDS, "s");
-      report.figure(prefix + "gap_max", stock.max(), "s");
-      report.figure(prefix + "election", election.median(), "s");
-      report.figure(prefix + "store_open", storeOpen.median(), "s");
-      report.figure(prefix + "broker_start", brokerStart.median(), "s");
-      report.figure(prefix + "reconnect", reconnect.median(), "s");
-      report.figure(prefix + "tuned_gap", tuned.median(), "s");
-      report.figure(prefix + "tuned_gap_max", tuned.max(), "s");
+    void print() {
+      Scenario.print(
+          "  %.2f s = election %.2f + store open %.2f + broker start %.2f + reconnect %.2f;"
+              + " %.2f s with %s",
+          stock,
+          phases.election(),
+          phases.storeOpen(),
+          phases.brokerStart(),
+          phases.reconnect(),
+          tuned,
+          TUNED);
     }
   }
 }

@@ -11,14 +11,12 @@ import io.levee.store.PageRequest;
 import io.levee.store.StoredMessage;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Whether memory is independent of what waits. Measured in a small process of its own. */
 @Command(name = "flat-heap", description = "Measures heap use as a backlog grows.")
-final class FlatHeap extends Scenario {
+final class FlatHeap extends SmallHeapScenario {
 
   private static final Destination QUEUE = Destination.queue("orders");
   private static final double MUST_GROW_BY_LESS_MB = 8;
@@ -29,55 +27,28 @@ final class FlatHeap extends Scenario {
   @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
-  @Option(names = "--heap", description = "Maximum heap of the child JVM.", defaultValue = "256m")
-  private String heap;
-
-  @Option(names = "--here", description = "Measures in this JVM instead of a child JVM.")
-  private boolean here;
-
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
-    if (here) {
-      measureHere(workplace, report);
-    } else {
-      report.partEnded(Fork.run(heap, commandForFork()));
-    }
-  }
-
-  private List<String> commandForFork() {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "flat-heap",
-                "--here",
-                "--dir=" + directory(),
-                "--messages=" + messages,
-                "--bytes=" + bodyBytes));
-    json().ifPresent(file -> command.add("--json=" + file));
-    return command;
-  }
-
-  private void measureHere(Workplace workplace, Report report) {
-    report.line("Maximum heap: %,d MiB", Runtime.getRuntime().maxMemory() >> 20);
+  void measure(Workplace workplace) {
+    print("Maximum heap: %,d MiB", Runtime.getRuntime().maxMemory() >> 20);
     Path directory = workplace.fresh("store");
     try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
       Payload payload = new Payload(bodyBytes);
-      double few = fillTo(messages / 10, store, payload, report);
-      fillTo(messages / 2, store, payload, report);
-      double all = fillTo(messages, store, payload, report);
-      report.atMost("heap_growth", all - few, MUST_GROW_BY_LESS_MB, "MB");
+      double few = fillTo(messages / 10, store, payload);
+      fillTo(messages / 2, store, payload);
+      double all = fillTo(messages, store, payload);
+      atMost("heap_growth", all - few, MUST_GROW_BY_LESS_MB, "MB");
       long begin = System.nanoTime();
-      report.figure("drained", (double) drain(store), "messages");
-      report.figure("drained_in", (System.nanoTime() - begin) / 1e9, "s");
-      report.figure("heap_drained", usedHeapMb(), "MB");
+      metric("drained", (double) drain(store), "messages");
+      metric("drained_in", (System.nanoTime() - begin) / 1e9, "s");
+      metric("heap_drained", usedHeapMb(), "MB");
     }
   }
 
-  private static double fillTo(long count, MessageStore store, Payload payload, Report report) {
+  private double fillTo(long count, MessageStore store, Payload payload) {
     long stored = store.find(QUEUE).map(info -> info.messageCount()).orElse(0L);
     Load.fill(store, QUEUE, payload, count - stored);
     double used = usedHeapMb();
-    report.figure("heap_at_" + count, used, "MB");
+    metric("heap_at_" + count, used, "MB");
     return used;
   }
 

@@ -40,23 +40,23 @@ final class HeadLatency extends Scenario {
   private int reads;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     Path directory = workplace.fresh("store");
-    report.line(
+    print(
         "Head read latency after %,d sends and acknowledgements at queue depth %d:", pairs, depth);
     try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
-      tell(report, "head_during", work(store));
+      report("head_during", work(store));
       Histogram after = readHead(store);
-      tell(report, "head_after", after);
-      report.atMost("head_after_p99", millis(after, 99), MUST_BE_WITHIN_MILLIS, "ms");
+      report("head_after", after);
+      atMost("head_after_p99", millis(after, 99), MUST_BE_WITHIN_MILLIS, "ms");
     }
     try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
       long begin = System.nanoTime();
       store.browse(QUEUE, PageRequest.first(1));
-      report.figure("head_first_read_after_reopen", (System.nanoTime() - begin) / 1e6, "ms");
+      metric("head_first_read_after_reopen", (System.nanoTime() - begin) / 1e6, "ms");
       Histogram reopened = readHead(store);
-      tell(report, "head_reopened", reopened);
-      report.atMost("head_reopened_p99", millis(reopened, 99), MUST_BE_WITHIN_MILLIS, "ms");
+      report("head_reopened", reopened);
+      atMost("head_reopened_p99", millis(reopened, 99), MUST_BE_WITHIN_MILLIS, "ms");
     }
   }
 
@@ -95,8 +95,8 @@ final class HeadLatency extends Scenario {
     }
   }
 
-  private static void tell(Report report, String name, Histogram nanos) {
-    report.line(
+  private void report(String name, Histogram nanos) {
+    print(
         "  %-20s p50 %.4f  p99 %.4f  p99.9 %.4f  max %.3f ms, %d reads",
         name,
         millis(nanos, 50),
@@ -104,8 +104,8 @@ final class HeadLatency extends Scenario {
         millis(nanos, 99.9),
         millis(nanos, 100),
         nanos.getTotalCount());
-    report.figure(name + "_p50", millis(nanos, 50), "ms");
-    report.figure(name + "_max", millis(nanos, 100), "ms");
+    metric(name + "_p50", millis(nanos, 50), "ms");
+    metric(name + "_max", millis(nanos, 100), "ms");
   }
 
   private static double millis(Histogram nanos, double percentile) {

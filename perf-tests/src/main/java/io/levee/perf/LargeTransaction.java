@@ -8,8 +8,6 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -31,7 +29,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "large-transaction",
     description = "Measures the extra heap that one large JMS transaction needs.")
-final class LargeTransaction extends Scenario {
+final class LargeTransaction extends SmallHeapScenario {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
   private static final double MIB = 1 << 20;
@@ -44,25 +42,11 @@ final class LargeTransaction extends Scenario {
   @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "200000")
   private int bodyBytes;
 
-  @Option(names = "--heap", description = "Maximum heap of the child JVM.", defaultValue = "256m")
-  private String heap;
-
-  @Option(names = "--here", description = "Measures in this JVM instead of a child JVM.")
-  private boolean here;
-
   private final AtomicLong sentBytes = new AtomicLong();
   private final AtomicLong peakBytes = new AtomicLong();
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
-    if (!here) {
-      List<String> command =
-          new ArrayList<>(List.of("large-transaction", "--here", "--dir=" + directory()));
-      command.addAll(List.of("--messages=" + messages, "--bytes=" + bodyBytes));
-      json().ifPresent(file -> command.add("--json=" + file));
-      report.partEnded(Fork.run(heap, command));
-      return;
-    }
+  void measure(Workplace workplace) throws Exception {
     BrokerService broker = new BrokerService();
     broker.setUseJmx(false);
     broker.setDataDirectoryFile(workplace.fresh("broker").toFile());
@@ -77,13 +61,13 @@ final class LargeTransaction extends Scenario {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
       long idle = liveHeap();
       sendWhileSampling(session);
-      report.figure("heap_limit", Runtime.getRuntime().maxMemory() / MIB, "MiB");
-      report.figure("transaction", sentBytes.get() / 1e6, "MB");
+      metric("heap_limit", Runtime.getRuntime().maxMemory() / MIB, "MiB");
+      metric("transaction", sentBytes.get() / 1e6, "MB");
       int stored = broker.getDestination(QUEUE).getMessageStore().getMessageCount();
-      report.atLeast("stored", stored, messages, "messages");
-      report.atMost("extra_heap", (peakBytes.get() - idle) / MIB, MAX_EXTRA_MIB, "MiB");
+      atLeast("stored", stored, messages, "messages");
+      atMost("extra_heap", (peakBytes.get() - idle) / MIB, MAX_EXTRA_MIB, "MiB");
       broker.removeDestination(QUEUE);
-      report.figure("retained_heap", (liveHeap() - idle) / MIB, "MiB");
+      metric("retained_heap", (liveHeap() - idle) / MIB, "MiB");
     } finally {
       broker.stop();
     }

@@ -3,7 +3,10 @@ package io.levee.perf;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.perf.peer.BrokerMessages;
 import io.levee.perf.peer.Payload;
+import io.levee.perf.result.Spread;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQQueue;
@@ -30,17 +33,17 @@ final class ManyQueues extends Scenario {
   private int rounds;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     Path directory = workplace.fresh("broker");
     long begin = System.nanoTime();
     fill(directory);
-    report.figure("queues_filled_in", (System.nanoTime() - begin) / 1e9, "s");
-    Samples starts = new Samples();
+    metric("queues_filled_in", (System.nanoTime() - begin) / 1e9, "s");
+    List<Double> starts = new ArrayList<>();
     for (int round = 0; round < rounds; round++) {
       starts.add(start(directory));
     }
-    report.figure("queues_start_median", starts.median(), "s");
-    report.atMost("queues_start_max", starts.max(), STARTS_WITHIN_SECONDS, "s");
+    metric("queues_start_median", Spread.over(starts).median(), "s");
+    atMost("queues_start_max", Spread.over(starts).max(), STARTS_WITHIN_SECONDS, "s");
   }
 
   private static LeveePersistenceAdapter adapter(Path directory) {

@@ -1,5 +1,6 @@
 package io.levee.perf;
 
+import io.levee.perf.result.Spread;
 import io.levee.perf.work.Done;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,12 +26,13 @@ final class MessageCosts {
       long peerBytes,
       long clientBytes) {}
 
-  private record Round(long messages, Counters before, Counters after) {}
+  private record Round(Done done, Counters before, Counters after) {
+    double rate() {
+      return done.operations() / done.seconds();
+    }
+  }
 
   private final List<Round> rounds = new ArrayList<>();
-  private final Samples rate = new Samples();
-  private final Samples p50 = new Samples();
-  private final Samples p99 = new Samples();
   private final int followers;
 
   MessageCosts(int followers) {
@@ -39,37 +41,39 @@ final class MessageCosts {
 
   /** Adds a round. */
   void add(Done done, Counters before, Counters after) {
-    rounds.add(new Round(done.operations(), before, after));
-    rate.add(done.operations() / done.seconds());
-    p50.add(done.nanos().getValueAtPercentile(50) / 1e6);
-    p99.add(done.nanos().getValueAtPercentile(99) / 1e6);
+    rounds.add(new Round(done, before, after));
   }
 
   /** Messages per second in the last round. */
   double lastRate() {
-    return rate.last();
+    return rounds.get(rounds.size() - 1).rate();
   }
 
-  void report(String prefix, Report report) {
+  void report(String prefix, Scenario scenario) {
     int nodes = followers + 1;
-    report.figure(prefix + "rate", rate.median(), "messages/s");
-    report.figure(prefix + "p50", p50.median(), "ms");
-    report.figure(prefix + "p99", p99.median(), "ms");
-    report.figure(prefix + "leader_cpu", mean(Counters::leaderNanos) / 1e3, "us/message");
-    report.figure(prefix + "clients_cpu", mean(Counters::clientNanos) / 1e3, "us/message");
-    report.figure(prefix + "disk", mean(Counters::diskBytes) / nodes, "bytes/message per node");
-    report.figure(
+    scenario.metric(prefix + "rate", Spread.over(rounds, Round::rate).median(), "messages/s");
+    scenario.metric(prefix + "p50", latencyMillis(50), "ms");
+    scenario.metric(prefix + "p99", latencyMillis(99), "ms");
+    scenario.metric(prefix + "leader_cpu", mean(Counters::leaderNanos) / 1e3, "us/message");
+    scenario.metric(prefix + "clients_cpu", mean(Counters::clientNanos) / 1e3, "us/message");
+    scenario.metric(prefix + "disk", mean(Counters::diskBytes) / nodes, "bytes/message per node");
+    scenario.metric(
         prefix + "flushes",
         1e3 * mean(Counters::diskFlushes) / nodes,
         "per node and 1,000 messages");
-    report.figure(prefix + "client_network", mean(Counters::clientBytes), "bytes/message");
+    scenario.metric(prefix + "client_network", mean(Counters::clientBytes), "bytes/message");
     if (followers > 0) {
-      report.figure(prefix + "peer_network", mean(Counters::peerBytes), "bytes/message");
-      report.figure(
+      scenario.metric(prefix + "peer_network", mean(Counters::peerBytes), "bytes/message");
+      scenario.metric(
           prefix + "follower_cpu",
           mean(Counters::followerNanos) / 1e3 / followers,
           "us/message per follower");
     }
+  }
+
+  private double latencyMillis(double percentile) {
+    return Spread.over(rounds, round -> round.done().nanos().getValueAtPercentile(percentile) / 1e6)
+        .median();
   }
 
   /** Per message over all rounds, because a median would leave out occasional compactions. */
@@ -82,7 +86,7 @@ final class MessageCosts {
         return Double.NaN;
       }
       used += counter.applyAsLong(round.after()) - before;
-      messages += round.messages();
+      messages += round.done().operations();
     }
     return (double) used / messages;
   }

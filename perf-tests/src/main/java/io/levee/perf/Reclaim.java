@@ -55,20 +55,20 @@ final class Reclaim extends Scenario {
   private int withinSeconds;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     Path directory = workplace.fresh("store");
     StoreOptions untilReopened = StoreOptions.DEFAULT.withHousekeepingIntervalMillis(0);
     try (MessageStore store =
         LevelDbMessageStore.open(directory, reopen ? untilReopened : StoreOptions.DEFAULT)) {
-      report.figure("disk_empty_store", StoredFiles.bytes(directory) / 1e6, "MB");
-      report.figure("disk_most_while_working", sendAndTake(store, directory) / 1e6, "MB");
+      metric("disk_empty_store", StoredFiles.bytes(directory) / 1e6, "MB");
+      metric("disk_most_while_working", sendAndTake(store, directory) / 1e6, "MB");
       if (!reopen) {
-        watch(store, directory, report);
+        watch(store, directory);
       }
     }
     if (reopen) {
       try (MessageStore store = LevelDbMessageStore.open(directory, StoreOptions.DEFAULT)) {
-        watch(store, directory, report);
+        watch(store, directory);
       }
     }
   }
@@ -93,9 +93,9 @@ final class Reclaim extends Scenario {
     return most;
   }
 
-  private void watch(MessageStore store, Path directory, Report report) throws IOException {
+  private void watch(MessageStore store, Path directory) throws IOException {
     DestinationInfo left = store.find(QUEUE).orElseThrow();
-    report.line(
+    print(
         "%,d messages sent, %,d (%,d bytes) left",
         messages, left.messageCount(), left.messageBytes());
     long allowed = ALLOWED_TIMES_LIVE * left.messageBytes() + ALLOWANCE_BYTES;
@@ -104,7 +104,7 @@ final class Reclaim extends Scenario {
     long bytes = StoredFiles.bytes(directory);
     for (int second = 0; second <= withinSeconds; second++) {
       if (second <= 10 || second % 5 == 0) {
-        report.line("  after %2d s: %,14d bytes on disk", second, bytes);
+        print("  after %2d s: %,14d bytes on disk", second, bytes);
       }
       if (Double.isNaN(heldAfter) && bytes <= allowed) {
         heldAfter = (System.nanoTime() - begin) / 1e9;
@@ -112,8 +112,8 @@ final class Reclaim extends Scenario {
       waitUntil(begin + (second + 1) * STEP_NANOS);
       bytes = StoredFiles.bytes(directory);
     }
-    report.figure("disk_within_bound_after", heldAfter, "s");
-    report.atMost("disk_at_the_end", bytes / 1e6, allowed / 1e6, "MB");
+    metric("disk_within_bound_after", heldAfter, "s");
+    atMost("disk_at_the_end", bytes / 1e6, allowed / 1e6, "MB");
   }
 
   private static void waitUntil(long nanoTime) {

@@ -6,12 +6,14 @@ import io.levee.perf.MessageCosts.Counters;
 import io.levee.perf.process.DiskCounters;
 import io.levee.perf.process.Processes;
 import io.levee.perf.process.TcpTraffic;
+import io.levee.perf.result.Spread;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.RemoteLoad;
 import io.levee.store.cluster.Peer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -76,7 +78,7 @@ final class ReplicationScenario extends Scenario {
   @Mixin private BrokerOptions brokers;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     require(
         producers >= 1 && rounds >= 1 && seconds > 0 && warmUpSeconds > 0 && bodyBytes >= 0,
         "--producers, --rounds, --seconds and --warm-up must be positive, and --bytes at least 0.");
@@ -88,10 +90,10 @@ final class ReplicationScenario extends Scenario {
         replicated.awaitCaughtUp();
         double warmUp = warmUpSeconds;
         for (Load load : loads) {
-          compare(load, one, three, warmUp, report);
+          compare(load, one, three, warmUp);
           warmUp = warmUpSeconds / 4;
         }
-        report.figure("replicated_peak_rss", three.peakResidentBytes() / 0x1p20, "MiB");
+        metric("replicated_peak_rss", three.peakResidentBytes() / 0x1p20, "MiB");
       } catch (Exception e) {
         BrokerOptions.printLogs(single);
         BrokerOptions.printLogs(replicated);
@@ -100,16 +102,15 @@ final class ReplicationScenario extends Scenario {
     }
   }
 
-  private void compare(Load load, Side one, Side three, double warmUp, Report report)
-      throws Exception {
+  private void compare(Load load, Side one, Side three, double warmUp) throws Exception {
     RemoteLoad.Shape shape = shape(load);
     String name = shape.queue();
-    report.line(
+    print(
         "%s: %d producers and %d consumers, on one node and on three:",
         name, shape.producers(), shape.consumers());
     MessageCosts single = new MessageCosts(0);
     MessageCosts replicated = new MessageCosts(three.followers().size());
-    Samples ratio = new Samples();
+    List<Double> ratio = new ArrayList<>();
     try (RemoteLoad onOne = new RemoteLoad(one.leader().url(), shape);
         RemoteLoad onThree = new RemoteLoad(three.leader().url(), shape)) {
       one.run(onOne, warmUp);
@@ -118,17 +119,17 @@ final class ReplicationScenario extends Scenario {
         one.measure(onOne, seconds, single);
         three.measure(onThree, seconds, replicated);
         ratio.add(replicated.lastRate() / single.lastRate());
-        report.line(
+        print(
             "  %,.0f and %,.0f messages/s: %.2f times",
-            single.lastRate(), replicated.lastRate(), ratio.last());
+            single.lastRate(), replicated.lastRate(), ratio.get(round));
       }
     }
-    single.report(name + "_single_", report);
-    replicated.report(name + "_replicated_", report);
+    single.report(name + "_single_", this);
+    replicated.report(name + "_replicated_", this);
     if (load == Load.BATCH) {
-      report.figure(name + "_replicated_to_single", ratio.median(), "times");
+      metric(name + "_replicated_to_single", Spread.over(ratio).median(), "times");
     } else {
-      report.atLeast(name + "_replicated_to_single", ratio.median(), MIN_RATIO, "times");
+      atLeast(name + "_replicated_to_single", Spread.over(ratio).median(), MIN_RATIO, "times");
     }
   }
 

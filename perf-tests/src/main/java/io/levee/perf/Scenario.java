@@ -1,20 +1,39 @@
 package io.levee.perf;
 
+import io.levee.perf.contest.PeerJvms;
+import io.levee.perf.contest.Trial;
+import io.levee.perf.result.Spread;
+import io.levee.perf.result.Verdict;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What all scenarios share: where they keep their stores, and how they report. */
+/**
+ * A measurement of Levee alone against fixed limits. Speeds differ between machines, so the limits
+ * are on ratios, on sizes, and on times that no machine should need.
+ */
 @Command(mixinStandardHelpOptions = true, showDefaultValues = true)
 abstract class Scenario implements Callable<Integer> {
 
   /** How a run ends in which a bound was not kept. */
   static final int NOT_HELD = 1;
+
+  private final List<Verdict> verdicts = new ArrayList<>();
 
   @Spec private CommandSpec spec;
 
@@ -31,19 +50,68 @@ abstract class Scenario implements Callable<Integer> {
       description = "Also writes the metrics to this JSON file.")
   private Optional<Path> json = Optional.empty();
 
-  /** Measures. */
-  abstract void measure(Workplace workplace, Report report) throws Exception;
+  /** Measures, and reports through {@link #metric}, {@link #atLeast} and {@link #atMost}. */
+  abstract void measure(Workplace workplace) throws Exception;
 
   @Override
-  public final Integer call() throws Exception {
-    Report report = new Report(System.out);
+  public Integer call() throws Exception {
     try (Workplace workplace = Workplace.below(directory)) {
-      measure(workplace, report);
+      measure(workplace);
     }
-    if (json.isPresent()) {
-      report.writeJson(json.get());
+    if (json.isPresent() && !verdicts.isEmpty()) {
+      Files.writeString(json.get(), json());
     }
-    return report.allHeld() ? 0 : NOT_HELD;
+    return allHeld() ? 0 : NOT_HELD;
+  }
+
+  final boolean allHeld() {
+    return verdicts.stream().allMatch(Verdict::held);
+  }
+
+  static void print(String format, Object... values) {
+    System.out.println(String.format(Locale.ROOT, format, values));
+  }
+
+  /** Reports a value that has no limit. */
+  final void metric(String name, double value, String unit) {
+    add(name, value, unit, "", true);
+    print("  %-44s %,16.2f %s", name, value, unit);
+  }
+
+  final void atLeast(String name, double value, double bound, String unit) {
+    limited(name, value, unit, ">= " + bound, value >= bound);
+  }
+
+  final void atMost(String name, double value, double bound, String unit) {
+    limited(name, value, unit, "<= " + bound, value <= bound);
+  }
+
+  private void limited(String name, double value, String unit, String bound, boolean held) {
+    add(name, value, unit, bound, held);
+    print("* %-44s %,16.2f %s, must be %s: %s", name, value, unit, bound, held ? "met" : "NOT MET");
+  }
+
+  private void add(String name, double value, String unit, String bound, boolean held) {
+    verdicts.add(new Verdict(name, name, new Spread(value, value, value), unit, bound, held, ""));
+  }
+
+  /** The names need no escaping. JSON has no NaN, so that becomes null. */
+  final String json() {
+    Map<String, Double> values = new LinkedHashMap<>();
+    verdicts.forEach(verdict -> values.put(verdict.name(), verdict.value().median()));
+    values.replaceAll((name, value) -> Double.isFinite(value) ? value : null);
+    return values.entrySet().stream()
+        .map(each -> "  \"" + each.getKey() + "\": " + each.getValue())
+        .collect(Collectors.joining(",\n", "{\n", "\n}\n"));
+  }
+
+  /** Runs {@code levee perf} in a child JVM that shares this one's output; returns its status. */
+  static int runInChild(String heap, List<String> arguments)
+      throws IOException, InterruptedException {
+    Launcher java = PeerJvms.withOptions(List.of("-Xmx" + heap)).launcher(Trial.LEVEE, Main.class);
+    try (ChildProcess child = java.arguments(arguments).inheritIo().start()) {
+      return child.waitFor();
+    }
   }
 
   /** Ends the command with a usage error unless the options are {@code valid}. */
@@ -53,8 +121,9 @@ abstract class Scenario implements Callable<Integer> {
     }
   }
 
-  final Optional<Path> json() {
-    return json;
+  /** Returns the command's name and its arguments. */
+  final List<String> commandLine() {
+    return spec.root().commandLine().getParseResult().expandedArgs();
   }
 
   final Path directory() {

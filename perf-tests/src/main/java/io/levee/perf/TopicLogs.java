@@ -2,24 +2,19 @@ package io.levee.perf;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.perf.peer.Load;
 import io.levee.perf.peer.Payload;
-import io.levee.store.Bytes;
-import io.levee.store.CommitDurability;
+import io.levee.perf.result.Spread;
 import io.levee.store.MessageStore;
-import io.levee.store.topic.Appended;
 import io.levee.store.topic.ConsumerGroup;
 import io.levee.store.topic.Deliveries;
 import io.levee.store.topic.Delivery;
 import io.levee.store.topic.GroupOptions;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;
-import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
-import java.util.ArrayDeque;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -30,7 +25,6 @@ import picocli.CommandLine.Option;
 @Command(name = "topics", description = "Measures reads and consumer groups on a large log topic.")
 final class TopicLogs extends Scenario {
 
-  private static final int WAITING_COMMITS = 64;
   private static final int SMALL_BACKLOG = 1_000;
   private static final int WIDE = 10_000;
 
@@ -56,10 +50,10 @@ final class TopicLogs extends Scenario {
   private int operations;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     try (MessageStore store =
         LevelDbMessageStore.open(workplace.fresh("store"), StoreOptions.DEFAULT)) {
-      growth(store, report);
+      growth(store);
     }
   }
 
@@ -67,27 +61,15 @@ final class TopicLogs extends Scenario {
     return (System.nanoTime() - begin) / 1e9;
   }
 
-  private void append(Topic topic, int inCommit, int count) {
-    TopicMessage message = TopicMessage.of(Bytes.wrap(new Payload(bytes).body(1)));
-    List<TopicMessage> commit = Collections.nCopies(inCommit, message);
-    Queue<CompletableFuture<Appended>> waiting = new ArrayDeque<>();
-    for (int left = count; left > 0; left -= inCommit) {
-      waiting.add(topic.appendAsync(commit, CommitDurability.BUFFERED));
-      if (waiting.size() > WAITING_COMMITS) {
-        waiting.remove().join();
-      }
-    }
-    waiting.forEach(CompletableFuture::join);
-  }
-
-  private void growth(MessageStore store, Report report) {
+  private void growth(MessageStore store) {
     Topic few = store.topics().create("few", TopicOptions.KEEP_ALL);
     Topic many = store.topics().create("many", TopicOptions.KEEP_ALL);
-    append(few, together, SMALL_BACKLOG);
-    append(many, together, backlog);
-    Samples reads = new Samples();
-    Samples polls = new Samples();
-    Samples widths = new Samples();
+    Payload payload = new Payload(bytes);
+    Load.append(few, payload, together, 0, SMALL_BACKLOG);
+    Load.append(many, payload, together, 0, backlog);
+    List<Double> reads = new ArrayList<>();
+    List<Double> polls = new ArrayList<>();
+    List<Double> widths = new ArrayList<>();
     for (int round = 0; round <= rounds; round++) {
       double read = readMicros(many) / readMicros(few);
       double poll = workMicros(many, 1) / workMicros(few, 1);
@@ -98,9 +80,9 @@ final class TopicLogs extends Scenario {
         widths.add(width);
       }
     }
-    report.atMost("topic_read_with_backlog", reads.median(), 1.3, "x");
-    report.atMost("topic_poll_and_ack_with_backlog", polls.median(), 1.3, "x");
-    report.atMost("topic_poll_and_ack_with_width", widths.median(), 2, "x");
+    atMost("topic_read_with_backlog", Spread.over(reads).median(), 1.3, "x");
+    atMost("topic_poll_and_ack_with_backlog", Spread.over(polls).median(), 1.3, "x");
+    atMost("topic_poll_and_ack_with_width", Spread.over(widths).median(), 2, "x");
   }
 
   /**

@@ -3,6 +3,7 @@ package io.levee.perf;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.perf.peer.Payload;
+import io.levee.perf.result.Spread;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
@@ -11,7 +12,9 @@ import io.levee.store.QueueDelivery;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.topic.Settlement;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -53,7 +56,7 @@ final class WorkQueueScenario extends Scenario {
   private ExecutorService pool;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     if (threads < 1 || messages < 1 || rounds < 1 || backlog < SHALLOW) {
       throw new IllegalArgumentException(
           "--threads, --messages and --rounds must be positive, and --backlog at least " + SHALLOW);
@@ -61,19 +64,18 @@ final class WorkQueueScenario extends Scenario {
     payload = new Payload(bodyBytes);
     pool = Executors.newFixedThreadPool(threads);
     try {
-      compareWithSenders(workplace, report);
-      compareDepths(workplace, report);
+      compareWithSenders(workplace);
+      compareDepths(workplace);
     } finally {
       pool.shutdownNow();
     }
   }
 
-  private void compareWithSenders(Workplace workplace, Report report) throws Exception {
-    report.line(
-        "%d senders, then %d workers, with one synced commit per message:", threads, threads);
-    Samples sent = new Samples();
-    Samples handled = new Samples();
-    Samples ratio = new Samples();
+  private void compareWithSenders(Workplace workplace) throws Exception {
+    print("%d senders, then %d workers, with one synced commit per message:", threads, threads);
+    List<Double> sent = new ArrayList<>();
+    List<Double> handled = new ArrayList<>();
+    List<Double> ratio = new ArrayList<>();
     try (MessageStore store = open(workplace)) {
       for (int round = 0; round <= rounds; round++) {
         double sending = seconds(threads, messages, number -> send(store, number));
@@ -85,9 +87,10 @@ final class WorkQueueScenario extends Scenario {
         }
       }
     }
-    report.figure("queue_senders", sent.median(), "messages/s");
-    report.figure("queue_workers", handled.median(), "messages/s");
-    report.atLeast("queue_workers_to_senders", ratio.median(), MIN_WORKERS_TO_SENDERS, "times");
+    metric("queue_senders", Spread.over(sent).median(), "messages/s");
+    metric("queue_workers", Spread.over(handled).median(), "messages/s");
+    atLeast(
+        "queue_workers_to_senders", Spread.over(ratio).median(), MIN_WORKERS_TO_SENDERS, "times");
   }
 
   private void send(MessageStore store, int number) {
@@ -112,30 +115,26 @@ final class WorkQueueScenario extends Scenario {
     return seconds;
   }
 
-  private void compareDepths(Workplace workplace, Report report) throws Exception {
-    report.line("Receive and acknowledge with %,d and %,d messages waiting:", SHALLOW, backlog);
+  private void compareDepths(Workplace workplace) throws Exception {
+    print("Receive and acknowledge with %,d and %,d messages waiting:", SHALLOW, backlog);
     try (MessageStore shallow = open(workplace);
         MessageStore deep = open(workplace)) {
       fill(deep, backlog);
-      double synced = compare(shallow, deep, threads, CommitDurability.SYNC, report);
-      report.atMost("queue_deep_to_shallow", synced, MAX_DEEP_TO_SHALLOW, "times");
-      report.line("The same with one worker and no fsync, which leaves the store's own work:");
-      double buffered = compare(shallow, deep, 1, CommitDurability.BUFFERED, report);
-      report.figure("queue_deep_to_shallow_buffered", buffered, "times");
+      double synced = compare(shallow, deep, threads, CommitDurability.SYNC);
+      atMost("queue_deep_to_shallow", synced, MAX_DEEP_TO_SHALLOW, "times");
+      print("The same with one worker and no fsync, which leaves the store's own work:");
+      double buffered = compare(shallow, deep, 1, CommitDurability.BUFFERED);
+      metric("queue_deep_to_shallow_buffered", buffered, "times");
     }
   }
 
   /** Alternates between the stores slice by slice, so that a drift of the machine affects both. */
   private double compare(
-      MessageStore shallow,
-      MessageStore deep,
-      int workers,
-      CommitDurability durability,
-      Report report)
+      MessageStore shallow, MessageStore deep, int workers, CommitDurability durability)
       throws Exception {
-    Samples shallowMicros = new Samples();
-    Samples deepMicros = new Samples();
-    Samples ratio = new Samples();
+    List<Double> shallowMicros = new ArrayList<>();
+    List<Double> deepMicros = new ArrayList<>();
+    List<Double> ratio = new ArrayList<>();
     int slices = Math.max(1, messages / SLICE);
     for (int round = 0; round <= rounds; round++) {
       double shallowSeconds = 0;
@@ -151,9 +150,9 @@ final class WorkQueueScenario extends Scenario {
       }
     }
     String suffix = durability == CommitDurability.SYNC ? "" : "_buffered";
-    report.figure("queue_shallow" + suffix, shallowMicros.median(), "us/message");
-    report.figure("queue_deep" + suffix, deepMicros.median(), "us/message");
-    return ratio.median();
+    metric("queue_shallow" + suffix, Spread.over(shallowMicros).median(), "us/message");
+    metric("queue_deep" + suffix, Spread.over(deepMicros).median(), "us/message");
+    return Spread.over(ratio).median();
   }
 
   private double consumeSlice(

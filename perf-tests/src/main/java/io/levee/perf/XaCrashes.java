@@ -48,7 +48,7 @@ final class XaCrashes extends Scenario {
   private int atOnce;
 
   @Override
-  void measure(Workplace workplace, Report report) throws Exception {
+  void measure(Workplace workplace) throws Exception {
     List<Rig> rigs =
         switch (rig) {
           case STORE -> List.of(Rig.STORE);
@@ -60,8 +60,8 @@ final class XaCrashes extends Scenario {
         new XaCrashCampaign(rigs, workplace.fresh("rounds"), directory(), System.out)
             .run(seed, stride, rounds, atOnce);
     int total = rounds * rigs.size();
-    report.figure("xa_crash_rounds", total, "rounds");
-    report.figure("xa_crash_round", (System.nanoTime() - begin) / 1e9 / total, "s each");
-    report.atMost("xa_crash_rounds_failed", failed, 0, "rounds");
+    metric("xa_crash_rounds", total, "rounds");
+    metric("xa_crash_round", (System.nanoTime() - begin) / 1e9 / total, "s each");
+    atMost("xa_crash_rounds_failed", failed, 0, "rounds");
   }
 }

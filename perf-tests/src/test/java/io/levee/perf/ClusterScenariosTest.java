@@ -3,17 +3,14 @@ package io.levee.perf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.levee.perf.FailoverScenario.Round;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.GapProbe.Gap;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,9 +19,7 @@ class ClusterScenariosTest {
 
   private static final Instant KILL = Instant.parse("2026-01-01T00:00:00Z");
 
-  private final Report report = new Report(new PrintStream(OutputStream.nullOutputStream()));
-
-  @TempDir private Path directory;
+  private final FailoverScenario scenario = new FailoverScenario();
 
   @Test
   void theLastTakeoverInALogSplitsTheGap() throws IOException {
@@ -49,24 +44,25 @@ class ClusterScenariosTest {
   }
 
   @Test
-  void theLimitAppliesToTheMedianGapOfTheStockClient() throws IOException {
-    gaps(2, 6, 10).report("a_", report);
-    assertThat(report.allHeld()).isTrue();
+  void theLimitAppliesToTheMedianGapOfTheStockClient() {
+    scenario.report("a_", gaps(2, 6, 10));
+    assertThat(scenario.allHeld()).isTrue();
 
-    gaps(2, 7, 10).report("b_", report);
-    assertThat(report.allHeld()).isFalse();
-    assertThat(json()).contains("\"b_gap\": 7.0", "\"b_gap_max\": 10.0", "\"b_tuned_gap\": 1.0");
+    scenario.report("b_", gaps(2, 7, 10));
+    assertThat(scenario.allHeld()).isFalse();
+    assertThat(scenario.json())
+        .contains("\"b_gap\": 7.0", "\"b_gap_max\": 10.0", "\"b_tuned_gap\": 1.0");
   }
 
   @Test
-  void costsAreMeansPerMessageAndNode() throws IOException {
+  void costsAreMeansPerMessageAndNode() {
     MessageCosts costs = new MessageCosts(2);
     costs.add(Done.of(100, 1, 0), counters(1), counters(2));
     costs.add(Done.of(300, 1, 0), counters(5), counters(8));
 
-    costs.report("", report);
+    costs.report("", scenario);
 
-    assertThat(json())
+    assertThat(scenario.json())
         .contains("\"rate\": 200.0", "\"leader_cpu\": 50.0", "\"disk\": 3000.0")
         .contains("\"follower_cpu\": 20.0", "\"flushes\": null", "\"clients_cpu\": 10.0")
         .contains("\"peer_network\": 2200.0", "\"client_network\": 1100.0");
@@ -88,16 +84,12 @@ class ClusterScenariosTest {
     assertThat(Main.run(command.split(" ", -1))).isEqualTo(2);
   }
 
-  private FailoverScenario.Gaps gaps(int... stockSeconds) {
-    FailoverScenario.Gaps gaps = new FailoverScenario.Gaps();
-    for (int seconds : stockSeconds) {
-      gaps.add(
-          new Gap(KILL, KILL.plusSeconds(seconds)),
-          new Gap(KILL, KILL.plusSeconds(1)),
-          new TakeoverLog(KILL, KILL, KILL),
-          report);
-    }
-    return gaps;
+  private static List<Round> gaps(int... stockSeconds) {
+    Gap tuned = new Gap(KILL, KILL.plusSeconds(1));
+    TakeoverLog takeover = new TakeoverLog(KILL, KILL, KILL);
+    return IntStream.of(stockSeconds)
+        .mapToObj(seconds -> new Round(new Gap(KILL, KILL.plusSeconds(seconds)), tuned, takeover))
+        .toList();
   }
 
   private static MessageCosts.Counters counters(long hundreds) {
@@ -110,11 +102,5 @@ class ClusterScenariosTest {
         -1,
         2_200 * messages,
         1_100 * messages);
-  }
-
-  private String json() throws IOException {
-    Path file = directory.resolve("figures.json");
-    report.writeJson(file);
-    return Files.readString(file);
   }
 }

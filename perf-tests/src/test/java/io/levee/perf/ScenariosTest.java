@@ -48,14 +48,17 @@ class ScenariosTest {
 
   @Test
   void flatHeapMeasuresInAProcessOfItsOwn() throws IOException {
-    String figures = run("flat-heap", "--messages=200", "--heap=64m");
+    Path json = directory.resolve("figures.json");
 
-    assertThat(figures).contains("heap_at_20\"", "heap_at_200\"", "\"drained\": 200.0");
+    assertThat(Main.run("flat-heap", "--messages=200", "--heap=64m", "--json=" + json)).isZero();
+
+    assertThat(json).content().contains("heap_at_20\"", "heap_at_200\"", "\"drained\": 200.0");
   }
 
   @Test
   void branchesAreOpenedAndListed() throws IOException {
-    String figures = run("branches", "--branches=250", "--page=100", "--threads=8", "--rounds=1");
+    String figures =
+        run("branches", "--here", "--branches=250", "--page=100", "--threads=8", "--rounds=1");
 
     assertThat(figures)
         .contains("branches_open_to_empty", "branches_open_max", "branches_page_max");

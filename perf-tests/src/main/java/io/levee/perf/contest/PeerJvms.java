@@ -74,7 +74,7 @@ public final class PeerJvms {
   }
 
   /** Returns the command that starts {@code main} for a peer. */
-  Launcher launcher(String peer, Class<?> main) {
+  public Launcher launcher(String peer, Class<?> main) {
     if (library.isPresent() && Participation.isElsewhere(peer)) {
       throw new IllegalArgumentException(
           ("the peer '%s' syncs in its own server, which the delay %s cannot reach; leave it out"

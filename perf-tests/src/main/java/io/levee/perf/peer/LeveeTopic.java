@@ -2,10 +2,8 @@ package io.levee.perf.peer;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
-import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
-import io.levee.store.topic.Appended;
 import io.levee.store.topic.ConsumerGroup;
 import io.levee.store.topic.Deliveries;
 import io.levee.store.topic.Delivery;
@@ -13,21 +11,14 @@ import io.levee.store.topic.GroupOptions;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.Topic;
-import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
 import io.levee.store.topic.Visibility;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 
 /** A topic of the store. Many messages in a commit are stored together, one by itself. */
 final class LeveeTopic implements LogPeer {
 
-  private static final int COMMITS_ON_THEIR_WAY = 64;
   private static final int PAGE = 10_000;
   private static final int POLL_MILLIS = 10_000;
   private static final GroupOptions GROUP =
@@ -48,24 +39,8 @@ final class LeveeTopic implements LogPeer {
 
   @Override
   public void append(long messages) {
-    Queue<CompletableFuture<Appended>> onTheirWay = new ArrayDeque<>();
-    for (long left = messages; left > 0; left -= together) {
-      List<TopicMessage> commit = messages((int) Math.min(left, together), appended);
-      appended += commit.size();
-      onTheirWay.add(topic.appendAsync(commit, CommitDurability.BUFFERED));
-      if (onTheirWay.size() > COMMITS_ON_THEIR_WAY) {
-        onTheirWay.remove().join();
-      }
-    }
-    onTheirWay.forEach(CompletableFuture::join);
-  }
-
-  private List<TopicMessage> messages(int count, long first) {
-    List<TopicMessage> messages = new ArrayList<>(count);
-    for (int number = 0; number < count; number++) {
-      messages.add(TopicMessage.of(Bytes.wrap(payload.body(first + number))));
-    }
-    return messages;
+    Load.append(topic, payload, together, appended, messages);
+    appended += messages;
   }
 
   @Override
@@ -102,7 +77,7 @@ final class LeveeTopic implements LogPeer {
   public GroupMember member() {
     ConsumerGroup group = topic.createGroupIfAbsent("workers", GROUP);
     return () -> {
-      topic.append(messages(together, 0), CommitDurability.BUFFERED);
+      topic.append(payload.topicMessages(0, together), CommitDurability.BUFFERED);
       Deliveries taken = group.poll(together, POLL_MILLIS);
       group.acknowledge(taken.messages().stream().map(Delivery::position).toList());
       return taken.messages().size();

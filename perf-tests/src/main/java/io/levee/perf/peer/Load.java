@@ -7,6 +7,8 @@ import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Appended;
+import io.levee.store.topic.Topic;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 public final class Load {
 
   private static final int ON_THEIR_WAY = 32;
+  private static final int PENDING_APPENDS = 64;
 
   private final MessageStore store;
   private final Destination queue;
@@ -84,5 +87,19 @@ public final class Load {
       load.send();
     }
     load.settle();
+  }
+
+  /** Appends {@code count} messages, numbered from {@code first}, to a log topic and waits. */
+  public static void append(Topic topic, Payload payload, int perCommit, long first, long count) {
+    Queue<CompletableFuture<Appended>> pending = new ArrayDeque<>();
+    for (long done = 0; done < count; done += perCommit) {
+      int size = (int) Math.min(count - done, perCommit);
+      pending.add(
+          topic.appendAsync(payload.topicMessages(first + done, size), CommitDurability.BUFFERED));
+      if (pending.size() > PENDING_APPENDS) {
+        pending.remove().join();
+      }
+    }
+    pending.forEach(CompletableFuture::join);
   }
 }

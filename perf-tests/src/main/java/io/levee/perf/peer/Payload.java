@@ -3,7 +3,10 @@ package io.levee.perf.peer;
 import io.levee.store.Bytes;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
+import io.levee.store.topic.TopicMessage;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 
 /**
@@ -60,6 +63,15 @@ public final class Payload {
   /** Number {@code number} of a producer. */
   public Message message(Bytes producer, long number) {
     return message(number).withIdentity(new MessageIdentity(producer, number));
+  }
+
+  /** Returns {@code count} messages for a log topic, numbered from {@code first}. */
+  List<TopicMessage> topicMessages(long first, int count) {
+    List<TopicMessage> messages = new ArrayList<>(count);
+    for (int number = 0; number < count; number++) {
+      messages.add(TopicMessage.of(Bytes.wrap(body(first + number))));
+    }
+    return messages;
   }
 
   /** A name as ActiveMQ gives one to a producer. */

@@ -1,7 +1,9 @@
 package io.levee.perf.result;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Several values of one quantity. The median stands for all, for a busy machine has outliers.
@@ -23,5 +25,16 @@ public record Spread(double min, double median, double max) {
     double median =
         sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     return Optional.of(new Spread(sorted[0], median, sorted[sorted.length - 1]));
+  }
+
+  /** Returns the spread of one value per round. */
+  public static Spread over(List<Double> rounds) {
+    return over(rounds, Double::doubleValue);
+  }
+
+  /** Returns the spread of one metric of the rounds. */
+  public static <T> Spread over(List<T> rounds, ToDoubleFunction<T> metric) {
+    return of(rounds.stream().mapToDouble(metric).toArray())
+        .orElseThrow(() -> new IllegalArgumentException("no round was measured; run at least one"));
   }
 }

@@ -11,7 +11,8 @@ import java.util.Map;
  * @param name a short name, such as {@code store16}
  * @param about what is compared, for people
  * @param value what was found, with its spread
- * @param unit {@code x} for a ratio; else empty, for the name of a figure has its unit
+ * @param unit {@code x} for a workload's ratio, and empty for its other metrics, whose names have
+ *     the unit. A scenario names any unit
  * @param bound the required figure, such as {@code >= 2}; empty when there is none
  * @param held whether the required figure is met; true when there is none
  * @param why what is known of a goal that does not hold; empty when nothing is
