@@ -5,7 +5,6 @@ import io.levee.activemq.destination.BrokerSequence;
 import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.lifecycle.FailureReporter;
-import io.levee.activemq.lifecycle.StartLine;
 import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
@@ -207,8 +206,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
     TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
     registerMBean();
-    String line = handle.gate().ask(store -> StartLine.of(place(), store));
-    LOG.info("{}", line);
+    LOG.info("{}", lifecycle.startLine(place()));
   }
 
   private StartSettings startSettings() {

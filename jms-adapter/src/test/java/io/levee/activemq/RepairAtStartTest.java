@@ -38,6 +38,7 @@ final class RepairAtStartTest extends FaultCase {
     assertThat(store().resolve("levee.damaged.1").resolve(manifest.getFileName()))
         .hasBinaryContent(damaged);
     assertThat(log.has("3 saved, 0 lost")).isTrue();
+    assertThat(log.has("last stop: unknown")).isTrue();
     assertThat(log.has("Its original files are in " + store().resolve("levee.damaged.1"))).isTrue();
 
     Path table = file(".*\\.sst");

@@ -21,6 +21,17 @@ final class StartLineTest extends FaultCase {
   }
 
   @Test
+  void theLastStopIsUnknownIfTheStartHasRewrittenTheStore() throws Exception {
+    start();
+    stop();
+    broker.setDeleteAllMessagesOnStartup(true);
+
+    start();
+
+    assertThat(log.has("last stop: unknown")).isTrue();
+  }
+
+  @Test
   void itCountsTheMessagesAndBranchesOfAClosedStore() throws Exception {
     start();
     send("one", "two", "three");

@@ -35,14 +35,19 @@ final class BackupRun implements Snapshot.Receiver {
   private final BackupWriter writer;
   private final ProgressListener progress;
   private final List<PieceId> pieces = new ArrayList<>();
-  private final IncompleteMigration migration = new IncompleteMigration();
+  private final IncompleteMigration migration;
   private FormatRecord format;
   private HeadRecord head;
   private long expectedBytes;
   private long bytes;
   private long copiedBytes;
 
-  private BackupRun(Path destination, BackupWriter writer, ProgressListener progress) {
+  private BackupRun(
+      Path destination,
+      BackupWriter writer,
+      IncompleteMigration migration,
+      ProgressListener progress) {
+    this.migration = migration;
     this.destination = destination;
     this.writer = writer;
     this.progress = progress;
@@ -61,8 +66,9 @@ final class BackupRun implements Snapshot.Receiver {
     List<String> warnings = new ArrayList<>(source.warnings());
     Optional<String> broker = Optional.empty();
     String index = "";
+    IncompleteMigration migration =
+        new IncompleteMigration(source.directory().map(BrokerLayout::storeIn));
     if (source.directory().isPresent()) {
-      IncompleteMigration.refuseIfRestarting(BrokerLayout.storeIn(source.directory().get()));
       broker = BrokerLayout.brokerOf(source.directory().get());
       SourceDirectory files = SourceDirectory.of(BrokerLayout.storeIn(source.directory().get()));
       index = files.index().id();
@@ -73,7 +79,7 @@ final class BackupRun implements Snapshot.Receiver {
       }
     }
     try (BackupWriter writer = BackupWriter.open(destination)) {
-      BackupRun run = new BackupRun(destination, writer, progress);
+      BackupRun run = new BackupRun(destination, writer, migration, progress);
       run.copy(source.snapshot(), writer.verifyPieces(progress, warnings));
       BackupManifest manifest =
           new BackupManifest(

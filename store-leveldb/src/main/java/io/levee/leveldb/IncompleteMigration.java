@@ -9,6 +9,7 @@ import io.levee.store.Bytes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -22,10 +23,24 @@ final class IncompleteMigration {
   private static final Bytes BEGUN = Bytes.utf8("begun");
 
   private final Set<Integer> collectionsWithNote = new HashSet<>();
+  private final boolean node;
+
+  /** Refuses at once if the broker of {@code store} was discarding an earlier attempt. */
+  IncompleteMigration(Optional<Path> store) {
+    Optional<Path> brokers =
+        store.filter(BrokerLayout::isBrokersStore).map(path -> path.toAbsolutePath().normalize());
+    // Earlier releases let a cluster start from such a store. It needs backups all the same.
+    node =
+        store.filter(path -> Files.exists(path.resolveSibling("replica.properties"))).isPresent();
+    if (!node
+        && brokers.filter(path -> Files.exists(path.resolveSibling("store.partial"))).isPresent()) {
+      throw refusal();
+    }
+  }
 
   /** Call in key order, in which all items precede the collections that name them. */
   void refuseIfNoted(byte[] key, byte[] value) {
-    if (key[0] == KeyFamily.ITEM.tag()) {
+    if (key[0] == KeyFamily.ITEM.tag() && !node) {
       if (Keys.userKeyOf(key).equals(STATE)
           && ItemRecord.fromBytes(key, value).value().equals(BEGUN)) {
         collectionsWithNote.add(Keys.idOf(key));
@@ -33,15 +48,6 @@ final class IncompleteMigration {
     } else if (key[0] == KeyFamily.COLLECTION.tag()
         && collectionsWithNote.contains(Keys.idOf(key))
         && CollectionRecord.fromBytes(key, value).name().equals(COLLECTION)) {
-      throw refusal();
-    }
-  }
-
-  /** While a broker discards an earlier attempt, only that attempt's directory tells of it. */
-  static void refuseIfRestarting(Path store) {
-    if (BrokerLayout.isBrokersStore(store)
-        && Files.exists(
-            store.toAbsolutePath().normalize().resolveSibling(BrokerLayout.STORE + ".partial"))) {
       throw refusal();
     }
   }

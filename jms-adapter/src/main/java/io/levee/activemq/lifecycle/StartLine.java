@@ -9,11 +9,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** The line that a broker logs once its store is open. Reads no message. */
-public final class StartLine {
+final class StartLine {
 
   private StartLine() {}
 
-  public static String of(Path place, MessageStore store) {
+  static String of(Path place, MessageStore store, boolean rewritten) {
     String version = StartLine.class.getPackage().getImplementationVersion();
     Optional<StartState> state =
         store instanceof LevelDbMessageStore files ? files.startState() : Optional.empty();
@@ -31,7 +31,7 @@ public final class StartLine {
         + ", in-doubt XA branches: "
         + store.metrics().branchesInDoubt()
         + ", last stop: "
-        + state.map(StartLine::lastStop).orElse("unknown");
+        + state.filter(found -> !rewritten).map(StartLine::lastStop).orElse("unknown");
   }
 
   private static String lastStop(StartState state) {

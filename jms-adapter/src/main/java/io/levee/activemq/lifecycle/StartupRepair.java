@@ -27,6 +27,7 @@ final class StartupRepair {
   private final Path place;
   private final StoreOptions options;
   private final InPlaceRepair repair;
+  private boolean repaired;
   private long loggedAtNanos = System.nanoTime();
 
   StartupRepair(Path place, StoreOptions options) {
@@ -36,7 +37,7 @@ final class StartupRepair {
   }
 
   LevelDbMessageStore open(Supplier<LevelDbMessageStore> opening) {
-    repair.finishInterrupted().ifPresent(this::logOriginals);
+    repair.finishInterrupted().ifPresent(this::installed);
     try {
       return opening.get();
     } catch (StoreException damage) {
@@ -60,7 +61,7 @@ final class StartupRepair {
       RepairReport report = repair.writeCopy(options, new JmsNameResolver(), this::logProgress);
       // Logged first: a start that only finishes the swap no longer has the report.
       report.lines().forEach(line -> LOG.warn("Repair: {}", line));
-      logOriginals(repair.install());
+      installed(repair.install());
       return true;
     } catch (StoreException failure) {
       if (failure.code() == Code.DIRECTORY_LOCKED) {
@@ -80,7 +81,13 @@ final class StartupRepair {
     }
   }
 
-  private void logOriginals(Path originals) {
+  /** Whether a repaired copy has replaced the store. */
+  boolean hasRepaired() {
+    return repaired;
+  }
+
+  private void installed(Path originals) {
+    repaired = true;
     LOG.warn(
         "Repaired the store in {}. Its original files are in {}; delete that directory when you no"
             + " longer need them.",

@@ -9,7 +9,6 @@ import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
-import io.levee.store.StoreStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +27,7 @@ public final class StoreLifecycle {
   private volatile boolean reopeningAllowed;
   private volatile ReportedSize reportedSize;
   private StoreCopy migration;
+  private boolean rewritten; // at this start, so the files no longer tell of the last stop
 
   /**
    * A closed store.
@@ -63,6 +63,7 @@ public final class StoreLifecycle {
       settings.otherBroker().admit(brokerName, place.getParent()); // before anything is deleted
     }
     boolean wiped = wipeAtStart;
+    rewritten = wiped;
     if (wiped) {
       StartClean.run(place, () -> openStore(settings));
       wipeAtStart = false;
@@ -102,7 +103,9 @@ public final class StoreLifecycle {
 
   private MessageStore openStore(StartSettings settings) throws IOException, InterruptedException {
     StoreOpening opening = new StoreOpening(settings.place(), settings.options());
-    return settings.waitForLock() ? opening.openWhenFree(stopping) : opening.open();
+    MessageStore store = settings.waitForLock() ? opening.openWhenFree(stopping) : opening.open();
+    rewritten |= opening.hasRepaired();
+    return store;
   }
 
   /** Purges an open store now, and a closed one when it is next opened. */
@@ -168,13 +171,9 @@ public final class StoreLifecycle {
             });
   }
 
-  /** The size of the store's files; 0 while the store is closed. */
-  public long diskBytes() {
-    return handle
-        .current()
-        .flatMap(open -> open.gate().status())
-        .map(StoreStatus::diskBytes)
-        .orElse(0L);
+  /** Describes the open store in {@code place} for the log. */
+  public String startLine(Path place) throws IOException {
+    return handle.gate().ask(store -> StartLine.of(place, store, rewritten));
   }
 
   /** Closes the store if it is open. */

@@ -27,6 +27,7 @@ public final class StoreOpening {
 
   private final Path place;
   private final StoreOptions options;
+  private boolean repaired;
 
   StoreOpening(Path place, StoreOptions options) {
     this.place = place;
@@ -84,7 +85,15 @@ public final class StoreOpening {
   /** Opens the store, and makes one if there is none; or says why not. */
   MessageStore open() throws IOException {
     StartupRepair repair = new StartupRepair(place, options);
-    return open((directory, with) -> repair.open(() -> LevelDbMessageStore.open(directory, with)));
+    MessageStore store =
+        open((directory, with) -> repair.open(() -> LevelDbMessageStore.open(directory, with)));
+    repaired = repair.hasRepaired();
+    return store;
+  }
+
+  /** Whether the store had to be repaired to open. */
+  boolean hasRepaired() {
+    return repaired;
   }
 
   /** Opens a store that was there: where its disk is gone, none may be made in its place. */

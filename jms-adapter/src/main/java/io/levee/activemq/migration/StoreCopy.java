@@ -140,9 +140,15 @@ public final class StoreCopy implements AutoCloseable {
             .formatted(former.getClass().getName()));
   }
 
-  /** Whether the broker's next start would discard {@code store}, which is in {@code place}. */
+  /** Whether a broker was discarding an earlier attempt at {@code place}, which may be missing. */
+  public static boolean wasRestarting(Path place) {
+    Path absolute = place.toAbsolutePath().normalize();
+    return absolute.endsWith("store") && Files.exists(partialOf(absolute));
+  }
+
+  /** Whether a migration into {@code store}, which is in {@code place}, has begun but not ended. */
   public static boolean isIncomplete(Path place, MessageStore store) {
-    return Files.exists(partialOf(place)) || isIncomplete(store);
+    return wasRestarting(place) || isIncomplete(store);
   }
 
   /** Whether {@code store} holds only part of a migration. */

@@ -1,14 +1,22 @@
 package io.levee.activemq.replication;
 
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.lifecycle.StartSettings;
+import io.levee.activemq.migration.StoreCopy;
 import io.levee.activemq.xa.InDoubt;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Refuses settings that do not go with replication, before anything is changed. */
 public final class ReplicationRules {
 
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final String NODE_FILE = "replica.properties";
 
   private ReplicationRules() {}
@@ -39,6 +47,29 @@ public final class ReplicationRules {
         "inDoubtAtStart other than keep",
         "Every failover would force the outcome of running XA transactions. Remove the setting, and"
             + " end abandoned branches over JMX.");
+    Path place = settings.place();
+    if (!Files.exists(place.resolveSibling(NODE_FILE)) && holdsIncompleteMigration(settings)) {
+      throw new IOException(
+          ("The store in %s holds an incomplete migration, and cannot start a cluster. Finish the"
+                  + " migration with copyFrom, and without nodeId and peers.")
+              .formatted(place));
+    }
+  }
+
+  private static boolean holdsIncompleteMigration(StartSettings settings) {
+    Path place = settings.place();
+    if (StoreCopy.wasRestarting(place)) {
+      return true;
+    }
+    if (!Files.isDirectory(place)) {
+      return false;
+    }
+    try (MessageStore store = LevelDbMessageStore.openReadOnly(place, settings.options())) {
+      return StoreCopy.isIncomplete(store);
+    } catch (StoreException e) { // the node opens it next, and reports why it cannot
+      LOG.debug("Cannot check {} for an incomplete migration", place, e);
+      return false;
+    }
   }
 
   private static void refuseIf(boolean present, String setting, String remedy) throws IOException {

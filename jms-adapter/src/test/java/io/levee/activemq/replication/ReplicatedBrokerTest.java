@@ -14,8 +14,13 @@ import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.PairedBroker;
 import io.levee.activemq.access.StoreGate;
+import io.levee.activemq.migration.StoreCopy;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
+import io.levee.store.Bytes;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ReplicaRole;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -130,6 +135,21 @@ final class ReplicatedBrokerTest {
         .hasMessageContaining(message)
         .hasMessageNotContaining("secret");
     assertThat(node.directory).doesNotExist();
+  }
+
+  @Test
+  void anIncompleteMigrationCannotStartACluster() throws Exception {
+    Path place = Files.createDirectories(node.directory).resolve("store");
+    try (MessageStore store = LevelDbMessageStore.open(place, StoreOptions.DEFAULT)) {
+      store.collections().declare(StoreCopy.NOTES);
+      StoreTransaction note = store.begin();
+      note.put(StoreCopy.NOTES, Bytes.utf8("state"), Bytes.utf8("begun"));
+      note.commit();
+    }
+
+    assertThatThrownBy(() -> BrokerSupervisor.start(() -> broker((broker, adapter) -> {})))
+        .hasMessageContaining("holds an incomplete migration");
+    assertThat(node.directory.resolve("replica.properties")).doesNotExist();
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.levee.leveldb.StoreCheck;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
+import io.levee.store.StoreException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,6 +92,12 @@ public final class CheckCommand implements Callable<Integer> {
       }
       try (MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT)) {
         return new Findings(place.incompleteMigration(store).stream().toList(), false);
+      } catch (StoreException e) { // as with a store that was killed before its first record
+        if (e.code() == StoreException.Code.CORRUPT) {
+          return new Findings(List.of(e.getMessage()), true);
+        }
+        place.warnOfUnknownMigration(e);
+        return new Findings(List.of(), false);
       }
     } catch (EngineException e) {
       if (e.code() != EngineException.Code.CORRUPT) {

@@ -75,7 +75,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     }
   }
 
-  private void warnOfUnknownMigration(RuntimeException cause) {
+  void warnOfUnknownMigration(RuntimeException cause) {
     warnings.accept("Cannot check " + path + " for an incomplete migration: " + cause.getMessage());
   }
 
@@ -84,7 +84,7 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     return StoreCopy.isIncomplete(path, store)
         ? Optional.of(
             path
-                + " holds an incomplete migration from KahaDB, which the broker's next start"
+                + " holds an incomplete migration from KahaDB, which a broker with copyFrom"
                 + " discards and repeats. KahaDB still has every message.")
         : Optional.empty();
   }

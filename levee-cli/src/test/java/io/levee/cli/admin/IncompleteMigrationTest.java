@@ -7,6 +7,8 @@ import io.levee.cli.Levee;
 import io.levee.cli.console.Exit;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -104,6 +106,23 @@ final class IncompleteMigrationTest {
     }
     assertThat(Levee.run("stats", broker).err()).isEmpty();
     assertThat(Levee.run("check", broker).status()).isEqualTo(Exit.DONE);
+  }
+
+  @Test
+  void aPartialDirectoryBesideAnApplicationsStoreMeansNothing() throws IOException {
+    Path orders = directory.resolve("orders");
+    LevelDbMessageStore.open(orders, StoreOptions.DEFAULT).close();
+    Files.createDirectory(directory.resolve("orders.partial"));
+
+    assertThat(Levee.run("check", orders).status()).isEqualTo(Exit.DONE);
+  }
+
+  @Test
+  void aStoreThatWasKilledBeforeItsFirstRecordHasNoFault() {
+    Path empty = directory.resolve("empty");
+    LevelDbEngine.open(empty, EngineOptions.defaults()).engine().close();
+
+    assertThat(Levee.run("check", empty).status()).isEqualTo(Exit.DONE);
   }
 
   @Test
