@@ -61,7 +61,7 @@ final class BaselineWorkloads {
                 own.warmUpSeconds() * scale,
                 all.restSeconds(),
                 0,
-                List.of(scaled(trial, rows, scale))));
+                List.of(scaled(trial, rows, scale, own.seconds() * scale))));
       }
     }
     return selected;
@@ -78,13 +78,16 @@ final class BaselineWorkloads {
     return trial.contestants().contains(Trial.BASELINE) ? Trial.BASELINE : null;
   }
 
-  private static Trial scaled(Trial trial, List<Goal> rows, double scale) {
+  private static Trial scaled(Trial trial, List<Goal> rows, double scale, double roundSeconds) {
     Map<String, List<Long>> choices = new LinkedHashMap<>(trial.choices());
     choices.replaceAll(
         (name, values) ->
             name.toLowerCase(Locale.ROOT).endsWith("messages")
                 ? values.stream().map(count -> scaled(count, scale)).toList()
                 : values);
+    if (scale > 1) { // a round must not be cut short like a pass of the warm-up
+      choices.put("passSeconds", List.of((long) Math.ceil(roundSeconds)));
+    }
     List<String> references = rows.stream().map(row -> reference(trial, row)).toList();
     List<String> peers =
         trial.contestants().stream()

@@ -1,7 +1,5 @@
 package io.levee.perf;
 
-import io.levee.perf.contest.PeerJvms;
-import io.levee.perf.contest.Trial;
 import io.levee.perf.result.Spread;
 import io.levee.perf.result.Verdict;
 import io.levee.testkit.process.ChildProcess;
@@ -108,7 +106,8 @@ abstract class Scenario implements Callable<Integer> {
   /** Runs {@code levee perf} in a child JVM that shares this one's output; returns its status. */
   static int runInChild(String heap, List<String> arguments)
       throws IOException, InterruptedException {
-    Launcher java = PeerJvms.withOptions(List.of("-Xmx" + heap)).launcher(Trial.LEVEE, Main.class);
+    // Not as a peer, which exits at an OutOfMemoryError and would leave its store behind.
+    Launcher java = Launcher.java(List.of("-Xmx" + heap), Main.class);
     try (ChildProcess child = java.arguments(arguments).inheritIo().start()) {
       return child.waitFor();
     }

@@ -64,6 +64,14 @@ final class BaselineCommandTest {
   }
 
   @Test
+  void aScaleAboveOneLengthensTheRounds() throws IOException {
+    Workload scaled = BaselineWorkloads.select(List.of("xa"), 3, 2.5).get(0);
+
+    assertThat(scaled.seconds()).isEqualTo(10);
+    assertThat(scaled.trials().get(0).choices()).containsEntry("passSeconds", List.of(10L));
+  }
+
+  @Test
   void anUnknownRowIsRejectedWithAllNames() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> workload("fil"))

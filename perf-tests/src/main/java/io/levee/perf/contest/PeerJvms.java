@@ -74,7 +74,7 @@ public final class PeerJvms {
   }
 
   /** Returns the command that starts {@code main} for a peer. */
-  public Launcher launcher(String peer, Class<?> main) {
+  Launcher launcher(String peer, Class<?> main) {
     if (library.isPresent() && Participation.isElsewhere(peer)) {
       throw new IllegalArgumentException(
           ("the peer '%s' syncs in its own server, which the delay %s cannot reach; leave it out"
@@ -83,6 +83,7 @@ public final class PeerJvms {
     }
     List<String> all = new ArrayList<>();
     all.add("-XX:+ExitOnOutOfMemoryError"); // a broker would go on for ever, and do nothing
+    all.add("-XX:+DisplayVMOutputToStderr"); // only that is quoted when a peer fails
     all.addAll(Participation.jvmOptions(peer));
     all.addAll(options);
     Launcher java = Launcher.java(build(peer).classPath(), all, main);

@@ -57,7 +57,9 @@ class EmbeddedBacklogs extends EmbeddedWork {
               return 1;
             });
       }
-      Done done = Clients.run(clients, Plan.messages(messages), bodyBytes);
+      long begin = System.nanoTime();
+      Done done =
+          Clients.run(clients, Plan.messages(messages), bodyBytes).lasting(secondsSince(begin));
       store.expectWaiting(messages);
       settle(messages);
       return done;

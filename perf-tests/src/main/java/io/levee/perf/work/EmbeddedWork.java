@@ -16,8 +16,6 @@ abstract class EmbeddedWork implements Work {
   /** A smaller store is only a functional check, and does not wait for background work. */
   private static final int MIN_MEASURED_MESSAGES = 1_000;
 
-  private static final double MAX_ROUND_SECONDS = 4;
-
   final Path directory;
   final Setting setting;
   final int bodyBytes;
@@ -67,8 +65,8 @@ abstract class EmbeddedWork implements Work {
    * Splits a long warm-up into several passes, so that the JIT recompiles what opening and closing
    * a store has deoptimized.
    */
-  static Plan timed(double seconds) {
-    return Plan.seconds(Math.min(seconds, MAX_ROUND_SECONDS));
+  final Plan timed(double seconds) {
+    return Plan.seconds(Math.min(seconds, setting.get("passSeconds", 4)));
   }
 
   static double secondsSince(long nanos) {
