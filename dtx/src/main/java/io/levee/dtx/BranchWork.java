@@ -33,6 +33,21 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
   }
 
   @Override
+  public synchronized void enqueueAt(Destination queue, Message message, long dueAtMillis) {
+    work.enqueueAt(queue, message, dueAtMillis);
+  }
+
+  @Override
+  public synchronized void enqueueAfter(Destination queue, Message message, long delayMillis) {
+    work.enqueueAfter(queue, message, delayMillis);
+  }
+
+  @Override
+  public synchronized void cancelDelayed(Destination queue, MessageIdentity identity) {
+    work.cancelDelayed(queue, identity);
+  }
+
+  @Override
   public synchronized void acknowledge(Position position) {
     work.acknowledge(position);
   }

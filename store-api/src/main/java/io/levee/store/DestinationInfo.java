@@ -13,6 +13,9 @@ package io.levee.store;
  *     move them
  * @param heldBytes the total size of the held messages
  * @param lastSequence the highest sequence assigned; 0 before the first message
+ * @param delayedCount the number of {@linkplain StoreTransaction#enqueueAt delayed jobs}, which are
+ *     not part of {@code messageCount} until they are due
+ * @param delayedBytes the total size of the delayed jobs
  */
 public record DestinationInfo(
     Destination destination,
@@ -22,4 +25,30 @@ public record DestinationInfo(
     long messageBytes,
     long heldCount,
     long heldBytes,
-    long lastSequence) {}
+    long lastSequence,
+    long delayedCount,
+    long delayedBytes) {
+
+  /** Creates a snapshot without delayed jobs. */
+  public DestinationInfo(
+      Destination destination,
+      int id,
+      DestinationOptions options,
+      long messageCount,
+      long messageBytes,
+      long heldCount,
+      long heldBytes,
+      long lastSequence) {
+    this(
+        destination,
+        id,
+        options,
+        messageCount,
+        messageBytes,
+        heldCount,
+        heldBytes,
+        lastSequence,
+        0,
+        0);
+  }
+}

@@ -70,10 +70,11 @@ public interface MessageStore extends AutoCloseable {
 
   /**
    * Removes all messages of a destination, durably and immediately, however many there are. Disk
-   * space is reclaimed in the background. On a JMS topic they are removed for every subscription.
-   * The retained value and dead letters that came from the destination are kept.
+   * space is reclaimed in the background. On a JMS topic they are removed for every subscription. A
+   * queue also loses its delayed jobs. The retained value and dead letters that came from the
+   * destination are kept.
    *
-   * @return the number of messages removed
+   * @return the number of messages removed, including delayed jobs
    * @throws StoreException {@code UNKNOWN_DESTINATION}; {@code BRANCH_IN_DOUBT} while a prepared XA
    *     branch holds one of its messages or will add one
    */

@@ -21,7 +21,8 @@ public record Receipt(long commitNumber, List<Outcome> outcomes) {
     /** The operation took effect. */
     APPLIED,
     /**
-     * A message with that identity was already stored. The position is that of the stored message.
+     * A message with that identity was already stored. The position is that of the stored message,
+     * or empty if that is a delayed job.
      */
     DUPLICATE,
     /** The operation's target does not exist, or no longer does. Nothing changed. */
@@ -33,7 +34,7 @@ public record Receipt(long commitNumber, List<Outcome> outcomes) {
    *
    * @param status whether it took effect
    * @param position the message's new position after an enqueue, move, dead-lettering or restore;
-   *     otherwise the position that the operation was given, or empty
+   *     otherwise the position that the operation was given, or empty, as for a delayed job
    */
   public record Outcome(Status status, Optional<Position> position) {
     public Outcome {

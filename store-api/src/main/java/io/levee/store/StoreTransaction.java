@@ -58,6 +58,52 @@ public interface StoreTransaction {
   void enqueue(Destination destination, Message message, OnDuplicate onDuplicate);
 
   /**
+   * Stores a delayed job: a message that is added to the end of its lane when the store's clock
+   * reaches {@code dueAtMillis}. A time that has passed means now. Jobs are added in order of due
+   * time, and survive a restart and a change of leader.
+   *
+   * <p>Until it is due, the job has no position and cannot be browsed or received. It is counted in
+   * {@link DestinationInfo#delayedCount}, is removed by a purge, and reserves its identity, by
+   * which it can be {@linkplain #cancelDelayed cancelled}. A {@link WorkQueue} sees it as soon as
+   * it is due; other readers see it after the next commit or housekeeping round.
+   *
+   * <p>The commit can fail as for {@link #enqueue(Destination, Message)}, and with {@code
+   * WRONG_KIND} if the destination is not a queue.
+   *
+   * @param dueAtMillis the due time in milliseconds since the epoch, not negative
+   * @throws StoreException {@code CLUSTER_NOT_UPGRADED} during a rolling upgrade from a release
+   *     without delayed jobs
+   * @throws UnsupportedOperationException if this implementation has no delayed jobs
+   */
+  default void enqueueAt(Destination queue, Message message, long dueAtMillis) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no delayed jobs");
+  }
+
+  /**
+   * Like {@link #enqueueAt}, for a job that is due {@code delayMillis} after the commit. In an XA
+   * branch the delay starts at the prepare.
+   *
+   * @param delayMillis not negative
+   */
+  default void enqueueAfter(Destination queue, Message message, long delayMillis) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no delayed jobs");
+  }
+
+  /**
+   * Removes the {@linkplain #enqueueAt delayed job} with this identity. The outcome is {@link
+   * Receipt.Status#ABSENT} if there is none, also if it is already in the queue. A later operation
+   * of this transaction can use the identity again, for example to reschedule the job.
+   *
+   * <p>The commit can fail with {@code UNKNOWN_DESTINATION}. Not supported in an XA branch ({@code
+   * NOT_IN_BRANCH}).
+   *
+   * @throws UnsupportedOperationException if this implementation has no delayed jobs
+   */
+  default void cancelDelayed(Destination queue, MessageIdentity identity) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no delayed jobs");
+  }
+
+  /**
    * Records {@code identity} without storing a message. Its sequence counts for {@link
    * MessageStore#lastProducerSequence} as if the message had been stored and consumed. Use it when
    * a message is dispatched before it is stored.

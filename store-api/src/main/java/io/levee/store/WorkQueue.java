@@ -7,8 +7,9 @@ import java.util.Optional;
  * one worker, which then settles it. {@link QueueConsumer} runs that loop for a handler.
  *
  * <p>A leased message stays in the queue, where it can still be browsed, moved, purged or expire.
- * Leases and delays are kept in memory and end when the store closes. The number of failed attempts
- * is stored, as {@link StoredMessage#redeliveries}.
+ * So can one that waits for a retry. Leases are kept in memory and end when the store closes. The
+ * time of a retry is stored, and so is the number of failed attempts, as {@link
+ * StoredMessage#redeliveries}.
  *
  * <p>The methods that take a delivery return {@code false} and change nothing if it is no longer
  * {@linkplain QueueDelivery valid}, or while a prepared XA branch holds its message.

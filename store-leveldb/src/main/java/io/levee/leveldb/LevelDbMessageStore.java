@@ -3,7 +3,6 @@ package io.levee.leveldb;
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
-import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.leveldb.engine.StartState;
 import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.leveldb.transaction.StreamingContentWriter;
@@ -334,9 +333,7 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public OptionalInt replicationFormat() {
-    return parts.engine.service(ClusterFormat.class).stream()
-        .mapToInt(ClusterFormat::current)
-        .findAny();
+    return parts.replicationFormat();
   }
 
   /**

@@ -7,10 +7,12 @@ import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.commit.Committer;
 import io.levee.leveldb.commit.Errors;
 import io.levee.leveldb.damage.DamagedMessages;
+import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.leveldb.expiry.ExpiryChore;
 import io.levee.leveldb.expiry.ExpiryWatermark;
 import io.levee.leveldb.housekeeping.CompactChore;
 import io.levee.leveldb.housekeeping.DeadSpace;
+import io.levee.leveldb.housekeeping.DueJobsChore;
 import io.levee.leveldb.housekeeping.EraseChore;
 import io.levee.leveldb.housekeeping.EraseItemsChore;
 import io.levee.leveldb.housekeeping.Housekeeper;
@@ -42,6 +44,7 @@ import io.levee.store.Collections;
 import io.levee.store.DeadLetters;
 import io.levee.store.DtxStore;
 import io.levee.store.Subscriptions;
+import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,7 +101,7 @@ final class StoreComponents {
             },
             options.commitSettings(),
             readOnly);
-    access = new Access(committer);
+    access = new Access(committer, this::replicationFormat);
     destinations = new DestinationCatalog(access, engine, visible);
     producers = new ProducerReader(access, engine);
     DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
@@ -133,6 +136,7 @@ final class StoreComponents {
             options.housekeepingIntervalMillis(),
             () -> committer.failure().isPresent(),
             new LeftOverContentChore(access, engine, image.unfinishedContents()),
+            new DueJobsChore(access, visible, options.clock()),
             expiry,
             new WatermarkChore(access, engine, visible),
             new SweepChore(access, engine, visible),
@@ -141,6 +145,10 @@ final class StoreComponents {
             new TopicChore(access, engine, topics),
             new TopicCompactionChore(access, engine, visible.topics(), options.clock()),
             compactions);
+  }
+
+  OptionalInt replicationFormat() {
+    return engine.service(ClusterFormat.class).stream().mapToInt(ClusterFormat::current).findAny();
   }
 
   void start() {

@@ -314,7 +314,7 @@ public abstract class WorkerPool<D> {
     watchdog.wake();
     for (D next = delivery; next != null; next = successorOrLeave(position, job, next)) {
       try {
-        attempt(next, job);
+        attemptWhenAdmitted(next, job);
       } catch (Throwable e) {
         jobs.remove(position);
         unsettled.add(new Unsettled<>(job.newest, e));
@@ -329,12 +329,31 @@ public abstract class WorkerPool<D> {
     return stays == null ? null : job.newest;
   }
 
+  /** The lease is renewed while the job waits for one that must run alone. */
+  private void attemptWhenAdmitted(D delivery, Job<D> job) {
+    job.setRenewing(true);
+    if (!(delivery instanceof TrackedDelivery tracked)) {
+      attempt(delivery, job);
+    } else if (tracked.enter(this::isRunning)) {
+      try {
+        attempt(delivery, job);
+      } finally {
+        tracked.leave();
+      }
+    } else {
+      job.setRenewing(false);
+      release(delivery);
+    }
+  }
+
   private void attempt(D delivery, Job<D> job) {
     try {
-      job.setRenewing(true);
       try {
         retrying(
             () -> {
+              if (delivery instanceof TrackedDelivery tracked) {
+                tracked.recordStart();
+              }
               transact(transaction -> runHandler(delivery, transaction, job));
               return delivery;
             });

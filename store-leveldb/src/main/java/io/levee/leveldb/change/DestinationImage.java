@@ -2,6 +2,7 @@ package io.levee.leveldb.change;
 
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.DestinationRecord;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ public final class DestinationImage {
   private long redelivered;
   private long sweepFrom;
   private long sweepGeneration;
+  private QueueSchedule schedule = QueueSchedule.NONE;
 
   DestinationImage(Destination destination, DestinationRecord record) {
     this.destination = destination;
@@ -44,6 +46,7 @@ public final class DestinationImage {
     addedBytes = counters.addedBytes();
     redelivered = counters.redelivered();
     sweepFrom = counters.sweepFrom();
+    schedule = counters.schedule();
   }
 
   /** Its kind and name. */
@@ -97,6 +100,15 @@ public final class DestinationImage {
     return redelivered;
   }
 
+  /** Returns the totals of its delayed jobs and waiting retries. */
+  public QueueSchedule schedule() {
+    return schedule;
+  }
+
+  void setSchedule(QueueSchedule schedule) {
+    this.schedule = schedule;
+  }
+
   long addedCount() {
     return addedCount;
   }
@@ -122,8 +134,8 @@ public final class DestinationImage {
     addedBytes += delta;
   }
 
-  void countRedelivered() {
-    redelivered++;
+  void countRedelivered(int added) {
+    redelivered += added;
   }
 
   void purge() {
@@ -176,6 +188,14 @@ public final class DestinationImage {
       lanesNow.add(lane.toRecord());
     }
     return new CountersRecord(
-        removed, retained, lastSequence, addedCount, addedBytes, redelivered, sweepFrom, lanesNow);
+        removed,
+        retained,
+        lastSequence,
+        addedCount,
+        addedBytes,
+        redelivered,
+        sweepFrom,
+        lanesNow,
+        schedule);
   }
 }

@@ -16,6 +16,7 @@ public record DestinationPurged(int destinationId) implements Change {
   public void applyTo(Image image) {
     DestinationImage destination = image.change(destinationId);
     destination.purge();
+    image.setSchedule(destinationId, destination.schedule().purged());
     for (SubscriptionImage subscription : image.subscriptions(destinationId)) {
       subscription.settleEverything(destination);
       image.touch(subscription);

@@ -7,6 +7,7 @@ import io.levee.leveldb.key.DestinationRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.ProducerRecord;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.SubscriptionRecord;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -38,6 +39,7 @@ public final class Image {
   private final BranchTable branches = new BranchTable();
   private final EntryOutlines outlines = new EntryOutlines();
   private final CollectionTable collections = new CollectionTable();
+  private final ScheduleTable queueSchedules = new ScheduleTable();
   private final TopicTable topics;
   private final ProducerTable<ProducerRecord> producers;
   private final Set<Integer> touchedDestinations = new LinkedHashSet<>();
@@ -111,6 +113,11 @@ public final class Image {
     return branches;
   }
 
+  /** Returns the queues with delayed jobs or waiting retries, ordered by due time. */
+  public ScheduleTable queueSchedules() {
+    return queueSchedules;
+  }
+
   /** The collections of programs' own keys and values. */
   public CollectionTable collections() {
     return collections;
@@ -153,6 +160,7 @@ public final class Image {
   public void restore(Destination destination, DestinationRecord record, CountersRecord counters) {
     DestinationImage image = new DestinationImage(destination, record, counters);
     byId.put(record.id(), image);
+    queueSchedules.restore(record.id(), counters.schedule().keys());
     if (!counters.removed()) {
       byName.put(destination, image);
     }
@@ -161,7 +169,12 @@ public final class Image {
   void remove(DestinationImage destination) {
     byName.remove(destination.destination());
     destination.markRemoved();
-    touch(destination.id());
+    setSchedule(destination.id(), destination.schedule().purged());
+  }
+
+  void setSchedule(int queueId, QueueSchedule schedule) {
+    change(queueId).setSchedule(schedule);
+    queueSchedules.change(queueId, schedule.keys());
   }
 
   void forget(int destinationId) {

@@ -1,6 +1,8 @@
 package io.levee.leveldb.change;
 
 import io.levee.leveldb.key.Beginning;
+import io.levee.leveldb.key.DelayedEntryKeys;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.PackedMessages;
@@ -86,6 +88,47 @@ public sealed interface Intent {
       return 256L + message.header().size() + inMemory;
     }
   }
+
+  /**
+   * Store a job that is due at {@code atMillis} or after {@code afterMillis}, whichever is later.
+   */
+  record EnqueueDelayed(Destination queue, Message message, long atMillis, long afterMillis)
+      implements Intent {
+    @Override
+    public boolean grows() {
+      return true;
+    }
+
+    @Override
+    public long weightBytes() {
+      return new Enqueue(queue, message, OnDuplicate.REFUSE).weightBytes();
+    }
+  }
+
+  /** Remove the delayed job with this identity. */
+  record CancelDelayedEntry(Destination queue, MessageIdentity identity) implements Intent {}
+
+  /** Set a message's count of unfinished runs, and make it wait unless the delay is 0. */
+  record SetDeliveryState(Position position, int unfinished, long delayMillis) implements Intent {}
+
+  /** A key of a queue's schedule, with its job unless it is that of a retry. */
+  record DelayedEntry(Bytes key, Optional<DelayedEntryRecord> job) {
+    /** Decodes a {@code DELAYED_ENTRY}. */
+    public static DelayedEntry read(byte[] key, byte[] value) {
+      return new DelayedEntry(
+          Bytes.wrap(key),
+          DelayedEntryKeys.retryOf(key).isPresent()
+              ? Optional.empty()
+              : Optional.of(DelayedEntryRecord.fromBytes(key, value)));
+    }
+  }
+
+  /** Make due jobs and retries available. The rest of the schedule starts at {@code next}. */
+  record AdmitDue(int queueId, List<DelayedEntry> entries, Due next) implements Intent {}
+
+  /** Erase purged keys. If {@code done}, no other is left before {@code generation}. */
+  record EraseDelayedEntries(int queueId, int generation, List<DelayedEntry> entries, boolean done)
+      implements Intent {}
 
   /** Note how far a producer has got, without a message. */
   record Remember(MessageIdentity identity) implements Intent {}

@@ -5,24 +5,29 @@ import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.store.Position;
 
 /**
- * The count of redeliveries of a message was set.
+ * The delivery state of a message was set.
  *
- * @param position where it lies
- * @param count how often it was redelivered, 1 or more
- * @param first whether it had no count before
+ * @param state {@link RedeliveryRecord#NONE} deletes the record
+ * @param first whether the message had no record before
  */
-public record RedeliveryCounted(Position position, int count, boolean first) implements Change {
+public record RedeliveryCounted(Position position, RedeliveryRecord state, boolean first)
+    implements Change {
 
   @Override
   public void writeTo(WriteSet out) {
     byte[] key = Keys.redelivery(position);
-    out.put(key, new RedeliveryRecord(count).toBytes(key));
+    if (state.equals(RedeliveryRecord.NONE)) {
+      out.delete(key);
+    } else {
+      out.put(key, state.toBytes(key));
+    }
   }
 
   @Override
   public void applyTo(Image image) {
-    if (first) {
-      image.change(position.destinationId()).countRedelivered();
+    int added = (state.equals(RedeliveryRecord.NONE) ? 0 : 1) - (first ? 0 : 1);
+    if (added != 0) {
+      image.change(position.destinationId()).countRedelivered(added);
     }
   }
 }

@@ -9,44 +9,44 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * How much topics will have later, and which of them is next. What it costs to ask does not grow
- * with the delayed messages. Seen by the committing thread only, but for recovery.
+ * The schedules of all log topics or all queues, ordered by due time. It has no entry per delayed
+ * message. Used by the committing thread, and by recovery.
  */
 public final class ScheduleTable {
 
-  private record Next(Due due, int topicId) {}
+  private record Next(Due due, int id) {}
 
-  private final Map<Integer, ScheduleRecord> byTopic = new HashMap<>();
+  private final Map<Integer, ScheduleRecord> byId = new HashMap<>();
   private final TreeSet<Next> inOrder =
-      new TreeSet<>(Comparator.comparing(Next::due).thenComparingInt(Next::topicId));
+      new TreeSet<>(Comparator.comparing(Next::due).thenComparingInt(Next::id));
 
-  /** The delayed messages of a topic, together. */
-  public ScheduleRecord of(int topicId) {
-    return byTopic.getOrDefault(topicId, ScheduleRecord.NONE);
+  /** Returns the schedule of a topic or queue. */
+  public ScheduleRecord of(int id) {
+    return byId.getOrDefault(id, ScheduleRecord.NONE);
   }
 
-  /** The topics that may have something to append, the longest due first. */
+  /** Returns the ids of those that may have a due message, the earliest first. */
   public List<Integer> dueAt(long nowMillis) {
     return inOrder.isEmpty() || inOrder.first().due().atMillis() > nowMillis
         ? List.of()
         : inOrder.stream()
             .takeWhile(next -> next.due().atMillis() <= nowMillis)
-            .map(Next::topicId)
+            .map(Next::id)
             .toList();
   }
 
   /** Adds what was read from disk. */
-  public void restore(int topicId, ScheduleRecord schedule) {
-    change(topicId, schedule);
+  public void restore(int id, ScheduleRecord schedule) {
+    change(id, schedule);
   }
 
-  void change(int topicId, ScheduleRecord schedule) {
-    inOrder.remove(new Next(of(topicId).from(), topicId));
+  void change(int id, ScheduleRecord schedule) {
+    inOrder.remove(new Next(of(id).from(), id));
     if (schedule.equals(ScheduleRecord.NONE)) {
-      byTopic.remove(topicId);
+      byId.remove(id);
     } else {
-      byTopic.put(topicId, schedule);
-      inOrder.add(new Next(schedule.from(), topicId));
+      byId.put(id, schedule);
+      inOrder.add(new Next(schedule.from(), id));
     }
   }
 }

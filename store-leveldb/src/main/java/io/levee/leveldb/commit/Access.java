@@ -7,6 +7,7 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,15 +20,26 @@ import java.util.function.Supplier;
  */
 public final class Access {
 
+  /** The first replication format with delayed jobs, waiting retries and unfinished runs. */
+  private static final int DELAY_FORMAT = 3;
+
   private final Committer committer;
+  private final Supplier<OptionalInt> replicationFormat;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile boolean uninterruptible;
 
-  public Access(Committer committer) {
+  /** Creates the entry to a store. {@code replicationFormat} is empty unless it is replicated. */
+  public Access(Committer committer, Supplier<OptionalInt> replicationFormat) {
+    this.replicationFormat = replicationFormat;
     this.committer = committer;
   }
 
   // Writing.
+
+  /** Whether every node that can become the leader understands the stored delays of queues. */
+  public boolean storesDelays() {
+    return replicationFormat.get().orElse(DELAY_FORMAT) >= DELAY_FORMAT;
+  }
 
   public Receipt execute(Intent intent) {
     return execute(List.of(intent), CommitDurability.SYNC);

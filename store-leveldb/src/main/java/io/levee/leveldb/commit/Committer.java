@@ -329,9 +329,9 @@ public final class Committer implements Runnable {
   }
 
   /**
-   * What topics have from now on comes before all that is asked for now. What does not fit into a
-   * batch with that is written before it; but where very many are due at once, the rest comes with
-   * the next groups, so that nobody waits for all of them.
+   * Due messages come before all that is asked for now. What does not fit into a batch with that is
+   * written before it; but where very many are due at once, the rest comes with the next groups, so
+   * that nobody waits for all of them.
    */
   private List<PlannedCommit> planDue(long now) {
     List<PlannedCommit> planned = new ArrayList<>();
@@ -343,11 +343,7 @@ public final class Committer implements Runnable {
       if (!planned.isEmpty()) {
         enterPipeline(write(planned, false), false).run();
       }
-      List<Commit> due = new ArrayList<>();
-      dueMessages
-          .find(now)
-          .forEach(intent -> due.add(new Commit(List.of(intent), CommitDurability.SYNC)));
-      planned = planner.plan(due, now);
+      planned = planner.plan(dueMessages.find(now), now);
     }
     return planned;
   }

@@ -4,24 +4,31 @@ import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.Intent.DelayedEntry;
 import io.levee.leveldb.change.Intent.DueMessage;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.damage.ReadableAgain;
+import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.DelayedRecord;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.measure.StoreLog;
+import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the delayed messages that topics have from now on. Each search begins where the last one
- * ended, so that it costs what it finds, whatever is delayed. Used by the committing thread.
+ * Finds the delayed messages of log topics and queues that are due. Each search starts where the
+ * last one ended, so its cost does not depend on how many are delayed. Used by the committing
+ * thread.
  */
 final class DueMessages {
 
@@ -42,76 +49,106 @@ final class DueMessages {
     this.errors = new DamageErrors(engine);
   }
 
-  /** Whether there is anything to append. */
   boolean isAnyDueAt(long nowMillis) {
-    return !image.topics().schedules().dueAt(nowMillis).isEmpty();
+    return !image.topics().schedules().dueAt(nowMillis).isEmpty()
+        || !image.queueSchedules().dueAt(nowMillis).isEmpty();
   }
 
-  /** What to append now, topic after topic, as far as it fits into a batch. */
-  List<Intent.AppendDue> find(long nowMillis) {
-    List<Intent.AppendDue> found = new ArrayList<>();
-    long bytes = 0;
-    for (int topicId : image.topics().schedules().dueAt(nowMillis)) {
-      if (bytes < MAX_BYTES) {
-        Search search = new Search(topicId, nowMillis, MAX_BYTES - bytes);
-        found.add(search.run());
-        bytes += search.bytes;
-      }
-    }
+  /** Returns a commit for each topic and queue with due messages, as far as they fit a batch. */
+  List<Commit> find(long nowMillis) {
+    List<Commit> found = new ArrayList<>();
+    findInTopics(nowMillis, found);
+    findInQueues(nowMillis, found);
     return found;
   }
 
-  /** Through the delayed messages of one topic. */
-  private final class Search {
-    private final int topicId;
-    private final long nowMillis;
-    private final long maxBytes;
+  private void findInTopics(long nowMillis, List<Commit> found) {
+    long room = MAX_BYTES;
+    for (int id : image.topics().schedules().dueAt(nowMillis)) {
+      if (room > 0) {
+        Search<DueMessage> search =
+            new Search<>(
+                image.topics().schedules().of(id),
+                from -> Keys.delayedFrom(id, from),
+                (key, value) ->
+                    new DueMessage(Keys.dueOf(key), DelayedRecord.fromBytes(key, value).message()));
+        room -= search.run(nowMillis, room);
+        Intent append = new Intent.AppendDue(id, search.messages, search.next);
+        found.add(new Commit(List.of(append), CommitDurability.SYNC));
+      }
+    }
+  }
+
+  /** No fsync is needed: after a power cut the jobs are due again. */
+  private void findInQueues(long nowMillis, List<Commit> found) {
+    long room = MAX_BYTES;
+    for (int id : image.queueSchedules().dueAt(nowMillis)) {
+      if (room > 0) {
+        QueueSchedule schedule = image.destination(id).orElseThrow().schedule();
+        Search<DelayedEntry> search =
+            new Search<>(
+                schedule.keys(),
+                from -> DelayedEntryKeys.from(id, schedule.generation(), from),
+                DelayedEntry::read);
+        room -= search.run(nowMillis, room);
+        Intent admit = new Intent.AdmitDue(id, search.messages, search.next);
+        found.add(new Commit(List.of(admit), CommitDurability.BUFFERED));
+      }
+    }
+  }
+
+  /** Reads the due messages of one topic or queue. */
+  private final class Search<T> {
     private final long count;
-    private final List<DueMessage> messages = new ArrayList<>();
+    private final Function<Due, KeyRange> keysFrom;
+    private final BiFunction<byte[], byte[], T> decoder;
+    private final List<T> messages = new ArrayList<>();
     private Due next;
     private long bytes;
 
-    Search(int topicId, long nowMillis, long maxBytes) {
-      this.topicId = topicId;
-      this.nowMillis = nowMillis;
-      this.maxBytes = maxBytes;
-      ScheduleRecord schedule = image.topics().schedules().of(topicId);
+    Search(
+        ScheduleRecord schedule,
+        Function<Due, KeyRange> keysFrom,
+        BiFunction<byte[], byte[], T> decoder) {
       this.count = schedule.count();
       this.next = schedule.from();
+      this.keysFrom = keysFrom;
+      this.decoder = decoder;
     }
 
-    /** What cannot be read stays where it is, and keeps no other from its time. */
-    Intent.AppendDue run() {
+    /** Returns the bytes read. An unreadable message stays in place and delays no other. */
+    long run(long nowMillis, long maxBytes) {
       boolean more = true;
       while (more) {
         try {
           more = false;
-          next = engine.scan(Keys.delayedFrom(topicId, next), this::take) ? Due.NEVER : next;
+          if (engine.scan(keysFrom.apply(next), (k, v) -> take(k, v, nowMillis, maxBytes))) {
+            next = Due.NEVER;
+          }
         } catch (RuntimeException e) {
           if (!DamagedMessages.isDamage(e)) {
             throw e;
           }
-          KeyRange unread = Keys.delayedFrom(topicId, next); // what was taken is not taken again
+          KeyRange unread = keysFrom.apply(next); // what was taken is not taken again
           log.warn(SKIPPED, errors.ofScan(e, unread.first()).getMessage());
           byte[] readable = ReadableAgain.firstFrom(engine, unread);
           more = unread.contains(readable);
-          next = more ? Keys.firstDueFrom(readable) : Due.NEVER;
+          next = more ? Keys.firstDueFrom(readable, unread.first().length) : Due.NEVER;
         }
       }
-      return new Intent.AppendDue(topicId, messages, next);
+      return bytes;
     }
 
-    /** Behind the last message there is nothing to look for, and others' deleted keys to walk. */
-    private boolean take(byte[] key, byte[] value) {
+    /** Stops at the last message, because only tombstones can follow it. */
+    private boolean take(byte[] key, byte[] value, long nowMillis, long maxBytes) {
       next = Keys.dueOf(key);
       if (next.atMillis() > nowMillis || messages.size() == MAX_MESSAGES || bytes >= maxBytes) {
         return false;
       }
       next = next.next();
       try {
-        DelayedRecord delayed = DelayedRecord.fromBytes(key, value);
-        messages.add(new DueMessage(Keys.dueOf(key), delayed.message()));
-        bytes += delayed.message().size() + key.length;
+        messages.add(decoder.apply(key, value));
+        bytes += key.length + value.length;
       } catch (StoreException e) {
         if (e.code() != StoreException.Code.CORRUPT) {
           throw e;

@@ -194,6 +194,7 @@ public final class RecordNames {
       case SETTLED -> raw + " of " + subscription(Keys.idOf(key), Keys.subscriptionOf(key));
       case MESSAGE_PACK -> pack(key, search);
       case DELAYED -> delayed(key, search);
+      case DELAYED_ENTRY -> raw + " of " + destination(Keys.idOf(key));
       case TOPIC,
           TOPIC_IDENTITY,
           READER,

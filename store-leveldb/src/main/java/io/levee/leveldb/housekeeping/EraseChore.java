@@ -3,14 +3,17 @@ package io.levee.leveldb.housekeeping;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.Intent.DelayedEntry;
 import io.levee.leveldb.change.Intent.Erased;
 import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
 import io.levee.leveldb.key.CountersRecord.Lane;
+import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
@@ -18,6 +21,7 @@ import io.levee.store.Bytes;
 import io.levee.store.Position;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Erases what was purged, a bounded batch at a time, and then the last traces of removed
@@ -55,6 +59,7 @@ public final class EraseChore implements Housekeeper.Chore {
       int number = lane;
       failure.keep(() -> eraseLane(view.id(), number, lanes.get(number), stopping));
     }
+    failure.keep(() -> eraseDelayed(view.id(), view.counters().schedule(), stopping));
     failure.rethrow();
     if (!stopping.isAsked() && view.counters().removed()) {
       forget(view.id());
@@ -120,6 +125,51 @@ public final class EraseChore implements Housekeeper.Chore {
             },
             unreadable);
     return !full[0];
+  }
+
+  /** Erases the delayed jobs and retry keys of the generations before the schedule's. */
+  private void eraseDelayed(int queueId, QueueSchedule schedule, Stop stopping) {
+    if (!schedule.erasing()) {
+      return;
+    }
+    KeyRange left = DelayedEntryKeys.purged(queueId, schedule.generation());
+    UnreadableRecords unreadable = new UnreadableRecords(left.first());
+    boolean more = true;
+    while (more && !stopping.isAsked()) {
+      List<DelayedEntry> found = new ArrayList<>();
+      more = findDelayed(left, found, unreadable);
+      boolean done = !more && unreadable.first().isEmpty();
+      if (done || !found.isEmpty()) {
+        access.execute(new Intent.EraseDelayedEntries(queueId, schedule.generation(), found, done));
+      }
+      if (more) {
+        left = KeyRange.closedOpen(found.get(found.size() - 1).key().toArray(), left.end());
+      }
+    }
+    unreadable.rethrow();
+  }
+
+  /** Returns whether the batch is full. */
+  private boolean findDelayed(
+      KeyRange range, List<DelayedEntry> found, UnreadableRecords unreadable) {
+    long[] bytes = new long[1];
+    BooleanSupplier full = () -> found.size() == BATCH_MESSAGES || bytes[0] >= BATCH_BYTES;
+    new SurvivingRecords(engine)
+        .scanAll(
+            range,
+            (key, value) -> {
+              if (!Seal.isIntact(key, value)) {
+                unreadable.add(key);
+                return true;
+              }
+              DelayedEntry entry = DelayedEntry.read(key, value);
+              found.add(entry);
+              int chunks = entry.job().map(job -> job.entry().chunkCount()).orElse(0);
+              bytes[0] += value.length + DELETED_CHUNK_BYTES * chunks;
+              return !full.getAsBoolean();
+            },
+            unreadable);
+    return full.getAsBoolean();
   }
 
   private void forget(int destinationId) {

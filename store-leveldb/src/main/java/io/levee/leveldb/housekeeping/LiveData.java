@@ -4,7 +4,9 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.change.UnfinishedContents;
 import io.levee.leveldb.key.CountersRecord.Lane;
 import io.levee.leveldb.key.DeadKeys.Live;
+import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
@@ -32,8 +34,10 @@ public final class LiveData {
 
   Live keys() {
     long messages = 0;
+    long delayed = 0;
     for (DestinationView view : visible.destinations()) {
       messages += view.counters().count();
+      delayed += view.counters().schedule().keys().count();
     }
     long items = 0;
     for (VisibleCollections.View view : visible.collections().all()) {
@@ -45,7 +49,7 @@ public final class LiveData {
         compactedTopics.put(view.id(), view.record().count());
       }
     }
-    return new Live(messages, items, compactedTopics);
+    return new Live(messages, items, delayed, compactedTopics);
   }
 
   /**
@@ -56,6 +60,8 @@ public final class LiveData {
     long bytes = unfinished.bytes() + purgedBytes();
     for (DestinationView view : visible.destinations()) {
       bytes += onDisk(view.counters().count(), view.counters().bytes());
+      ScheduleRecord delayed = view.counters().schedule().keys();
+      bytes += onDisk(delayed.count(), delayed.bytes());
     }
     for (VisibleCollections.View view : visible.collections().all()) {
       bytes += onDisk(view.record().count(), view.record().bytes());
@@ -79,6 +85,11 @@ public final class LiveData {
       bytes += engine.approximateSizeBytes(Keys.items(id, Bytes.EMPTY, Bytes.EMPTY));
     }
     for (DestinationView view : visible.waitingForErasing()) {
+      QueueSchedule schedule = view.counters().schedule();
+      if (schedule.erasing()) {
+        bytes +=
+            engine.approximateSizeBytes(DelayedEntryKeys.purged(view.id(), schedule.generation()));
+      }
       for (int number = 0; number < view.counters().lanes().size(); number++) {
         Lane lane = view.counters().lanes().get(number);
         if (lane.eraseFrom() != 0 && lane.eraseFrom() < lane.low()) {

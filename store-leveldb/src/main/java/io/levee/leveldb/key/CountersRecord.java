@@ -8,9 +8,10 @@ import java.util.List;
  * written in the batch that changes them.
  *
  * <pre>
- *   version u8 (1), flags u8 (01 removed, 02 has a retained value),
+ *   version u8 (1), flags u8 (01 removed, 02 has a retained value, 04 has a schedule),
  *   last sequence u64, added count u64, added bytes u64, redelivered u64, sweep-from u64, lanes u8,
  *   per lane: low u64, tail u64, erase-from u64, count u64, bytes u64
+ *   flag 04: the {@link QueueSchedule}
  * </pre>
  *
  * @param removed whether the destination was removed and waits for its messages to be erased
@@ -18,10 +19,11 @@ import java.util.List;
  * @param lastSequence the highest sequence given
  * @param addedCount how many messages were ever added
  * @param addedBytes their bytes
- * @param redelivered how many stored messages have a count of redeliveries
+ * @param redelivered how many stored messages have a {@link RedeliveryRecord}
  * @param sweepFrom messages of a topic from here on may be settled by every subscription since one
  *     was removed; 0 for none
  * @param lanes one for each lane
+ * @param schedule the totals of its delayed jobs and waiting retries
  */
 public record CountersRecord(
     boolean removed,
@@ -31,7 +33,8 @@ public record CountersRecord(
     long addedBytes,
     long redelivered,
     long sweepFrom,
-    List<Lane> lanes) {
+    List<Lane> lanes,
+    QueueSchedule schedule) {
 
   /**
    * One lane.
@@ -48,6 +51,7 @@ public record CountersRecord(
   private static final int VERSION = 1;
   private static final int REMOVED = 0x01;
   private static final int RETAINED = 0x02;
+  private static final int SCHEDULED = 0x04;
 
   public CountersRecord {
     lanes = List.copyOf(lanes);
@@ -55,7 +59,7 @@ public record CountersRecord(
 
   /** Of a destination that holds nothing, and never did. */
   public static final CountersRecord NONE =
-      new CountersRecord(false, false, 0, 0, 0, 0, 0, List.of());
+      new CountersRecord(false, false, 0, 0, 0, 0, 0, List.of(), QueueSchedule.NONE);
 
   /** How many messages are live in all lanes. */
   public long count() {
@@ -78,7 +82,9 @@ public record CountersRecord(
   /** The stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
     FieldWriter out = new FieldWriter(43 + 40 * lanes.size());
-    out.u8(VERSION).u8((removed ? REMOVED : 0) | (retained ? RETAINED : 0));
+    boolean scheduled = !schedule.equals(QueueSchedule.NONE);
+    out.u8(VERSION)
+        .u8((removed ? REMOVED : 0) | (retained ? RETAINED : 0) | (scheduled ? SCHEDULED : 0));
     out.u64(lastSequence)
         .u64(addedCount)
         .u64(addedBytes)
@@ -88,6 +94,9 @@ public record CountersRecord(
     for (Lane lane : lanes) {
       out.u64(lane.low()).u64(lane.tail()).u64(lane.eraseFrom());
       out.u64(lane.count()).u64(lane.bytes());
+    }
+    if (scheduled) {
+      schedule.writeTo(out);
     }
     return Seal.close(key, out.toArray());
   }
@@ -118,6 +127,7 @@ public record CountersRecord(
         addedBytes,
         redelivered,
         sweepFrom,
-        lanes);
+        lanes,
+        (flags & SCHEDULED) != 0 ? QueueSchedule.read(in) : QueueSchedule.NONE);
   }
 }

@@ -17,15 +17,17 @@ public final class DeadKeys {
    *
    * @param messages in all destinations
    * @param items in all collections
+   * @param delayed the delayed jobs and waiting retries of all queues
    * @param compactedTopics the messages of topics that keep the newest of each key, by their
    *     numbers
    */
-  public record Live(long messages, long items, Map<Integer, Long> compactedTopics) {
+  public record Live(long messages, long items, long delayed, Map<Integer, Long> compactedTopics) {
 
     /** About how many live keys a family has. */
     private long around(KeyFamily family) {
       return switch (family) {
         case ITEM -> items;
+        case DELAYED_ENTRY -> delayed;
         case TOPIC_KEY -> compactedTopics.values().stream().mapToLong(count -> count).sum();
         case REMOVAL -> 0; // only what was due for longest goes
         default -> messages;
@@ -54,6 +56,7 @@ public final class DeadKeys {
           TOPIC_IDENTITY,
           REPETITION,
           DELAYED,
+          DELAYED_ENTRY,
           TOPIC_KEY,
           REMOVAL,
           IN_FLIGHT ->

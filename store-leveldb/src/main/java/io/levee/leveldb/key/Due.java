@@ -3,7 +3,7 @@ package io.levee.leveldb.key;
 import java.util.Comparator;
 
 /**
- * The place of a delayed message among those of its topic.
+ * The place of a delayed message among those of its log topic or queue.
  *
  * @param atMillis when it is due
  * @param number the store's number for it, which no other has

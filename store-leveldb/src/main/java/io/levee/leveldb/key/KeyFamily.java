@@ -29,8 +29,8 @@ public enum KeyFamily {
       0x22, "producer hash 16 bytes, producer sequence u64, destination u32", "lane, sequence"),
   /** Messages in the order of their expiry. */
   EXPIRY(0x23, "expires-at u64, destination u32, lane u8, sequence u64", "nothing"),
-  /** How often a message was redelivered, once it was. */
-  REDELIVERY(0x24, "destination u32, lane u8, sequence u64", "count"),
+  /** The failed attempts, retry time and unfinished runs of a message that has any. */
+  REDELIVERY(0x24, "destination u32, lane u8, sequence u64", "count, due-at, unfinished"),
   /** Dead letters by origin, and the fence of each origin. */
   DEAD_LETTER(
       0x25, "channel u32, origin u32, sequence u64", "origin's name and sequence, reason, at"),
@@ -38,6 +38,11 @@ public enum KeyFamily {
   UNFINISHED(0x26, "content u64", "chunk size"),
   /** The retained last value of a destination. */
   RETAINED(0x27, "destination u32", "message"),
+  /** A delayed job of a queue, or the end of a message's wait for a retry. */
+  DELAYED_ENTRY(
+      0x28,
+      "destination u32, generation u32, due-at u64, number u64",
+      "a job: lane, message; a retry: nothing"),
   /** Messages of a topic that were appended together, and the fence behind each topic. */
   MESSAGE_PACK(0x30, "topic u32, last position u64", "count, appended-at, bytes before, messages"),
   /** Where the message of an identity lies in a topic. */

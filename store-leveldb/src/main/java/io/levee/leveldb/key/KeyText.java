@@ -38,6 +38,8 @@ public final class KeyText {
       case MESSAGE_PACK -> in.getInt() + "/" + sequence(in.getLong());
       case IN_FLIGHT -> in.getInt() + "/" + in.getInt() + "/" + in.getLong();
       case DELAYED -> in.getInt() + "/" + in.getLong() + "/" + in.getLong();
+      case DELAYED_ENTRY ->
+          in.getInt() + "." + in.getInt() + "/" + in.getLong() + "/" + in.getLong();
       case REPETITION -> in.getInt() + "/" + hex(in);
       case TOPIC_IDENTITY, READER, GROUP, TOPIC_PRODUCER -> in.getInt() + "/" + text(in);
       case PRODUCER -> hash(in);
@@ -108,6 +110,7 @@ public final class KeyText {
       case GROUP -> GroupRecord.fromBytes(key, stored).toString();
       case IN_FLIGHT -> InFlightRecord.fromBytes(key, stored).toString();
       case DELAYED -> DelayedRecord.fromBytes(key, stored).toString();
+      case DELAYED_ENTRY -> DelayedEntryRecord.fromBytes(key, stored).toString();
       case SCHEDULE -> ScheduleRecord.fromBytes(key, stored).toString();
       case TOPIC_PRODUCER -> TopicProducerRecord.fromBytes(key, stored).toString();
       case TOPIC -> TopicRecord.fromBytes(key, stored).toString();

@@ -449,16 +449,16 @@ public final class Keys {
     return KeyRange.closed(delayed(topicId, first), delayed(topicId, Due.NEVER));
   }
 
-  /** The place in the key of a delayed message. */
+  /** Returns the place in a {@code DELAYED} or {@code DELAYED_ENTRY} key. */
   public static Due dueOf(byte[] key) {
-    ByteBuffer in = ByteBuffer.wrap(key).position(5);
+    ByteBuffer in = ByteBuffer.wrap(key).position(key.length - 16);
     return new Due(in.getLong(), in.getLong());
   }
 
   /** The first place whose key is {@code from}, which may have any length, or lies behind it. */
-  public static Due firstDueFrom(byte[] from) {
-    Due place = dueOf(Arrays.copyOf(from, DELAYED_BYTES));
-    return from.length > DELAYED_BYTES ? place.next() : place;
+  public static Due firstDueFrom(byte[] from, int keyBytes) {
+    Due place = dueOf(Arrays.copyOf(from, keyBytes));
+    return from.length > keyBytes ? place.next() : place;
   }
 
   /** The delayed messages of a topic, together. */

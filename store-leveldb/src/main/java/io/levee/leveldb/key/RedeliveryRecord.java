@@ -1,23 +1,49 @@
 package io.levee.leveldb.key;
 
 /**
- * How often a message was redelivered; written once it was.
+ * The delivery state of a message. It is stored only while it differs from {@link #NONE}.
  *
  * <pre>
  *   count u32
+ *   unless both are 0: due-at u64, unfinished u8
  * </pre>
  *
- * @param count how often, 1 or more
+ * @param count the number of failed attempts
+ * @param dueAtMillis when the wait for a retry ends, or 0 if the message is not waiting
+ * @param unfinished how many runs of a consumer's handler were started in a row without ending
  */
-public record RedeliveryRecord(int count) {
+public record RedeliveryRecord(int count, long dueAtMillis, int unfinished) {
 
-  /** The stored form under {@code key}. */
+  /** The state of a message without this record. */
+  public static final RedeliveryRecord NONE = new RedeliveryRecord(0);
+
+  public RedeliveryRecord(int count) {
+    this(count, 0, 0);
+  }
+
+  /** Whether a work queue must skip the message. A {@code DELAYED_ENTRY} key ends that. */
+  public boolean isWaiting() {
+    return dueAtMillis != 0;
+  }
+
+  /** Returns the stored form under {@code key}. */
   public byte[] toBytes(byte[] key) {
-    return Seal.close(key, new FieldWriter(4).u32(count).toArray());
+    FieldWriter out = new FieldWriter(17).u32(count);
+    if (dueAtMillis != 0 || unfinished != 0) {
+      out.u64(dueAtMillis).u8(unfinished);
+    }
+    return out.sealed(key);
   }
 
   /** Reads the stored form. */
   public static RedeliveryRecord fromBytes(byte[] key, byte[] stored) {
-    return Seal.read(key, stored, in -> new RedeliveryRecord(in.u32()));
+    return Seal.read(key, stored, RedeliveryRecord::read);
+  }
+
+  private static RedeliveryRecord read(FieldReader in) {
+    int count = in.u32();
+    return in.remaining() == 0
+        ? new RedeliveryRecord(count)
+        : new RedeliveryRecord(count, in.u64(), in.u8());
   }
 }

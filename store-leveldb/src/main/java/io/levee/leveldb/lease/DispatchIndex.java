@@ -2,11 +2,11 @@ package io.levee.leveldb.lease;
 
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.read.MessageReader;
+import io.levee.leveldb.read.MessageReader.Queued;
 import io.levee.leveldb.visible.Visible.DestinationView;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
-import io.levee.store.StoredMessage;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,19 +17,24 @@ import java.util.TreeSet;
 
 /**
  * Decides which message of a queue is dispatched next. Each lane is scanned once, a page at a time.
- * A scanned message has a slot until it leaves the queue, so the cost of a dispatch depends neither
- * on the backlog nor on the number of consumed messages. Not thread-safe.
+ * A scanned message has a slot until it leaves the queue or waits for a retry, so the cost of a
+ * dispatch depends neither on the backlog nor on the number of consumed messages. Not thread-safe.
  */
 final class DispatchIndex {
 
   private static final int PAGE_MESSAGES = 128;
   private static final long PAGE_BYTES = 256 << 10;
 
+  /** Bounds the time for which a scan over waiting messages holds up the writer. */
+  private static final int MAX_PAGES_PER_CALL = 8;
+
+  private static final int MAX_READY_SLOTS = 10_000;
+
   /** A scanned message. It is either ready, or scheduled, or suspended and in neither set. */
   static final class Slot {
     final Position position;
     Lease lease; // null unless it is leased
-    private StoredMessage prefetched; // null once it was dispatched or changed
+    private Queued prefetched; // null once it was dispatched or changed
     private long dueAtMillis;
 
     private Slot(Position position) {
@@ -55,13 +60,20 @@ final class DispatchIndex {
     this.scannedThrough = new long[lanes];
   }
 
-  /** Returns the first slot in priority order that is due, or null. */
+  /**
+   * Returns the first slot in priority order that is due, or null. After null, the scan is only
+   * complete unless {@link #hasCandidates}.
+   */
   Slot first(DestinationView queue, long nowMillis) {
     while (nextDueAtMillis() <= nowMillis) {
       ready.add(scheduled.pollFirst());
     }
+    int pages = 0;
     for (int lane = 0; lane < scannedThrough.length; lane++) {
       while (!isReady(lane) && hasUnscanned(queue, lane)) {
+        if (++pages > MAX_PAGES_PER_CALL) {
+          return null;
+        }
         scan(queue, lane);
       }
       if (isReady(lane)) {
@@ -82,12 +94,15 @@ final class DispatchIndex {
 
   /** A page skips what a branch holds. {@link #rescan} adds it if the branch rolls back. */
   private void scan(DestinationView queue, int lane) {
-    Page<StoredMessage> page =
-        messages.page(
+    Page<Queued> page =
+        messages.queued(
             queue, new PageRequest(lane, scannedThrough[lane], PAGE_MESSAGES, PAGE_BYTES));
-    for (StoredMessage message : page.items()) {
-      add(message.position()).prefetched = message;
-      scannedThrough[lane] = message.position().sequence();
+    for (Queued queued : page.items()) {
+      Position position = queued.message().position();
+      if (!queued.state().isWaiting() && !slots.containsKey(position)) {
+        add(position).prefetched = queued;
+      }
+      scannedThrough[lane] = position.sequence();
     }
     if (!page.more()) {
       scannedThrough[lane] = queue.counters().lanes().get(lane).tail();
@@ -101,10 +116,18 @@ final class DispatchIndex {
     return slot;
   }
 
-  /** Adds a slot for a message without one that the scan has passed. */
+  /**
+   * Adds a slot for a message without one that the scan has passed. If many are ready, the scan
+   * goes back to it instead, so that retries that are due together need no heap either.
+   */
   void rescan(Position position) {
-    if (position.sequence() <= scannedThrough[position.lane()]) {
+    if (position.sequence() > scannedThrough[position.lane()]) {
+      return;
+    }
+    if (ready.size() < MAX_READY_SLOTS) {
       add(position);
+    } else {
+      scannedThrough[position.lane()] = position.sequence() - 1;
     }
   }
 
@@ -127,10 +150,10 @@ final class DispatchIndex {
   }
 
   /** Returns the slot's message, or empty if it is gone. */
-  Optional<StoredMessage> read(Slot slot) {
-    StoredMessage prefetched = slot.prefetched;
+  Optional<Queued> read(Slot slot) {
+    Queued prefetched = slot.prefetched;
     slot.prefetched = null;
-    return prefetched != null ? Optional.of(prefetched) : messages.read(slot.position);
+    return prefetched != null ? Optional.of(prefetched) : messages.queued(slot.position);
   }
 
   void invalidate(Slot slot) {

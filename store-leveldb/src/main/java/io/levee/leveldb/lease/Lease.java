@@ -2,31 +2,39 @@ package io.levee.leveldb.lease;
 
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.key.RedeliveryRecord;
+import io.levee.leveldb.read.MessageReader.Queued;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.QueueDelivery;
 import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueueOptions;
+import io.levee.store.worker.ConsumerLog;
+import io.levee.store.worker.TrackedDelivery;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * One delivery of a message. It is valid until its {@link LeaseTable} revokes it, which a takeover
  * does before it commits anything. The writer checks that when it plans an acknowledgement.
  */
-public final class Lease implements QueueDelivery {
+public final class Lease implements QueueDelivery, TrackedDelivery {
 
   private final StoredWorkQueue source;
   private final LeaseTable table;
   private final StoredMessage message;
+  private final RedeliveryRecord state;
+  private volatile boolean marked;
   private volatile boolean valid = true;
   private volatile boolean prepared;
   private volatile boolean rolledBack;
 
-  Lease(StoredWorkQueue source, LeaseTable table, StoredMessage message) {
+  Lease(StoredWorkQueue source, LeaseTable table, Queued queued) {
     this.source = source;
     this.table = table;
-    this.message = message;
+    this.message = queued.message();
+    this.state = queued.state();
   }
 
   /** Returns the lease behind {@code delivery}. */
@@ -50,6 +58,41 @@ public final class Lease implements QueueDelivery {
   @Override
   public Bytes readBody() {
     return source.store().readBody(message);
+  }
+
+  @Override
+  public boolean enter(BooleanSupplier wanted) {
+    boolean suspect = CrashIsolation.isSuspect(state);
+    if (suspect) {
+      ConsumerLog.warn(
+          ("Message %s of %s was running at two or more crashes in a row. It now runs alone: the other"
+                  + " jobs of this store wait until it has finished.")
+              .formatted(position(), queue()));
+    }
+    return source.isolation().enter(suspect, wanted);
+  }
+
+  @Override
+  public void recordStart() {
+    if (!marked && (!state.equals(RedeliveryRecord.NONE) || table.marksRuns(position().lane()))) {
+      marked = source.markStart(this);
+    }
+  }
+
+  @Override
+  public void leave() {
+    table.runEnded(position().lane());
+    source.isolation().leave(CrashIsolation.isSuspect(state));
+  }
+
+  /** Returns the delivery state at the time of the receive. */
+  RedeliveryRecord state() {
+    return state;
+  }
+
+  /** Whether the start of this run is stored. */
+  boolean isMarked() {
+    return marked;
   }
 
   /** Returns the acknowledgement for a transaction of the store behind {@code access}. */

@@ -3,8 +3,10 @@ package io.levee.leveldb.lease;
 import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.lease.DispatchIndex.Slot;
 import io.levee.leveldb.read.MessageReader;
+import io.levee.leveldb.read.MessageReader.Queued;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
+import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Position;
@@ -12,13 +14,16 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoredMessage;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * The leases, delays and blocked receivers of one queue, all in memory. Thread-safe.
+ * The leases and blocked receivers of one queue, in memory. Thread-safe.
  *
  * <p>Reads happen under the lock, and the writer reports each change under the lock after writing
  * it. A read therefore either sees a change or is corrected by its report. The lock is never held
@@ -33,6 +38,11 @@ final class LeaseTable {
    */
   record Claim(Lease lease, boolean takeover) {}
 
+  /** The pause after a batch could not take the due jobs, for example on a full disk. */
+  private static final long DUE_AGAIN_MILLIS = 100;
+
+  private static final long YIELD_NANOS = 50_000;
+
   private final int id;
   private final Access access;
   private final Visible visible;
@@ -40,6 +50,7 @@ final class LeaseTable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Waiters waiters = new Waiters(lock);
   private final DispatchIndex index;
+  private final AtomicIntegerArray endedRuns; // by lane, up to CrashIsolation.MARKED_RUNS
 
   LeaseTable(
       DestinationView queue,
@@ -52,6 +63,7 @@ final class LeaseTable {
     this.visible = visible;
     this.clock = clock;
     this.index = new DispatchIndex(messages, queue.options().lanes());
+    this.endedRuns = new AtomicIntegerArray(queue.options().lanes());
   }
 
   // For receivers.
@@ -63,16 +75,63 @@ final class LeaseTable {
     try {
       while (true) {
         long now = clock.millis();
-        Optional<Claim> claim = access.reading(() -> claimNow(source, now));
-        long left = timeoutNanos - (System.nanoTime() - begin);
-        if (claim.isPresent() || left <= 0) {
-          return claim;
+        if (scheduledAtMillis() <= now) {
+          admitDue();
+          now = clock.millis();
         }
-        waiters.await(left, index.nextDueAtMillis(), now);
+        long claimedAt = now;
+        Optional<Claim> claim = access.reading(() -> claimNow(source, claimedAt));
+        long left = timeoutNanos - (System.nanoTime() - begin);
+        if (claim.isEmpty() && hasCandidates()) {
+          yieldLock();
+        } else if (claim.isPresent() || left <= 0) {
+          return claim;
+        } else {
+          waiters.await(left, wakeAtMillis(now), now);
+        }
       }
     } finally {
       signalAndUnlock();
     }
+  }
+
+  /** Returns when the next delayed job or waiting retry may be due. */
+  private long scheduledAtMillis() {
+    Optional<DestinationView> queue = visible.find(id);
+    return queue.isEmpty()
+        ? Long.MAX_VALUE
+        : queue.get().counters().schedule().keys().from().atMillis();
+  }
+
+  private long wakeAtMillis(long now) {
+    long scheduled = scheduledAtMillis();
+    return Math.min(index.nextDueAtMillis(), scheduled > now ? scheduled : now + DUE_AGAIN_MILLIS);
+  }
+
+  /** Every batch first takes what is due, so an empty commit is enough. */
+  private void admitDue() {
+    lock.unlock();
+    try {
+      access.executeThroughInterrupts(List.of(), CommitDurability.BUFFERED);
+    } finally {
+      lock.lock();
+    }
+  }
+
+  /** Lets the writer in during a long scan. The lock is not fair, so that takes a pause. */
+  private void yieldLock() throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    if (lock.hasQueuedThreads()) {
+      lock.unlock();
+      LockSupport.parkNanos(YIELD_NANOS);
+      lock.lock();
+    }
+  }
+
+  private boolean hasCandidates() {
+    return visible.find(id).filter(index::hasCandidates).isPresent();
   }
 
   private Optional<Claim> claimNow(StoredWorkQueue source, long now) {
@@ -84,8 +143,10 @@ final class LeaseTable {
       }
       // Scheduled before the read, so that an unreadable message does not block the others.
       index.schedule(slot, after(now, source.options().leaseMillis()));
-      Optional<StoredMessage> message = index.read(slot);
-      if (message.isEmpty() || isExpired(message.get(), queue, now)) {
+      Optional<Queued> message = index.read(slot);
+      if (message.isEmpty()
+          || message.get().state().isWaiting()
+          || isExpired(message.get().message(), queue, now)) {
         index.remove(slot);
       } else if (slot.lease != null) {
         revoke(slot);
@@ -161,6 +222,17 @@ final class LeaseTable {
         });
   }
 
+  /** Whether the start of a first attempt in {@code lane} must be stored. */
+  boolean marksRuns(int lane) {
+    return endedRuns.get(lane) < CrashIsolation.MARKED_RUNS;
+  }
+
+  void runEnded(int lane) {
+    if (marksRuns(lane)) {
+      endedRuns.incrementAndGet(lane);
+    }
+  }
+
   // For the writer.
 
   void queueChanged(DestinationView queue) {
@@ -184,6 +256,19 @@ final class LeaseTable {
       }
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** A message no longer waits for a retry. It may have been removed instead. */
+  void waitEnded(Position position) {
+    lock.lock();
+    try {
+      if (index.find(position) == null
+          && visible.find(id).filter(queue -> queue.holds(position)).isPresent()) {
+        index.rescan(position);
+      }
+    } finally {
+      signalAndUnlock();
     }
   }
 
@@ -232,10 +317,10 @@ final class LeaseTable {
   /** Wakes one receiver if there is work. That one wakes the next in turn when it leaves. */
   private void signalAndUnlock() {
     try {
-      if (visible.find(id).filter(index::hasCandidates).isPresent()) {
+      if (hasCandidates()) {
         waiters.wakeOne();
       } else {
-        waiters.wakeBy(index.nextDueAtMillis());
+        waiters.wakeBy(Math.min(index.nextDueAtMillis(), scheduledAtMillis()));
       }
     } finally {
       lock.unlock();

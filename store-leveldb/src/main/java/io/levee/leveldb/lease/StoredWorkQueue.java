@@ -26,6 +26,8 @@ final class StoredWorkQueue implements WorkQueue {
 
   private static final int MAX_REASON_CHARACTERS = 1024;
 
+  private static final String CRASHED = "the process ended while this was the only running job";
+
   private final MessageStore store;
   private final Access access;
   private final WorkQueues tables;
@@ -59,6 +61,10 @@ final class StoredWorkQueue implements WorkQueue {
     return store;
   }
 
+  CrashIsolation isolation() {
+    return tables.isolation();
+  }
+
   boolean belongsTo(Access other) {
     return access == other;
   }
@@ -80,11 +86,13 @@ final class StoredWorkQueue implements WorkQueue {
       int failed = lease.message().redeliveries();
       if (claim.get().takeover()) {
         takeOver(lease);
+      } else if (CrashIsolation.crashedAlone(lease.state())) {
+        countCrash(lease);
       } else if (!isLastAttempt(failed, options)) {
         return Optional.of(lease);
       } else if (table.revoke(lease)) {
         String reason = "%d attempts failed or did not finish".formatted(failed);
-        recordFailure(lease, failed, options.deadLetterChannel(), reason, 0);
+        recordFailure(lease, failed, options.deadLetterChannel(), reason, 0, 0);
       }
     }
   }
@@ -108,11 +116,36 @@ final class StoredWorkQueue implements WorkQueue {
   private void takeOver(Lease expired) {
     Optional<String> channel = channelAfter(expired.attempt(), expired.options());
     String reason = expired.takeoverReason();
-    if (recordFailure(expired, expired.attempt(), channel, reason, 0) && channel.isEmpty()) {
+    if (recordFailure(expired, expired.attempt(), channel, reason, 0, expired.state().unfinished())
+        && channel.isEmpty()) {
       ConsumerLog.warn(
           "Redelivering message %s of %s after attempt %d: %s."
               .formatted(expired.position(), queue, expired.attempt(), reason));
     }
+  }
+
+  /** The job stays a suspect, so its next attempt runs alone too. */
+  private void countCrash(Lease lease) {
+    int attempt = lease.attempt();
+    Optional<String> channel = channelAfter(attempt, options);
+    long backoff = options.backoffMillis(attempt);
+    if (lease.table().revoke(lease)
+        && recordFailure(lease, attempt, channel, CRASHED, backoff, CrashIsolation.SUSPECT)
+        && channel.isEmpty()) {
+      ConsumerLog.warn(
+          "Attempt %d at message %s of %s failed: %s. It is retried in %d ms."
+              .formatted(attempt, lease.position(), queue, CRASHED, backoff));
+    }
+  }
+
+  /** Stores that a run has started, unless the cluster cannot yet. That survives a kill -9. */
+  boolean markStart(Lease lease) {
+    if (!access.storesDelays()) {
+      return false;
+    }
+    Intent mark = new Intent.SetDeliveryState(lease.position(), lease.state().unfinished() + 1, 0);
+    access.executeThroughInterrupts(List.of(lease.check(access), mark), CommitDurability.BUFFERED);
+    return true;
   }
 
   @Override
@@ -143,11 +176,37 @@ final class StoredWorkQueue implements WorkQueue {
   public boolean release(QueueDelivery delivery, long delayMillis) {
     requireNotNegative("delayMillis", delayMillis);
     Lease lease = Lease.of(delivery);
-    boolean revoked = isOwn(lease) && lease.table().revoke(lease);
-    if (revoked) {
-      lease.table().reschedule(lease, delayMillis);
+    if (!isOwn(lease) || !lease.table().revoke(lease)) {
+      return false;
     }
-    return revoked;
+    boolean stored = false;
+    try {
+      stored = (delayMillis > 0 || lease.isMarked()) && storeRelease(lease, delayMillis);
+    } finally {
+      lease.table().reschedule(lease, stored ? 0 : delayMillis);
+    }
+    return true;
+  }
+
+  /** Returns false if the store cannot take the write now. The delay is then kept in memory. */
+  private boolean storeRelease(Lease lease, long delayMillis) {
+    if (!access.storesDelays() || !access.mayWait()) {
+      return false;
+    }
+    Intent state =
+        new Intent.SetDeliveryState(lease.position(), lease.state().unfinished(), delayMillis);
+    try {
+      access.executeThroughInterrupts(List.of(state), CommitDurability.BUFFERED);
+      return true;
+    } catch (StoreException e) {
+      if (e.category() != StoreException.Category.RETRY) {
+        throw e;
+      }
+      ConsumerLog.warn(
+          "Released message %s of %s, but could not store that: its delay ends at a restart. %s"
+              .formatted(lease.position(), queue, e.getMessage()));
+      return false;
+    }
   }
 
   @Override
@@ -175,21 +234,31 @@ final class StoredWorkQueue implements WorkQueue {
     access.requireMayWait();
     return isOwn(lease)
         && lease.table().revoke(lease)
-        && recordFailure(lease, lease.attempt(), channel, stored, delayMillis);
+        && recordFailure(lease, lease.attempt(), channel, stored, delayMillis, 0);
   }
 
   /**
    * Stores the number of failed attempts for a revoked lease, then dead-letters or reschedules the
-   * message. A count alone is not synced: losing it in a power failure only allows one more
-   * attempt.
+   * message. A count and a backoff are not synced: losing them in a power failure only allows one
+   * more attempt.
    *
+   * @param unfinished how many crashes in a row remain on the message's record
    * @return false if the message is gone or held
    */
   private boolean recordFailure(
-      Lease revoked, int attempts, Optional<String> channel, String reason, long delayMillis) {
+      Lease revoked,
+      int attempts,
+      Optional<String> channel,
+      String reason,
+      long delayMillis,
+      int unfinished) {
     Position position = revoked.position();
     List<Intent> intents = new ArrayList<>();
     intents.add(new Intent.RecordRedelivery(position, attempts));
+    boolean stored = channel.isEmpty() && access.storesDelays();
+    if (stored) {
+      intents.add(new Intent.SetDeliveryState(position, unfinished, delayMillis));
+    }
     Receipt receipt;
     try {
       if (channel.isPresent()) {
@@ -207,7 +276,8 @@ final class StoredWorkQueue implements WorkQueue {
       }
       throw e;
     }
-    revoked.table().reschedule(revoked, delayMillis);
+    // The next claim finds a stored wait, and drops the slot.
+    revoked.table().reschedule(revoked, stored ? 0 : delayMillis);
     boolean applied = receipt.appliedCount() > 0;
     if (applied && channel.isPresent()) {
       ConsumerLog.warn(

@@ -2,6 +2,7 @@ package io.levee.leveldb.lease;
 
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.read.MessageReader;
@@ -35,6 +36,7 @@ public final class WorkQueues implements QueueListener {
   private final InstantSource clock;
   private final boolean readOnly;
   private final Map<Integer, LeaseTable> tables = new ConcurrentHashMap<>();
+  private final CrashIsolation isolation = new CrashIsolation();
 
   public WorkQueues(
       Access access,
@@ -69,6 +71,10 @@ public final class WorkQueues implements QueueListener {
     visible.require(queue);
     options.deadLetterChannel().ifPresent(this::declareChannel);
     return new StoredWorkQueue(store, access, this, queue, options);
+  }
+
+  CrashIsolation isolation() {
+    return isolation;
   }
 
   void declareChannel(String name) {
@@ -113,6 +119,13 @@ public final class WorkQueues implements QueueListener {
 
   @Override
   public void keyWritten(byte[] key, boolean deleted) {
+    if (key[0] == KeyFamily.DELAYED_ENTRY.tag()) {
+      LeaseTable table = deleted ? tables.get(Keys.idOf(key)) : null;
+      if (table != null) {
+        DelayedEntryKeys.retryOf(key).ifPresent(table::waitEnded);
+      }
+      return;
+    }
     boolean entry = key[0] == KeyFamily.ENTRY.tag();
     if ((!entry && key[0] != KeyFamily.REDELIVERY.tag()) || Keys.sequenceOf(key) == Keys.FENCE) {
       return;

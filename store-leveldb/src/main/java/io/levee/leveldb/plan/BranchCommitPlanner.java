@@ -9,10 +9,12 @@ import io.levee.leveldb.change.EntryOutline;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.PreparedBodyErased;
 import io.levee.leveldb.change.SubscriptionImage;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.plan.IdentityPlanner.Original;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.Position;
@@ -64,10 +66,15 @@ final class BranchCommitPlanner {
   private static void store(PreparedRecord message, Draft draft) {
     DestinationImage destination = destination(message.destinationId(), draft);
     EntryRecord entry = message.entry();
-    Optional<Position> stored = IdentityPlanner.stored(entry.identity(), destination, draft);
+    Optional<Original> stored = IdentityPlanner.stored(entry.identity(), destination, draft);
     if (stored.isPresent()) {
       draft.add(new PreparedBodyErased(message));
-      draft.outcome(Status.DUPLICATE, stored.get());
+      draft.outcome(Status.DUPLICATE, stored.get().position());
+      return;
+    }
+    if (message.dueAtMillis() > draft.nowMillis()) {
+      DelayedEntryRecord job = new DelayedEntryRecord(message.lane(), entry);
+      QueueDelayPlanner.delay(destination.id(), job, message.dueAtMillis(), draft);
       return;
     }
     Position position = draft.nextPosition(destination, message.lane());

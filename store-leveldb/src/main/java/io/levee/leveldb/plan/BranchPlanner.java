@@ -13,6 +13,7 @@ import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HoldRecord;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.PromiseRecord;
+import io.levee.leveldb.plan.IdentityPlanner.Original;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.BranchOperation.Kind;
 import io.levee.store.Destination;
@@ -123,7 +124,12 @@ final class BranchPlanner {
 
   private void promise(Intent intent) {
     if (intent instanceof Intent.Enqueue enqueue) {
-      enqueue(enqueue);
+      enqueue(enqueue, 0);
+    } else if (intent instanceof Intent.EnqueueDelayed delayed) {
+      long dueAtMillis = QueueDelayPlanner.dueAtMillis(delayed, draft);
+      enqueue(
+          new Intent.Enqueue(delayed.queue(), delayed.message(), OnDuplicate.REFUSE),
+          dueAtMillis > draft.nowMillis() ? dueAtMillis : 0);
     } else if (intent instanceof Intent.Acknowledge acknowledge) {
       if (!hold(Kind.ACKNOWLEDGE, acknowledge.position(), Optional.empty(), "")) {
         QueuePlanner.requireOptional(acknowledge);
@@ -168,13 +174,13 @@ final class BranchPlanner {
             .formatted(intent.getClass().getSimpleName()));
   }
 
-  private void enqueue(Intent.Enqueue intent) {
+  private void enqueue(Intent.Enqueue intent, long dueAtMillis) {
     DestinationImage destination = draft.require(intent.destination());
     Message message = intent.message();
     QueuePlanner.check(destination, message, draft);
-    Optional<Position> stored =
+    Optional<Original> stored =
         IdentityPlanner.stored(message.identity(), destination, draft)
-            .filter(position -> !taken.contains(position)); // it is gone when this one comes
+            .filter(original -> !taken.contains(original.position())); // gone when this one comes
     boolean first =
         message
             .identity()
@@ -183,33 +189,16 @@ final class BranchPlanner {
     if (stored.isPresent() || !first) {
       if (intent.onDuplicate() == OnDuplicate.REFUSE) {
         throw QueuePlanner.duplicate(
-            intent,
-            stored
-                .map(position -> "the message at " + position)
-                .orElse("an earlier message of this XA branch"));
+            intent, stored.map(Original::toString).orElse("an earlier message of this XA branch"));
       }
       ContentPlanner.abandon(message.body(), draft);
       return;
     }
     destinations.add(destination.id());
-    EntryRecord entry = entry(message);
-    countCommit(EntryOutline.of(entry), true);
-    messages.put(ordinal, new PreparedRecord(destination.id(), message.lane(), entry));
-  }
-
-  private EntryRecord entry(Message message) {
     ContentPlanner.Placed body = ContentPlanner.placeApart(message.body(), draft);
-    return new EntryRecord(
-        message.header(),
-        body.inline(),
-        message.body().size(),
-        draft.nowMillis(),
-        message.expiresAtMillis(),
-        message.identity(),
-        body.contentId(),
-        body.chunkBytes(),
-        0,
-        EntryRecord.DENSE);
+    EntryRecord entry = QueuePlanner.entry(message, body, EntryRecord.DENSE, draft);
+    countCommit(EntryOutline.of(entry), true);
+    messages.put(ordinal, new PreparedRecord(destination.id(), message.lane(), entry, dueAtMillis));
   }
 
   /** Answers whether the message is there to be held. */

@@ -7,6 +7,7 @@ import io.levee.leveldb.change.RedeliveryCounted;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.store.Destination;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Status;
@@ -41,7 +42,7 @@ final class DeadLetterPlanner {
     Position moved = QueuePlanner.relocate(position, entry, channel, 0, origin.id(), draft);
     draft.add(new DeadLetterNoted(channel.id(), origin.id(), moved.sequence(), origin.record()));
     if (redeliveries > 0) {
-      draft.add(new RedeliveryCounted(moved, redeliveries, true));
+      draft.add(new RedeliveryCounted(moved, new RedeliveryRecord(redeliveries), true));
     }
     draft.outcome(Status.APPLIED, moved);
   }

@@ -114,7 +114,7 @@ final class DestinationPlanner {
   static void purge(Intent.Purge intent, Draft draft) {
     DestinationImage destination = draft.require(intent.destination());
     requireNoBranch(destination, draft);
-    intent.counted().accept(destination.toRecord().count());
+    intent.counted().accept(destination.toRecord().count() + destination.schedule().jobs());
     draft.add(new DestinationPurged(destination.id()));
     draft.outcome(Status.APPLIED, null);
   }

@@ -2,6 +2,7 @@ package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.BranchImage;
 import io.levee.leveldb.change.Change;
+import io.levee.leveldb.change.DelayedEntryChange.ScheduleSet;
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.EntryOutline;
 import io.levee.leveldb.change.Image;
@@ -10,6 +11,7 @@ import io.levee.leveldb.change.UnknownNames;
 import io.levee.leveldb.change.WriteSet;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
@@ -45,6 +47,7 @@ public final class Draft implements WriteSet {
   private final Set<Settlement> settled = new HashSet<>();
   private final Set<Long> takenContents = new HashSet<>();
   private TopicDraft topics;
+  private Map<Integer, QueueSchedule> schedules = Map.of(); // most transactions change none
 
   private static final int CHANGE_BYTES = 64;
 
@@ -193,6 +196,10 @@ public final class Draft implements WriteSet {
 
   /** How often the message at a position was redelivered. */
   int redeliveries(Position position) {
+    return deliveryState(position).count();
+  }
+
+  RedeliveryRecord deliveryState(Position position) {
     byte[] key = Keys.redelivery(position);
     boolean any =
         writes.containsKey(Bytes.wrap(key))
@@ -201,9 +208,25 @@ public final class Draft implements WriteSet {
                 .filter(destination -> destination.redelivered() > 0)
                 .isPresent();
     if (!any) {
-      return 0; // a look-up of what is not there is the dearest one
+      return RedeliveryRecord.NONE; // a look-up of what is not there is the dearest one
     }
-    return get(key).map(stored -> RedeliveryRecord.fromBytes(key, stored).count()).orElse(0);
+    return get(key)
+        .map(stored -> RedeliveryRecord.fromBytes(key, stored))
+        .orElse(RedeliveryRecord.NONE);
+  }
+
+  /** Returns a queue's schedule as this transaction leaves it so far. */
+  QueueSchedule schedule(int queueId) {
+    QueueSchedule own = schedules.get(queueId);
+    return own != null ? own : image.destination(queueId).orElseThrow().schedule();
+  }
+
+  void setSchedule(int queueId, QueueSchedule schedule) {
+    if (schedules.isEmpty()) {
+      schedules = new HashMap<>();
+    }
+    schedules.put(queueId, schedule);
+    add(new ScheduleSet(queueId, schedule));
   }
 
   /** The next position at the end of a lane; given away by this call. */

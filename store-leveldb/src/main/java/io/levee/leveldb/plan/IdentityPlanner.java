@@ -20,8 +20,16 @@ final class IdentityPlanner {
 
   private IdentityPlanner() {}
 
-  /** Where an identity lies in {@code destination}. */
-  static Optional<Position> stored(
+  /** The message that has an identity. A delayed job has no position: that is then null. */
+  record Original(Position position) {
+    @Override
+    public String toString() {
+      return position == null ? "a delayed job" : "the message at " + position;
+    }
+  }
+
+  /** Returns the message that has an identity in {@code destination}. */
+  static Optional<Original> stored(
       Optional<MessageIdentity> identity, DestinationImage destination, Draft draft) {
     if (identity.isEmpty() || isNew(identity.get(), draft)) {
       return Optional.empty();
@@ -74,13 +82,24 @@ final class IdentityPlanner {
     return identity.filter(id -> locate(id, target, draft).isEmpty());
   }
 
-  private static Optional<Position> locate(
+  private static Optional<Original> locate(
       MessageIdentity identity, DestinationImage destination, Draft draft) {
     byte[] key = Keys.identity(identity, destination.id());
     return draft
         .get(key)
         .map(stored -> IdentityRecord.fromBytes(key, stored))
-        .map(place -> new Position(destination.id(), place.lane(), place.sequence()))
-        .filter(place -> place.sequence() >= destination.low(place.lane()));
+        .filter(place -> isLive(place, destination))
+        .map(
+            place ->
+                new Original(
+                    place.isDelayed()
+                        ? null
+                        : new Position(destination.id(), place.lane(), place.sequence())));
+  }
+
+  private static boolean isLive(IdentityRecord place, DestinationImage destination) {
+    return place.isDelayed()
+        ? place.generation() == destination.schedule().generation()
+        : place.sequence() >= destination.low(place.lane());
   }
 }

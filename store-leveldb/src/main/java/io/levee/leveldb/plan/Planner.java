@@ -51,6 +51,12 @@ public final class Planner {
       GroupPlanner.settle(settle, draft);
     } else if (intent instanceof Intent.AcknowledgeLease leased) {
       QueuePlanner.acknowledge(leased, draft);
+    } else if (intent instanceof Intent.EnqueueDelayed delayed) {
+      QueueDelayPlanner.enqueue(delayed, draft);
+    } else if (intent instanceof Intent.AdmitDue due) {
+      QueueDelayPlanner.admitDue(due, draft);
+    } else if (intent instanceof Intent.SetDeliveryState state) {
+      QueueDelayPlanner.setDeliveryState(state, draft);
     } else {
       planSeldom(intent, draft);
     }
@@ -65,6 +71,10 @@ public final class Planner {
       DestinationPlanner.purge(purge, draft);
     } else if (intent instanceof Intent.Erase erase) {
       ErasePlanner.erase(erase, draft);
+    } else if (intent instanceof Intent.CancelDelayedEntry cancel) {
+      QueueDelayPlanner.cancel(cancel, draft);
+    } else if (intent instanceof Intent.EraseDelayedEntries erase) {
+      QueueDelayPlanner.erase(erase, draft);
     } else if (intent instanceof Intent.RaiseLow raise) {
       ErasePlanner.raiseLow(raise, draft);
     } else if (intent instanceof Intent.Forget forget) {

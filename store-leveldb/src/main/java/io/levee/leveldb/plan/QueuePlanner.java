@@ -8,6 +8,8 @@ import io.levee.leveldb.change.HeaderReplaced;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.RedeliveryCounted;
 import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.RedeliveryRecord;
+import io.levee.leveldb.plan.IdentityPlanner.Original;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions.Expiry;
 import io.levee.store.Message;
@@ -28,32 +30,36 @@ final class QueuePlanner {
     DestinationImage destination = draft.require(intent.destination());
     Message message = intent.message();
     check(destination, message, draft);
-    Optional<Position> stored = IdentityPlanner.stored(message.identity(), destination, draft);
+    Optional<Original> stored = IdentityPlanner.stored(message.identity(), destination, draft);
     if (stored.isPresent()) {
       if (intent.onDuplicate() == OnDuplicate.REFUSE) {
-        throw duplicate(intent, "the message at " + stored.get());
+        throw duplicate(intent, stored.get().toString());
       }
       ContentPlanner.abandon(message.body(), draft);
-      draft.outcome(Status.DUPLICATE, stored.get());
+      draft.outcome(Status.DUPLICATE, stored.get().position());
       return;
     }
     Position position = draft.nextPosition(destination, message.lane());
     ContentPlanner.Placed body = ContentPlanner.place(message.body(), draft);
-    EntryRecord entry =
-        new EntryRecord(
-            message.header(),
-            body.inline(),
-            message.body().size(),
-            draft.nowMillis(),
-            message.expiresAtMillis(),
-            message.identity(),
-            body.contentId(),
-            body.chunkBytes(),
-            0,
-            draft.linkToPrevious(destination, position));
+    EntryRecord entry = entry(message, body, draft.linkToPrevious(destination, position), draft);
     draft.add(new EntryAdded(position, entry, destination.expiryIndexed()));
     IdentityPlanner.advance(message.identity(), draft);
     draft.outcome(Status.APPLIED, position);
+  }
+
+  static EntryRecord entry(
+      Message message, ContentPlanner.Placed body, long previousSequence, Draft draft) {
+    return new EntryRecord(
+        message.header(),
+        body.inline(),
+        message.body().size(),
+        draft.nowMillis(),
+        message.expiresAtMillis(),
+        message.identity(),
+        body.contentId(),
+        body.chunkBytes(),
+        0,
+        previousSequence);
   }
 
   static StoreException duplicate(Intent.Enqueue intent, String original) {
@@ -189,7 +195,7 @@ final class QueuePlanner {
     int redeliveries = draft.redeliveries(position);
     Position moved = relocate(position, entry, target, entry.expiresAtMillis(), 0, draft);
     if (redeliveries > 0) {
-      draft.add(new RedeliveryCounted(moved, redeliveries, true));
+      draft.add(new RedeliveryCounted(moved, new RedeliveryRecord(redeliveries), true));
     }
     draft.outcome(Status.APPLIED, moved);
   }
@@ -226,7 +232,9 @@ final class QueuePlanner {
       Position position, EntryOutline outline, boolean keepChunks, Draft draft) {
     boolean expiryIndexed =
         draft.image().destination(position.destinationId()).orElseThrow().expiryIndexed();
-    boolean redelivered = draft.redeliveries(position) > 0;
+    RedeliveryRecord state = draft.deliveryState(position);
+    QueueDelayPlanner.endWait(position, state, draft);
+    boolean redelivered = !state.equals(RedeliveryRecord.NONE);
     return new EntryRemoved(position, outline, expiryIndexed, redelivered, keepChunks);
   }
 
@@ -237,9 +245,11 @@ final class QueuePlanner {
       return;
     }
     draft.requireFree(position);
-    int before = draft.redeliveries(position);
-    if (before < intent.limit()) {
-      draft.add(new RedeliveryCounted(position, before + 1, before == 0));
+    RedeliveryRecord before = draft.deliveryState(position);
+    if (before.count() < intent.limit()) {
+      RedeliveryRecord after =
+          new RedeliveryRecord(before.count() + 1, before.dueAtMillis(), before.unfinished());
+      draft.add(new RedeliveryCounted(position, after, before.equals(RedeliveryRecord.NONE)));
     }
     draft.outcome(Status.APPLIED, position);
   }

@@ -126,21 +126,56 @@ public final class MessageReader {
     if (found.isEmpty() || view.counters().redelivered() == 0) {
       return found;
     }
-    Position first = found.get(0).position();
-    long last = found.get(found.size() - 1).position().sequence();
-    Map<Position, Integer> counts = new HashMap<>();
+    Map<Position, RedeliveryRecord> states =
+        states(found.get(0).position(), found.get(found.size() - 1).position());
+    return found.stream()
+        .map(
+            message ->
+                withRedeliveries(
+                    message,
+                    states.getOrDefault(message.position(), RedeliveryRecord.NONE).count()))
+        .toList();
+  }
+
+  private Map<Position, RedeliveryRecord> states(Position first, Position last) {
+    Map<Position, RedeliveryRecord> states = new HashMap<>();
     try {
       engine.scan(
-          Keys.redeliveries(first.destinationId(), first.lane(), first.sequence(), last),
+          Keys.redeliveries(first.destinationId(), first.lane(), first.sequence(), last.sequence()),
           (key, value) ->
-              counts.put(Keys.positionOf(key), RedeliveryRecord.fromBytes(key, value).count())
-                  == null);
+              states.put(Keys.positionOf(key), RedeliveryRecord.fromBytes(key, value)) == null);
     } catch (StoreException | EngineException e) {
       throw errors.ofScan(e, Keys.redelivery(first));
     }
-    return found.stream()
-        .map(message -> withRedeliveries(message, counts.getOrDefault(message.position(), 0)))
-        .toList();
+    return states;
+  }
+
+  /** A message with its delivery state. */
+  public record Queued(StoredMessage message, RedeliveryRecord state) {}
+
+  /** Like {@link #page(DestinationView, PageRequest)}, with the delivery states. */
+  public Page<Queued> queued(DestinationView view, PageRequest request) {
+    Page<EntryPage.Found> page = entries(view, request, sequence -> sequence);
+    List<EntryPage.Found> found = page.items();
+    Map<Position, RedeliveryRecord> states =
+        found.isEmpty() || !hasStates(view.id())
+            ? Map.of()
+            : states(found.get(0).position(), found.get(found.size() - 1).position());
+    List<Queued> queued = new ArrayList<>(found.size());
+    for (EntryPage.Found each : found) {
+      RedeliveryRecord state = states.getOrDefault(each.position(), RedeliveryRecord.NONE);
+      queued.add(queued(each.position(), each.entry(), state));
+    }
+    return new Page<>(queued, page.more());
+  }
+
+  /** Like {@link #read}, with the delivery state. */
+  public Optional<Queued> queued(Position position) {
+    return entry(position).map(entry -> queued(position, entry, state(position)));
+  }
+
+  private Queued queued(Position position, EntryRecord entry, RedeliveryRecord state) {
+    return new Queued(message(position, entry, state.count()), state);
   }
 
   private static StoredMessage withRedeliveries(StoredMessage message, int redeliveries) {
@@ -157,7 +192,7 @@ public final class MessageReader {
 
   /** The message at a position. */
   public Optional<StoredMessage> read(Position position) {
-    return entry(position).map(entry -> message(position, entry, redeliveries(position)));
+    return queued(position).map(Queued::message);
   }
 
   /** A small body comes along also when it lies apart, as that of a branch's message does. */
@@ -177,17 +212,21 @@ public final class MessageReader {
     }
   }
 
-  private int redeliveries(Position position) {
-    boolean any =
-        visible
-            .find(position.destinationId())
-            .filter(view -> view.counters().redelivered() > 0)
-            .isPresent();
+  private boolean hasStates(int destinationId) {
+    return visible
+        .find(destinationId)
+        .filter(view -> view.counters().redelivered() > 0)
+        .isPresent();
+  }
+
+  private RedeliveryRecord state(Position position) {
     byte[] key = Keys.redelivery(position);
     try {
-      return any
-          ? engine.get(key).map(v -> RedeliveryRecord.fromBytes(key, v).count()).orElse(0)
-          : 0;
+      Optional<byte[]> stored =
+          hasStates(position.destinationId()) ? engine.get(key) : Optional.empty();
+      return stored
+          .map(value -> RedeliveryRecord.fromBytes(key, value))
+          .orElse(RedeliveryRecord.NONE);
     } catch (StoreException | EngineException e) {
       throw errors.of(e, key);
     }
@@ -216,7 +255,7 @@ public final class MessageReader {
     engine.scan(
         Keys.identities(identity),
         (key, value) -> {
-          found.add(place(key, value));
+          place(key, value).ifPresent(found::add);
           return true;
         });
     found.removeIf(position -> !isLive(position));
@@ -226,11 +265,15 @@ public final class MessageReader {
   /** Where the message of an identity lies in one destination. */
   public Optional<Position> locate(DestinationView view, MessageIdentity identity) {
     byte[] key = Keys.identity(identity, view.id());
-    return engine.get(key).map(value -> place(key, value)).filter(this::isLive);
+    return engine.get(key).flatMap(value -> place(key, value)).filter(this::isLive);
   }
 
-  private static Position place(byte[] key, byte[] value) {
+  /** Returns empty for a delayed job. */
+  private static Optional<Position> place(byte[] key, byte[] value) {
     IdentityRecord record = IdentityRecord.fromBytes(key, value);
-    return new Position(Keys.destinationOfIdentity(key), record.lane(), record.sequence());
+    return record.isDelayed()
+        ? Optional.empty()
+        : Optional.of(
+            new Position(Keys.destinationOfIdentity(key), record.lane(), record.sequence()));
   }
 }

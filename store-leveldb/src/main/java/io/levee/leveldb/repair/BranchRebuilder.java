@@ -182,7 +182,8 @@ final class BranchRebuilder {
       if (entry.isEmpty()) {
         return Optional.of("the body of its message to " + nameOf(id) + " is damaged");
       }
-      target.put(key, new PreparedRecord(id, message.lane(), entry.get())::toBytes);
+      target.put(
+          key, new PreparedRecord(id, message.lane(), entry.get(), message.dueAtMillis())::toBytes);
       needed.add(id);
       return Optional.empty();
     }

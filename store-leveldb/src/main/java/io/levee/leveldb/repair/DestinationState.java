@@ -3,6 +3,7 @@ package io.levee.leveldb.repair;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.store.Destination;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationOptions;
@@ -149,6 +150,7 @@ final class DestinationState {
         Math.max(was.addedBytes(), bytes()),
         redelivered,
         sweep ? rebuilt.get(0).low() : 0,
-        rebuilt);
+        rebuilt,
+        QueueSchedule.NONE);
   }
 }

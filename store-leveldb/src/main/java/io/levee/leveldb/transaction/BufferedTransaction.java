@@ -78,6 +78,41 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   @Override
+  public void enqueueAt(Destination queue, Message message, long dueAtMillis) {
+    delay(queue, message, notNegative("dueAtMillis", dueAtMillis), 0);
+  }
+
+  @Override
+  public void enqueueAfter(Destination queue, Message message, long delayMillis) {
+    delay(queue, message, 0, notNegative("delayMillis", delayMillis));
+  }
+
+  private void delay(Destination queue, Message message, long atMillis, long afterMillis) {
+    requireOpen();
+    if (!access.storesDelays()) {
+      throw new StoreException(
+          Code.CLUSTER_NOT_UPGRADED,
+          ("Cannot delay a job for %s: a member of the cluster runs a release without delayed jobs,"
+                  + " or has not reported its release yet. Upgrade and start every member, or"
+                  + " remove it, and try again.")
+              .formatted(queue));
+    }
+    add(new Intent.EnqueueDelayed(nonNull(queue), nonNull(message), atMillis, afterMillis));
+  }
+
+  private static long notNegative(String name, long millis) {
+    if (millis < 0) {
+      throw new IllegalArgumentException(name + " must be 0 or more, not " + millis);
+    }
+    return millis;
+  }
+
+  @Override
+  public void cancelDelayed(Destination queue, MessageIdentity identity) {
+    add(new Intent.CancelDelayedEntry(nonNull(queue), nonNull(identity)));
+  }
+
+  @Override
   public void remember(MessageIdentity identity) {
     add(new Intent.Remember(nonNull(identity)));
   }

@@ -48,7 +48,9 @@ public final class Visible {
           counters.bytes(),
           held.count(),
           held.bytes(),
-          counters.lastSequence());
+          counters.lastSequence(),
+          counters.schedule().jobs(),
+          counters.schedule().keys().bytes());
     }
 
     /** Whether a message can be live at a position: it lies between the watermarks of its lane. */
@@ -61,7 +63,7 @@ public final class Visible {
     }
 
     boolean waitsForErasing() {
-      if (counters.removed()) {
+      if (counters.removed() || counters.schedule().erasing()) {
         return true;
       }
       for (CountersRecord.Lane lane : counters.lanes()) {

@@ -17,6 +17,7 @@ import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import io.levee.store.Subscriptions.Start;
+import io.levee.store.WorkQueue;
 import io.levee.store.topic.Compaction;
 import io.levee.store.topic.GroupOptions;
 import io.levee.store.topic.Topic;
@@ -129,6 +130,9 @@ class KeySchemaDocumentTest {
     put(store, URGENT, message("plain").inLane(1));
     put(store, URGENT, message("first").inLane(0));
     put(store, URGENT, message("second").inLane(1));
+    commit(store, tx -> tx.enqueueAt(URGENT, message("tomorrow"), inAnHour));
+    WorkQueue urgent = store.workQueue(URGENT);
+    urgent.retry(urgent.receive(0).orElseThrow(), "not now");
     Bytes ann = Bytes.utf8("ann");
     store.subscriptions().subscribe(NEWS, ann, Bytes.EMPTY, Start.AFTER_LAST);
     store.subscriptions().subscribe(NEWS, Bytes.utf8("bob"), Bytes.EMPTY, Start.AFTER_LAST);

@@ -50,12 +50,24 @@ final class RecordSamples {
               CountersRecord.class,
               CountersRecord::fromBytes,
               new CountersRecord(
-                      true, true, 9, 8, 7, 6, 5, List.of(new CountersRecord.Lane(1, 2, 3, 4, 5)))
+                      true,
+                      true,
+                      9,
+                      8,
+                      7,
+                      6,
+                      5,
+                      List.of(new CountersRecord.Lane(1, 2, 3, 4, 5)),
+                      new QueueSchedule(1, true, 2, new ScheduleRecord(3, 4, new Due(5, 6))))
                   .toBytes(KEY)),
           of(
               DeadLetterRecord.class,
               DeadLetterRecord::fromBytes,
               new DeadLetterRecord(Destination.topic("t"), 5, 6, 7, "reason").toBytes(KEY)),
+          of(
+              DelayedEntryRecord.class,
+              DelayedEntryRecord::fromBytes,
+              new DelayedEntryRecord(2, ENTRY).toBytes(KEY)),
           of(
               DelayedIdentityRecord.class,
               DelayedIdentityRecord::fromBytes,
@@ -106,7 +118,7 @@ final class RecordSamples {
           of(
               PreparedRecord.class,
               PreparedRecord::fromBytes,
-              new PreparedRecord(4, 2, ENTRY).toBytes(KEY)),
+              new PreparedRecord(4, 2, ENTRY, 9).toBytes(KEY)),
           of(
               ProducerRecord.class,
               ProducerRecord::fromBytes,
@@ -118,7 +130,7 @@ final class RecordSamples {
           of(
               RedeliveryRecord.class,
               RedeliveryRecord::fromBytes,
-              new RedeliveryRecord(3).toBytes(KEY)),
+              new RedeliveryRecord(3, 4, 1).toBytes(KEY)),
           of(RemovalRecord.class, RemovalRecord::fromBytes, new RemovalRecord(TEXT).toBytes(KEY)),
           of(
               RepetitionRecord.class,

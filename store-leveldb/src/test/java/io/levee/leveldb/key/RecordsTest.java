@@ -111,23 +111,31 @@ class RecordsTest {
             new HoldRecord(Kind.DEAD_LETTER, new Position(1, 2, 3), 4, 5, 6, "poison"),
             r -> r.toBytes(KEY),
             HoldRecord::fromBytes),
+        of(new PreparedRecord(4, 2, chunked(), 0), r -> r.toBytes(KEY), PreparedRecord::fromBytes),
+        of(new PreparedRecord(4, 2, chunked(), 9), r -> r.toBytes(KEY), PreparedRecord::fromBytes),
         of(
-            new PreparedRecord(
-                4,
-                2,
-                new EntryRecord(
-                    Bytes.utf8("h"),
-                    Bytes.EMPTY,
-                    100,
-                    5,
-                    6,
-                    identity(),
-                    7,
-                    64,
-                    0,
-                    EntryRecord.DENSE)),
+            new DelayedEntryRecord(2, chunked()),
             r -> r.toBytes(KEY),
-            PreparedRecord::fromBytes),
+            DelayedEntryRecord::fromBytes),
+        of(new RedeliveryRecord(0, 4, 0), r -> r.toBytes(KEY), RedeliveryRecord::fromBytes),
+        of(new RedeliveryRecord(3, 0, 2), r -> r.toBytes(KEY), RedeliveryRecord::fromBytes),
+        of(
+            IdentityRecord.ofDelayed(1, new Due(2, 3)),
+            r -> r.toBytes(KEY),
+            IdentityRecord::fromBytes),
+        of(
+            new CountersRecord(
+                false,
+                false,
+                9,
+                8,
+                7,
+                6,
+                5,
+                List.of(),
+                new QueueSchedule(1, true, 2, new ScheduleRecord(3, 4, new Due(5, 6)))),
+            r -> r.toBytes(KEY),
+            CountersRecord::fromBytes),
         of(
             new RetainedRecord(
                 Message.of(Bytes.utf8("h"), Bytes.utf8("b"))
@@ -147,7 +155,8 @@ class RecordsTest {
                 5,
                 List.of(
                     new CountersRecord.Lane(1, 2, 3, 4, 5),
-                    new CountersRecord.Lane(6, 7, 8, 9, 10))),
+                    new CountersRecord.Lane(6, 7, 8, 9, 10)),
+                QueueSchedule.NONE),
             r -> r.toBytes(KEY),
             CountersRecord::fromBytes),
         of(
@@ -253,5 +262,10 @@ class RecordsTest {
         .isThrownBy(call)
         .matches(e -> e.code() == Code.CORRUPT)
         .withMessageContaining("ENTRY 1/0/");
+  }
+
+  private static EntryRecord chunked() {
+    return new EntryRecord(
+        Bytes.utf8("h"), Bytes.EMPTY, 100, 5, 6, identity(), 7, 64, 0, EntryRecord.DENSE);
   }
 }

@@ -13,7 +13,7 @@ public final class ReplicationFormat {
   public static final int OLDEST = 1;
 
   /** The newest format that this node understands. docs/compatibility.md lists the formats. */
-  public static final int CURRENT = 2;
+  public static final int CURRENT = 3;
 
   private ReplicationFormat() {}
 

@@ -1,0 +1,30 @@
+package io.levee.store.worker;
+
+import java.util.function.BooleanSupplier;
+
+/**
+ * A delivery whose store looks for jobs that kill the process. A consumer calls these methods
+ * around each attempt, on one thread.
+ */
+public interface TrackedDelivery {
+
+  /**
+   * Waits while a job that is suspected of killing the process must run alone. After {@code true},
+   * the caller must call {@link #leave}.
+   *
+   * @param wanted asked now and then while waiting
+   * @return false if the wait ended because the job is no longer wanted
+   */
+  boolean enter(BooleanSupplier wanted);
+
+  /**
+   * Stores that the handler is about to run, if that is needed to attribute a crash. Calling it
+   * again has no effect.
+   *
+   * @throws io.levee.store.StoreException as a commit that acknowledges the delivery
+   */
+  void recordStart();
+
+  /** Ends the attempt, after the message was settled. */
+  void leave();
+}

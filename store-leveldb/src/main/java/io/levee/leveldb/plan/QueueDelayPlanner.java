@@ -1,0 +1,200 @@
+package io.levee.leveldb.plan;
+
+import io.levee.leveldb.change.DelayedEntryChange.JobAdded;
+import io.levee.leveldb.change.DelayedEntryChange.JobDropped;
+import io.levee.leveldb.change.DelayedEntryChange.KeyRemoved;
+import io.levee.leveldb.change.DelayedEntryChange.RetryAdded;
+import io.levee.leveldb.change.DestinationImage;
+import io.levee.leveldb.change.EntryAdded;
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.change.Intent.DelayedEntry;
+import io.levee.leveldb.change.RedeliveryCounted;
+import io.levee.leveldb.key.DelayedEntryKeys;
+import io.levee.leveldb.key.DelayedEntryRecord;
+import io.levee.leveldb.key.Due;
+import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.IdentityRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.QueueSchedule;
+import io.levee.leveldb.key.RedeliveryRecord;
+import io.levee.leveldb.key.Seal;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageIdentity;
+import io.levee.store.Position;
+import io.levee.store.Receipt.Status;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction.OnDuplicate;
+import java.util.Optional;
+
+/**
+ * Delayed jobs and waiting retries. A delayed job is outside its queue until it is due. A message
+ * that waits for a retry stays in place, marked in its {@link RedeliveryRecord}. Each has one key
+ * in the queue's schedule.
+ */
+final class QueueDelayPlanner {
+
+  private QueueDelayPlanner() {}
+
+  /** Makes every check now, because a job that is due cannot be refused. */
+  static void enqueue(Intent.EnqueueDelayed intent, Draft draft) {
+    long dueAtMillis = dueAtMillis(intent, draft);
+    Message message = intent.message();
+    Intent.Enqueue plain = new Intent.Enqueue(intent.queue(), message, OnDuplicate.REFUSE);
+    if (dueAtMillis <= draft.nowMillis()) {
+      QueuePlanner.enqueue(plain, draft);
+      return;
+    }
+    DestinationImage queue = draft.require(intent.queue());
+    QueuePlanner.check(queue, message, draft);
+    IdentityPlanner.stored(message.identity(), queue, draft)
+        .ifPresent(
+            original -> {
+              throw QueuePlanner.duplicate(plain, original.toString());
+            });
+    ContentPlanner.Placed body = ContentPlanner.place(message.body(), draft);
+    EntryRecord entry = QueuePlanner.entry(message, body, EntryRecord.DENSE, draft);
+    delay(queue.id(), new DelayedEntryRecord(message.lane(), entry), dueAtMillis, draft);
+  }
+
+  /** Returns the due time, and refuses a destination that cannot have delayed jobs. */
+  static long dueAtMillis(Intent.EnqueueDelayed intent, Draft draft) {
+    if (intent.queue().kind() != Destination.Kind.QUEUE) {
+      throw new StoreException(
+          Code.WRONG_KIND,
+          "Cannot delay a message for %s: it is not a queue. Use a queue, or appendAt() on a log topic."
+              .formatted(intent.queue()));
+    }
+    return Math.max(intent.atMillis(), draft.inMillis(intent.afterMillis()));
+  }
+
+  static void delay(int queueId, DelayedEntryRecord job, long dueAtMillis, Draft draft) {
+    QueueSchedule schedule = draft.schedule(queueId);
+    Due due = new Due(dueAtMillis, draft.nextContentId());
+    draft.add(new JobAdded(queueId, schedule.generation(), due, job));
+    draft.setSchedule(queueId, schedule.withJob(due, job.entry().countedBytes()));
+    IdentityPlanner.advance(job.entry().identity(), draft);
+    draft.outcome(Status.APPLIED, null);
+  }
+
+  static void cancel(Intent.CancelDelayedEntry intent, Draft draft) {
+    int id = draft.require(intent.queue()).id();
+    QueueSchedule schedule = draft.schedule(id);
+    Optional<Due> due = reserved(intent.identity(), id, schedule.generation(), draft);
+    if (due.isPresent()) {
+      byte[] key = DelayedEntryKeys.key(id, schedule.generation(), due.get());
+      byte[] stored = draft.get(key).orElseThrow(() -> Seal.corrupt(key, "it is missing"));
+      EntryRecord entry = DelayedEntryRecord.fromBytes(key, stored).entry();
+      draft.add(new KeyRemoved(id, schedule.generation(), due.get()));
+      draft.add(new JobDropped(id, entry, true));
+      draft.setSchedule(id, schedule.withoutJob(entry.countedBytes()));
+    }
+    draft.outcome(due.isPresent() ? Status.APPLIED : Status.ABSENT, null);
+  }
+
+  private static Optional<Due> reserved(
+      MessageIdentity identity, int queueId, int generation, Draft draft) {
+    byte[] key = Keys.identity(identity, queueId);
+    return draft.get(key).flatMap(value -> IdentityRecord.fromBytes(key, value).dueIn(generation));
+  }
+
+  static void setDeliveryState(Intent.SetDeliveryState intent, Draft draft) {
+    Position position = intent.position();
+    if (draft.outline(position).isEmpty()) {
+      draft.outcome(Status.ABSENT, position);
+      return;
+    }
+    draft.requireFree(position);
+    RedeliveryRecord before = draft.deliveryState(position);
+    long dueAtMillis = intent.delayMillis() == 0 ? 0 : draft.inMillis(intent.delayMillis());
+    endWait(position, before, draft);
+    if (dueAtMillis != 0) {
+      int id = position.destinationId();
+      QueueSchedule schedule = draft.schedule(id);
+      Due due = DelayedEntryKeys.retryDue(position, dueAtMillis);
+      draft.add(new RetryAdded(id, schedule.generation(), due));
+      draft.setSchedule(id, schedule.withRetry(due));
+    }
+    RedeliveryRecord after = new RedeliveryRecord(before.count(), dueAtMillis, intent.unfinished());
+    if (!after.equals(before)) {
+      draft.add(new RedeliveryCounted(position, after, before.equals(RedeliveryRecord.NONE)));
+    }
+    draft.outcome(Status.APPLIED, position);
+  }
+
+  /** Takes a message out of the schedule if it is waiting. The caller updates its state. */
+  static void endWait(Position position, RedeliveryRecord state, Draft draft) {
+    if (state.isWaiting()) {
+      int id = position.destinationId();
+      QueueSchedule schedule = draft.schedule(id);
+      Due due = DelayedEntryKeys.retryDue(position, state.dueAtMillis());
+      draft.add(new KeyRemoved(id, schedule.generation(), due));
+      draft.setSchedule(id, schedule.withoutRetry());
+    }
+  }
+
+  /** This comes first in its batch, so nothing can have removed the keys since they were read. */
+  static void admitDue(Intent.AdmitDue intent, Draft draft) {
+    DestinationImage queue = draft.image().destination(intent.queueId()).orElseThrow();
+    QueueSchedule schedule = draft.schedule(queue.id());
+    draft.keepPromise();
+    for (DelayedEntry due : intent.entries()) {
+      draft.add(new KeyRemoved(queue.id(), schedule.generation(), Keys.dueOf(due.key().toArray())));
+      if (due.job().isPresent()) {
+        admit(queue, due.job().get(), draft);
+        schedule = schedule.withoutJob(due.job().get().entry().countedBytes());
+      } else {
+        wake(DelayedEntryKeys.retryOf(due.key().toArray()).orElseThrow(), draft);
+        schedule = schedule.withoutRetry();
+      }
+    }
+    draft.setSchedule(queue.id(), schedule.from(intent.next()));
+    draft.outcome(Status.APPLIED, null);
+  }
+
+  private static void admit(DestinationImage queue, DelayedEntryRecord job, Draft draft) {
+    Position position = draft.nextPosition(queue, job.lane());
+    long link = draft.linkToPrevious(queue, position);
+    EntryRecord entry = job.entry().stored(draft.nowMillis(), link);
+    draft.add(new EntryAdded(position, entry, queue.expiryIndexed()));
+  }
+
+  /** A damaged state must not hold up the other keys. The next read of the message reports it. */
+  private static void wake(Position position, Draft draft) {
+    Damage.passOver(() -> draft.deliveryState(position))
+        .filter(RedeliveryRecord::isWaiting)
+        .map(state -> new RedeliveryRecord(state.count(), 0, state.unfinished()))
+        .ifPresent(state -> draft.add(new RedeliveryCounted(position, state, false)));
+  }
+
+  static void erase(Intent.EraseDelayedEntries intent, Draft draft) {
+    int id = intent.queueId();
+    if (draft.image().destination(id).isEmpty()) {
+      draft.outcome(Status.ABSENT, null);
+      return;
+    }
+    for (DelayedEntry purged : intent.entries()) {
+      byte[] key = purged.key().toArray();
+      int generation = DelayedEntryKeys.generationOf(key);
+      draft.add(new KeyRemoved(id, generation, Keys.dueOf(key)));
+      purged
+          .job()
+          .map(DelayedEntryRecord::entry)
+          .ifPresent(job -> draft.add(new JobDropped(id, job, owns(job, id, generation, draft))));
+    }
+    QueueSchedule schedule = draft.schedule(id);
+    if (intent.done() && schedule.generation() == intent.generation()) {
+      draft.setSchedule(id, schedule.erased());
+    }
+    draft.outcome(Status.APPLIED, null);
+  }
+
+  /** An identity is unique within a generation. */
+  private static boolean owns(EntryRecord job, int queueId, int generation, Draft draft) {
+    return job.identity()
+        .flatMap(name -> Damage.passOver(() -> reserved(name, queueId, generation, draft)))
+        .filter(Optional::isPresent)
+        .isPresent();
+  }
+}
