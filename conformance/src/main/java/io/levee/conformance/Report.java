@@ -172,6 +172,7 @@ final class Report {
 
   private List<String> table() {
     List<String> lines = new ArrayList<>();
+    lines.addAll(List.of("<details>", "<summary>The results of each class</summary>", ""));
     lines.add("| Class | Tests | KahaDB | Levee | Stores |");
     lines.add("|---|--:|--:|--:|--:|");
     for (ListedClass test : list.classes()) {
@@ -183,7 +184,7 @@ final class Report {
                     marked(test), row.tests(), row.kahaDb(), row.levee(), row.storesOpened()));
       }
     }
-    lines.add("");
+    lines.addAll(List.of("", "</details>", ""));
     return lines;
   }
 

@@ -39,6 +39,11 @@ public final class Documents {
     return read(path(name));
   }
 
+  /** The source file of this module's test resource {@code name}. */
+  static Path resource(String name) {
+    return Path.of(System.getProperty("basedir", ""), "src/test/resources", name);
+  }
+
   static String read(Path file) {
     try {
       return Files.readString(file);

@@ -11,10 +11,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Every guarantee in {@code docs/guarantees.md} names tests that exist. */
+/** Every guarantee in {@code docs/guarantees.md} has tests in {@code guarantee-tests.md}. */
 class GuaranteesDocumentTest {
 
   private static final String DOCUMENT = Documents.text("guarantees.md");
+  private static final String TESTS = Documents.read(Documents.resource("guarantee-tests.md"));
+  private static final Pattern ID = Pattern.compile("(?m)^\\| (P\\d+\\w*) \\|");
   private static final Pattern NAMED_TEST = Pattern.compile("\\b([A-Z]\\w*#\\w+)");
   private static final Pattern TEST_METHOD =
       Pattern.compile(
@@ -23,15 +25,16 @@ class GuaranteesDocumentTest {
 
   @Test
   void everyTestThatIsNamedIsThere() {
-    Set<String> named = matches(NAMED_TEST, DOCUMENT);
+    Set<String> named = matches(NAMED_TEST, DOCUMENT + TESTS);
 
     assertThat(named).hasSizeGreaterThan(20).isSubsetOf(testsOfAllModules());
   }
 
   @Test
   void everyPromiseNamesATest() {
-    List<String> rows = DOCUMENT.lines().filter(line -> line.startsWith("| P")).toList();
+    List<String> rows = TESTS.lines().filter(line -> line.startsWith("| P")).toList();
 
+    assertThat(matches(ID, TESTS)).hasSameElementsAs(matches(ID, DOCUMENT));
     assertThat(rows)
         .isNotEmpty()
         .allSatisfy(row -> assertThat(matches(NAMED_TEST, row)).as(row).isNotEmpty());

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Each guarantee in docs/log-topics.md lists exactly the tests that carry its number. */
+/** Each statement about log topics lists exactly the tests that carry its number. */
 class TopicsDocumentTest {
 
-  private static final String NAME = "log-topics.md";
+  private static final Path FILE = Documents.resource("log-topic-statements.md");
   private static final int STATEMENTS = 129;
 
   private static final Pattern ROW =
@@ -33,14 +33,14 @@ class TopicsDocumentTest {
 
   @Test
   void eachStatementNamesTheTestsThatShowIt() throws IOException {
-    String document = Documents.text(NAME);
+    String document = Documents.read(FILE);
     Map<Integer, Set<String>> tests = tests();
     String expected = ROW.matcher(document).replaceAll(row -> row(row, tests));
 
     assertThat(ROW.matcher(document).results().map(row -> Integer.valueOf(row.group(1))))
         .containsExactlyElementsOf(IntStream.rangeClosed(1, STATEMENTS).boxed().toList());
     if (Boolean.getBoolean("levee.docs.update")) {
-      Files.writeString(Documents.path(NAME), expected);
+      Files.writeString(FILE, expected);
     } else {
       assertThat(document).isEqualTo(expected);
     }
