@@ -15,8 +15,8 @@ import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
 
 /**
- * What an operator sets of the {@link LeveePersistenceAdapter}, whose properties these are. Each is
- * checked when it is set, and counts from the next start on.
+ * The bean properties of {@link LeveePersistenceAdapter}. Each is validated when it is set, and
+ * takes effect at the next start.
  */
 abstract class AdapterSettings extends ReplicationSettings {
 
@@ -100,10 +100,11 @@ abstract class AdapterSettings extends ReplicationSettings {
   }
 
   /**
-   * The store that the broker had before: KahaDB, mKahaDB or JDBC, set up as it was. When the
-   * broker starts with a new store of ours, its queues, durable subscriptions and scheduled
-   * messages are copied first. That happens once, and the former store is left as it is. The broker
-   * does not start when something cannot be copied, or with any other kind of store.
+   * Sets the broker's previous store to migrate from: KahaDB, mKahaDB or JDBC, configured as
+   * before. When the broker starts with a new Levee store, it first copies the queues, durable
+   * subscriptions and scheduled messages. That happens once, and leaves the previous store in
+   * place. The broker does not start if something cannot be copied, or if the store is of another
+   * kind.
    */
   public void setCopyFrom(PersistenceAdapter former) {
     copyFrom = Optional.of(former);
@@ -123,8 +124,8 @@ abstract class AdapterSettings extends ReplicationSettings {
   }
 
   /**
-   * How much of the disk stays free: a send that would leave less is refused, an acknowledgement is
-   * not. A number of bytes, also written as {@code 512mb} or {@code 2gb}, like all sizes here.
+   * Sets the disk space to leave free, such as {@code 512mb}. A send that would leave less is
+   * refused, while acknowledgements still work.
    */
   public void setDiskReserve(String size) {
     options = options.withDiskReserveBytes(ByteSize.parse("diskReserve", size));
@@ -191,17 +192,20 @@ abstract class AdapterSettings extends ReplicationSettings {
     monitorMaxDestinations = count;
   }
 
-  /** How much memory holds what was read from disk. */
+  /** Sets the size of the index's read cache. */
   public void setBlockCacheSize(String size) {
     options = options.withBlockCacheBytes(ByteSize.parse("blockCacheSize", size));
   }
 
-  /** The largest body that lies together with its header; larger ones are read in pieces. */
+  /**
+   * Sets the size of the largest body that is stored with its header. Larger ones are stored and
+   * read in chunks.
+   */
   public void setInlineLimit(String size) {
     options = options.withInlineBytes(Math.toIntExact(ByteSize.parse("inlineLimit", size)));
   }
 
-  /** The largest content of a message; a larger one is refused to its sender. */
+  /** Sets the size of the largest message body. The send of a larger one is refused. */
   public void setMaxMessageSize(String size) {
     maxMessageBytes = ByteSize.parse("maxMessageSize", size);
     options = options.withMaxBodyBytes(maxMessageBytes);
@@ -222,10 +226,10 @@ abstract class AdapterSettings extends ReplicationSettings {
   }
 
   /**
-   * What becomes of branches of distributed transactions that are in doubt when the broker starts:
-   * {@code keep} (unless set), they wait for their transaction manager; {@code commit} or {@code
-   * rollback}, all of them are ended so before the first client connects, and their managers are
-   * told when they ask. Each branch is logged.
+   * Sets what happens to XA branches that are in doubt when the broker starts. With {@code keep},
+   * the default, they wait for their transaction manager. With {@code commit} or {@code rollback},
+   * all are completed that way before the first client connects, and their managers get a heuristic
+   * outcome when they ask. Each branch is logged.
    */
   @Override
   public void setInDoubtAtStart(String outcome) {
@@ -233,33 +237,33 @@ abstract class AdapterSettings extends ReplicationSettings {
   }
 
   /**
-   * What becomes of a store that a broker of another name has written: {@code adopt} (unless set)
-   * takes it over with a warning, {@code refuse} keeps this broker from starting.
+   * Sets what happens to a store that a broker with another name has written. With {@code adopt},
+   * the default, this broker takes it over with a warning. With {@code refuse}, it does not start.
    */
   public void setOtherBroker(String choice) {
     otherBroker = Choice.parse(OtherBroker.class, "otherBroker", choice);
   }
 
   /**
-   * Whether the broker passes over stored messages that cannot be read. They stay in the store and
-   * each is told of in the log. Unless set, the broker stops when it meets one.
+   * Sets whether the broker skips stored messages that cannot be read. Each is logged and stays in
+   * the store. By default the broker stops at such a message.
    */
   public void setSkipDamagedMessages(boolean skip) {
     options = options.withSkipDamagedMessages(skip);
   }
 
   /**
-   * Whether consumers of a queue may have a message while it is being stored: they may unless told
-   * otherwise, as with KahaDB. One that is acknowledged before it was written is not written. Its
-   * producer is answered when the message is safe in either case. Always off with replication.
+   * Sets whether a queue dispatches a message while it is being stored. The default is true, as
+   * with KahaDB. A message that is acknowledged before its write is not written, and the producer
+   * gets its reply once the message is stored or consumed. Always off with replication.
    */
   public void setConcurrentStoreAndDispatchQueues(boolean concurrent) {
     storeAndDispatch = concurrent;
   }
 
   /**
-   * Whether the store of a topic tells what each durable subscription waits for: it does unless
-   * told otherwise. Called as it is with KahaDB, which counts for it; here it costs nothing.
+   * Sets whether topics report the backlog of each durable subscription. The default is true. The
+   * name is KahaDB's; in Levee the statistics cost nothing.
    */
   public void setEnableSubscriptionStatistics(boolean enable) {
     subscriptionStatistics = enable;

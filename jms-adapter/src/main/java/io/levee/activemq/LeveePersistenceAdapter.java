@@ -53,8 +53,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the queues, durable subscriptions and transactions, local and distributed (XA), of an
- * ActiveMQ broker in a Levee store. In {@code activemq.xml}:
+ * Stores an ActiveMQ broker's queues, durable subscriptions and local and XA transactions in Levee.
+ * In {@code activemq.xml}:
  *
  * <pre>{@code
  * <persistenceAdapter>
@@ -66,16 +66,20 @@ import org.slf4j.LoggerFactory;
  * </persistenceAdapter>
  * }</pre>
  *
- * <p>A persistent message that was sent synchronously, and a committed transaction, survive a power
- * cut once the broker has answered. What was sent without waiting for an answer survives the death
- * of the broker's process. With replication it can be lost in a failover.
+ * <p>A synchronous persistent send and a committed transaction survive a power cut once the broker
+ * has confirmed them. An asynchronous send survives a crash of the broker's process, but with
+ * replication it can be lost in a failover.
  *
- * <p>A second broker on the same directory waits until the first one is gone, and takes over. With
- * {@code nodeId} and {@code peers}, brokers replicate the store instead of sharing it, and the Raft
- * leader is the active one. An embedded broker then needs a {@link BrokerSupervisor}.
+ * <p>A second broker on the same directory waits as a standby, and takes over when the first one
+ * stops or dies. With {@code nodeId} and {@code peers}, brokers replicate the store instead of
+ * sharing it, and the Raft leader is the active one. An embedded broker then needs a {@link
+ * BrokerSupervisor}.
  *
  * <p>Scheduled messages are kept in the same store, and non-persistent messages that overflow
- * memory in a temporary one; the broker's {@code activemq-kahadb-store} library is not needed.
+ * memory in a temporary one, so the broker does not need {@code activemq-kahadb-store}.
+ *
+ * <p>Properties take effect at the next start. A size is a number of bytes, or has a unit, as in
+ * {@code 512mb} or {@code 2gb}.
  */
 public final class LeveePersistenceAdapter extends AdapterSettings
     implements PersistenceAdapter, NoLocalSubscriptionAware, PListStore {
@@ -103,14 +107,14 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private Locker defaultLocker;
   private BrokerState state;
 
-  /** An adapter with the defaults, to be changed before its start. */
+  /** Creates an adapter with the default settings. */
   public LeveePersistenceAdapter() {
     setLockKeepAlivePeriod(LOCK_KEEP_ALIVE_MILLIS);
   }
 
   /**
-   * The directory of the store and of its lock. It may be set as late as the start; when nobody
-   * does it is {@code levee} in the broker's data directory.
+   * Sets the directory of the store and its lock, at any time before the start. The default is
+   * {@code levee} in the broker's data directory.
    */
   @Override
   public void setDirectory(File directory) {
@@ -154,9 +158,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   /**
-   * Refuses an unsupported ActiveMQ and a directory that cannot be written; whatever else is to be
-   * done needs the lock. That was told its place when it was set, which may have been before
-   * anybody knew the directory.
+   * Refuses an unsupported ActiveMQ version or an unwritable directory, and starts the Raft node if
+   * replication is on. Runs before the lock is taken. The locker is configured again, because it
+   * may have been set before the directory.
    */
   @Override
   public void init() throws IOException {
@@ -202,9 +206,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   /**
-   * Leaves nothing open and no lock when it fails. A broker that was stopped while it started has
-   * stopped its adapter before there was anything to stop, and does not do so again. It is told in
-   * its own words that this is why it does not start.
+   * Opens the store. On failure, closes it and releases the lock: a broker that was stopped during
+   * its start does not stop its adapter a second time. In that case this throws {@link
+   * BrokerStoppedException}.
    */
   @Override
   protected void doStart() throws Exception {
@@ -274,7 +278,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
   }
 
-  /** Closes the store and gives its lock back before it returns. */
+  /** Closes the store and releases its lock. */
   @Override
   protected void doStop(ServiceStopper stopper) throws Exception {
     node.beforeStop(); // an adapter that fails to start stops before its broker does
@@ -318,7 +322,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     return store;
   }
 
-  /** May be called before the adapter is started. */
+  /** Returns the transaction store. May be called before the adapter is started. */
   @Override
   public TransactionStore createTransactionStore() throws IOException {
     if (brokerService != null) {
@@ -329,7 +333,10 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     return open.isPresent() ? open.get().transactions() : new LazyTransactionStore(handle);
   }
 
-  /** Scheduled messages in the same store; it may be made before the adapter is started. */
+  /**
+   * Returns a scheduler store that keeps its jobs in this store. May be called before the adapter
+   * is started.
+   */
   @Override
   public JobSchedulerStore createJobSchedulerStore() {
     StoredJobSchedulers jobs = newJobSchedulers();
@@ -387,7 +394,10 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     }
   }
 
-  /** Of a started adapter at once; otherwise everything in the directory goes when it starts. */
+  /**
+   * Deletes all messages: at once if the adapter is running, and otherwise the whole store at the
+   * next start.
+   */
   @Override
   public void deleteAllMessages() throws IOException {
     lifecycle.deleteAllMessages();
@@ -402,8 +412,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   /**
-   * What the store takes on disk, with uncommitted sends; its limit when the disk is down to the
-   * reserve.
+   * Returns the bytes that count against {@code storeUsage}: the store's disk use, with uncommitted
+   * sends and without scheduled jobs. When free space is down to the reserve, returns at least that
+   * limit, so that flow control blocks producers.
    */
   @Override
   public long size() {
@@ -411,16 +422,16 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   /**
-   * What the store has measured of itself since the adapter opened it, at its start or after a
-   * failure; empty while it is stopped. For monitoring in the same process, such as {@code
-   * io.levee.micrometer.StoreMeters}; others see it through JMX.
+   * Returns the metrics since the store was last opened, at the start or after a failure. Empty
+   * while the adapter is stopped. Use it for monitoring in the same process, as with {@code
+   * io.levee.micrometer.StoreMeters}; other processes use JMX.
    */
   public Optional<StoreMetrics> metrics() {
     return handle.metrics();
   }
 
   /**
-   * The status of this broker's node, on a standby and after the stop too. Empty without
+   * Returns the status of this broker's node, also on a standby and after the stop. Empty without
    * replication, and before the first start.
    */
   public Optional<ReplicaStatus> replicaStatus() {
@@ -432,7 +443,10 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     return handle.opened().lastProducerSequence(id);
   }
 
-  /** Where the broker starts to number its messages: above the numbers of all earlier runs. */
+  /**
+   * Returns the number at which the broker starts its message sequence. It exceeds those of all
+   * earlier runs.
+   */
   @Override
   public long getLastMessageBrokerSequenceId() {
     return handle
@@ -441,15 +455,16 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         .orElseGet(BrokerSequence::fromClock);
   }
 
-  /** The store keeps whether a subscription wants messages of its own connection. */
+  /** Returns true: the store keeps the {@code noLocal} flag of a durable subscription. */
   @Override
   public boolean isPersistNoLocal() {
     return true;
   }
 
   /**
-   * Lets the next {@link #checkpoint} open a store again that has failed. The broker's handler asks
-   * for this when it has stopped the connectors, and then for checkpoints until one succeeds.
+   * Lets the next {@link #checkpoint} reopen a failed store. The broker's I/O exception handler
+   * calls this after it has stopped the connectors, and then requests checkpoints until one
+   * succeeds.
    */
   @Override
   public void allowIOResumption() {
@@ -486,7 +501,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
         "The adapter has no transactions of its own. Use createTransactionStore().");
   }
 
-  /** Becomes a part of the name under which JMX shows the adapter. */
+  /** Returns a description, which is also part of the adapter's JMX name. */
   @Override
   public String toString() {
     return "LeveePersistenceAdapter[" + getDirectory().getAbsolutePath() + "]";

@@ -5,39 +5,41 @@ import javax.management.openmbean.TabularData;
 import org.apache.activemq.broker.jmx.MBeanInfo;
 
 /**
- * What an operator sees of the store of a running broker, and can do to branches of distributed
- * transactions that nobody ends. A branch is named as {@link #listBranches} names it: {@code
- * format:globalId:qualifier}, the last two in hexadecimal.
+ * The JMX view of a running broker's store: metrics, scrubbing, backups and in-doubt XA branches. A
+ * branch is named as in {@link #listBranches}: {@code format:globalId:qualifier}, the last two in
+ * hexadecimal.
  */
 public interface LeveePersistenceAdapterViewMBean extends StoreFiguresMBean, ScrubAttributes {
 
   /**
-   * Branches that are prepared, and branches that an operator ended and nobody forgot, in the order
-   * of their prepares.
+   * Returns the prepared branches, and the heuristically completed ones that are not yet forgotten,
+   * in prepare order.
    *
-   * @param afterNumber the number after which to start; 0 for the first
-   * @param limit the most to answer, 1 to 100,000
+   * @param afterNumber the number of the branch after which to start; 0 for the first page
+   * @param limit the maximum number of rows, 1 to 100,000
    */
   @MBeanInfo("Lists in-doubt and heuristically completed XA branches")
   TabularData listBranches(
       @MBeanInfo("afterNumber") long afterNumber, @MBeanInfo("limit") int limit) throws Exception;
 
-  /** A branch, and a line for each of its operations, at most 1,000. */
+  /** Describes a branch, with one line for each of its first 1,000 operations. */
   @MBeanInfo("Shows an XA branch and its operations")
   String[] showBranch(@MBeanInfo("branch") String branch) throws Exception;
 
   /**
-   * Commits a branch in doubt, whatever its transaction manager decides. The manager is told so,
-   * and then forgets the branch.
+   * Commits an in-doubt branch, regardless of its transaction manager's decision. The manager gets
+   * a heuristic outcome, and then forgets the branch.
    */
   @MBeanInfo("Forces the commit of an in-doubt XA branch (a heuristic outcome)")
   void commitBranch(@MBeanInfo("branch") String branch) throws Exception;
 
-  /** Rolls a branch in doubt back, whatever its transaction manager decides. */
+  /** Rolls back an in-doubt branch, regardless of its transaction manager's decision. */
   @MBeanInfo("Forces the rollback of an in-doubt XA branch (a heuristic outcome)")
   void rollbackBranch(@MBeanInfo("branch") String branch) throws Exception;
 
-  /** Forgets a branch that an operator ended; for a transaction manager that is gone for good. */
+  /**
+   * Forgets a heuristically completed branch. Use it if the transaction manager will never return.
+   */
   @MBeanInfo("Forgets a heuristically completed XA branch")
   void forgetBranch(@MBeanInfo("branch") String branch) throws Exception;
 

@@ -141,7 +141,10 @@ public interface StoreFiguresMBean extends PersistenceAdapterViewMBean {
   @MBeanInfo("Prepared XA branches that wait for their outcome")
   long getBranchesInDoubt();
 
-  /** A line for each: when it began, how long it lasted, why, and what the store was doing. */
+  /**
+   * Returns one line for each of the longest stalls: its start, duration and cause, and what the
+   * store was doing.
+   */
   @MBeanInfo("The longest stalls of senders, with their causes")
   String[] getLongestStalls();
 
@@ -155,9 +158,9 @@ public interface StoreFiguresMBean extends PersistenceAdapterViewMBean {
   TabularData getDiskHolders() throws Exception;
 
   /**
-   * What holds the disk, the largest first.
+   * Returns the users of disk space, largest first.
    *
-   * @param limit the most to answer, 1 to 100,000
+   * @param limit the maximum number of rows, 1 to 100,000
    */
   @MBeanInfo("Lists the users of disk space, largest first")
   TabularData listDiskHolders(@MBeanInfo("limit") int limit) throws Exception;

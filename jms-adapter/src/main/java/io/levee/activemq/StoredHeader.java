@@ -5,16 +5,16 @@ import io.levee.store.Bytes;
 import java.util.Optional;
 
 /**
- * What can be told of a stored header without its body, by programs that look into a store and find
- * headers of any origin there.
+ * Decodes the header of a stored message without its body, for tools that inspect a store. The
+ * header may have been written by any program.
  */
 public final class StoredHeader {
 
   private StoredHeader() {}
 
   /**
-   * The JMS message id in {@code header}; empty when the header is not one that the adapter wrote,
-   * or is one of a format that this version does not know.
+   * Returns the JMS message id in {@code header}. Empty if the adapter did not write the header, or
+   * if this version does not know its format.
    */
   public static Optional<String> messageId(Bytes header) {
     return HeaderIds.messageId(header);

@@ -13,8 +13,8 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
 
 /**
- * Keeps what topics are sent in the store of the broker's {@link LeveePersistenceAdapter}, and
- * gives it to consumers that ask for it. In {@code activemq.xml}:
+ * Turns topics into log topics: it keeps their messages in the store of the broker's {@link
+ * LeveePersistenceAdapter}, and replays them to consumers on request. In {@code activemq.xml}:
  *
  * <pre>{@code
  * <plugins>
@@ -32,22 +32,24 @@ import org.apache.activemq.store.PersistenceAdapter;
  * </plugins>
  * }</pre>
  *
- * <p>A consumer says in its selector where it wants to begin: {@code levee_from = 'beginning'},
- * {@code 'end'}, {@code 'position:17'} or {@code 'time:1767225600000'}, in milliseconds since 1970.
- * Other conditions may stand beside it. The name of the topic can carry it too: {@code
- * createTopic("news.sport?consumer.selector=levee_from='beginning'")}. The consumer is given what
- * was sent since, then what comes, in the order of the log. Each message has its position in the
- * property {@code levee_position}: who has seen 17 goes on from {@code 'position:18'}.
+ * <p>A consumer chooses its start in its selector: {@code levee_from = 'beginning'}, {@code 'end'},
+ * {@code 'position:17'} or {@code 'time:1767225600000'}, in epoch milliseconds. The selector may
+ * have other conditions too, and can be part of the topic's name: {@code
+ * createTopic("news.sport?consumer.selector=levee_from='beginning'")}.
+ *
+ * <p>The consumer receives the stored messages from there, and then new ones, in log order. Each
+ * has its position in the property {@code levee_position}. To continue after message 17, start at
+ * {@code 'position:18'}.
  */
 public final class TopicLogPlugin implements BrokerPlugin {
 
   private List<TopicLogPolicy> policies = List.of();
   private long reconnectMillis = TimeUnit.MINUTES.toMillis(10);
 
-  /** A plug-in without policies, which it needs before the broker starts. */
+  /** Creates a plug-in. Call {@link #setPolicies} before the broker starts. */
   public TopicLogPlugin() {}
 
-  /** Which topics are kept; at least one policy, each with a topic. */
+  /** Sets the topics to keep. There must be at least one policy, and each must name a topic. */
   public void setPolicies(List<TopicLogPolicy> policies) {
     policies.forEach(TopicLogPolicy::requireTopic);
     this.policies = List.copyOf(policies);
@@ -58,8 +60,9 @@ public final class TopicLogPlugin implements BrokerPlugin {
   }
 
   /**
-   * How long a consumer that lost its connection may take to come back and go on where it was, as
-   * clients with {@code failover:} do; ten minutes unless set. Later it begins anew.
+   * Sets how long a disconnected consumer, such as a {@code failover:} client, may take to
+   * reconnect and resume at its position. After that it is treated as a new consumer. The default
+   * is ten minutes.
    */
   public void setReconnectMillis(long millis) {
     reconnectMillis = millis;

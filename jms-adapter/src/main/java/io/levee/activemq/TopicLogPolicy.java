@@ -13,9 +13,10 @@ import org.apache.activemq.filter.DestinationMapEntry;
 import org.apache.activemq.filter.PropertyExpression;
 
 /**
- * Which topics a {@link TopicLogPlugin} keeps, and for how long. {@code topic} is a name or has
- * wildcards, as in a {@code policyEntry} of the broker; of several that match a topic the closest
- * one counts. A message goes at whichever limit it reaches first; without one everything is kept.
+ * Selects topics for a {@link TopicLogPlugin} and sets their retention. {@code topic} is a name or
+ * a wildcard, as in the broker's {@code policyEntry}, and the most specific matching policy
+ * applies. A message is removed at the first limit that it reaches. Without limits, all messages
+ * are kept.
  */
 public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
 
@@ -26,42 +27,51 @@ public final class TopicLogPolicy extends DestinationMapEntry<TopicLogPolicy> {
   private Compaction compaction = Compaction.DEFAULT;
   private Optional<PropertyExpression> key = Optional.empty();
 
-  /** A policy without limits, to be changed before the broker starts. */
+  /** Creates a policy without limits. Configure it before the broker starts. */
   public TopicLogPolicy() {}
 
-  /** How long a message is kept after it was sent. */
+  /** Sets how long a message is kept after it was sent. */
   public void setRetainMillis(long millis) {
     options = options.retainingMillis(millis);
   }
 
   /**
-   * How much one topic keeps: a number of bytes, also written as {@code 512mb} or {@code 2gb}. A
-   * message or a transaction that is larger by itself is refused to its sender.
+   * Sets the maximum size of each topic, in bytes or with a unit, as in {@code 512mb} or {@code
+   * 2gb}. A message or transaction that exceeds it by itself is refused.
    */
   public void setRetainBytes(String size) {
     options = options.retainingBytes(ByteSize.parse("retainBytes", size));
   }
 
-  /** How many messages one topic keeps; a transaction that sends more is refused. */
+  /**
+   * Sets the maximum number of messages in each topic. A transaction that sends more is refused.
+   */
   public void setRetainMessages(long messages) {
     options = options.retainingMessages(messages);
   }
 
   /**
-   * Keeps the newest message of each key only: of those with the same value in that property. A
-   * header may be named as in a selector, such as {@code JMSCorrelationID}. A message without it is
-   * kept; one without a body says that there is nothing any more under its key, and goes later.
+   * Turns on compaction, which keeps only the newest message for each value of {@code property}. A
+   * header can be named as in a selector, such as {@code JMSCorrelationID}. A message without the
+   * property is kept. One without a body is a tombstone: it deletes its key, and is itself
+   * {@linkplain #setTombstoneMillis removed later}.
    */
   public void setCompactBy(String property) {
     key = Optional.of(new PropertyExpression(property));
   }
 
-  /** How old a newer message is at least when the one before it goes; 0 unless set. */
+  /**
+   * Sets how old a message must be before compaction removes the one that it replaces. The default
+   * is 0.
+   */
   public void setCompactLagMillis(long millis) {
     compaction = compaction.laggingMillis(millis);
   }
 
-  /** How long a message without a body stays after the one before it went; a day unless set. */
+  /**
+   * Sets how long a tombstone is kept after the message that it replaced was removed. The default
+   * is one day.
+   */
   public void setTombstoneMillis(long millis) {
     compaction = compaction.keepingTombstonesMillis(millis);
   }

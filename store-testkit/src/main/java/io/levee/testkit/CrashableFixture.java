@@ -1,6 +1,6 @@
 package io.levee.testkit;
 
-/** A fixture whose store can be made to fail, to see what it finds when it opens again. */
+/** A fixture that can inject failures, to test what a store recovers when it is reopened. */
 public interface CrashableFixture extends StoreFixture {
 
   /**
@@ -10,14 +10,14 @@ public interface CrashableFixture extends StoreFixture {
    */
   void failNextWrite(boolean afterApplying);
 
-  /** Takes {@link #failNextWrite} back, unless a write has failed since. */
+  /** Cancels {@link #failNextWrite}, unless the write has already failed. */
   void failNoWrite();
 
   /**
-   * Cuts the power, where the fixture can: what was written since the last sync is lost, and the
-   * open store is of no more use but to be closed.
+   * Simulates a power cut, if the fixture supports it. Writes since the last sync are lost, and the
+   * open store can only be closed.
    *
-   * @return whether it did
+   * @return whether the power was cut
    */
   boolean cutPower();
 }

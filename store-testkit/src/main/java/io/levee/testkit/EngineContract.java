@@ -9,17 +9,17 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 
 /**
- * What every {@link Engine} does, as tests: one nested class for each part. A test class for an
- * engine extends this one and says how to open it.
+ * The tests that every {@link Engine} must pass, with one nested class per feature. Extend it and
+ * implement {@link #open}.
  */
 public abstract class EngineContract {
 
-  /** For a test class that extends this one. */
+  /** Constructor for subclasses. */
   protected EngineContract() {}
 
   /**
-   * Opens an engine on what earlier engines, now closed, have left at {@code directory}; the first
-   * finds nothing there. Nobody else may have it.
+   * Opens an engine on the data that earlier engines left in {@code directory}. Those are closed,
+   * and the first call finds no data. The engine must have exclusive use of the directory.
    */
   protected abstract Engine open(Path directory);
 

@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What a store does after a write whose outcome it does not know: nothing, until it is reopened.
+ * Tests that a store stops after a write with an unknown outcome, and refuses calls until it is
+ * reopened.
  */
 public abstract class FailedStoreContract {
 
@@ -47,7 +48,7 @@ public abstract class FailedStoreContract {
         }
       };
 
-  /** A fixture whose state is empty. */
+  /** Returns a new fixture without stored data. */
   protected abstract CrashableFixture newCrashableFixture();
 
   static Stream<Arguments> outcomes() {

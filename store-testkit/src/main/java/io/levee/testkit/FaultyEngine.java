@@ -12,13 +12,13 @@ import io.levee.engine.ScanVisitor;
 import java.util.Optional;
 
 /**
- * An engine whose writes fail on demand, as a disk fails: the caller learns that a write failed and
- * not whether it was applied. From then on every call but {@link #close} is refused, as {@link
- * Engine} demands.
+ * An engine whose writes fail on demand. As with a real disk, the caller does not learn whether a
+ * failed write was applied. Afterwards every call except {@link #close} is refused, as {@link
+ * Engine} requires.
  *
- * <p>Both outcomes of a failed write are real, so a test takes both: {@link #failBefore} leaves the
- * batch out, {@link #failAfter} keeps it. To try every write of a scenario, arm 1, 2, 3 … until a
- * run ends with {@link #hasFailed} still {@code false}. Thread-safe.
+ * <p>Test both outcomes: {@link #failBefore} drops the batch, and {@link #failAfter} applies it. To
+ * fail each write of a scenario in turn, pass 1, 2, 3 … until a run ends with {@link #hasFailed}
+ * still {@code false}. Thread-safe.
  */
 public final class FaultyEngine implements Engine {
 
@@ -29,32 +29,32 @@ public final class FaultyEngine implements Engine {
   private volatile boolean failed; // read without the lock, which a write holds while it waits
   private int writes;
 
-  /** Passes everything to {@code engine} until it is armed. */
+  /** Wraps {@code engine}, and forwards all calls until a failure is requested. */
   public FaultyEngine(Engine engine) {
     this.engine = requireNonNull(engine, "engine");
   }
 
-  /** The {@code nth} write from now, counted from 1, fails and leaves nothing behind. */
+  /** Makes the {@code nth} write from now, counted from 1, fail without being applied. */
   public synchronized void failBefore(int nth) {
     arm(nth, false);
   }
 
-  /** The {@code nth} write from now, counted from 1, is applied in full and fails all the same. */
+  /** Makes the {@code nth} write from now, counted from 1, fail after it is fully applied. */
   public synchronized void failAfter(int nth) {
     arm(nth, true);
   }
 
-  /** While {@code true}, writes are refused with {@link Code#DISK_FULL}, which stops nothing. */
+  /** Sets whether writes are refused with {@link Code#DISK_FULL}. That does not stop the engine. */
   public synchronized void setDiskFull(boolean full) {
     diskFull = full;
   }
 
-  /** Whether the armed failure has happened. */
+  /** Returns whether the requested failure has happened. */
   public boolean hasFailed() {
     return failed;
   }
 
-  /** How many writes have reached the engine below. */
+  /** Returns the number of writes that the wrapped engine has applied. */
   public synchronized int writes() {
     return writes;
   }

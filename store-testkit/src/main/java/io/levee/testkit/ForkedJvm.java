@@ -12,11 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Another Java process on the class path of this one, to be talked to in lines, and killed.
+ * A child JVM on this JVM's class path. A test can exchange lines with it, and kill it.
  *
- * <p>Both of its outputs are read as one, and what was read is kept: when the process does not do
- * what the test waits for, the failure shows all of it, a crash report of the virtual machine
- * included. Used by one thread.
+ * <p>Its standard output and error are read as one stream. If it ends before an expected line, the
+ * {@link AssertionError} contains all its output, including any JVM crash report. Not thread-safe.
  */
 public final class ForkedJvm implements AutoCloseable {
 
@@ -63,18 +62,18 @@ public final class ForkedJvm implements AutoCloseable {
     return Stream.concat(jvmArgs.stream(), inherited).anyMatch(MEMORY_OPTION.asPredicate());
   }
 
-  /** The process id. */
+  /** Returns the process id. */
   public long pid() {
     return process.handle().pid();
   }
 
-  /** The next line that begins with {@code prefix}, without it; other lines are passed over. */
+  /** Skips to the next line that begins with {@code prefix}, and returns the rest of that line. */
   public String awaitLine(String prefix) throws IOException {
     return awaitLine(line -> line.startsWith(prefix), "begins with \"" + prefix + "\"")
         .substring(prefix.length());
   }
 
-  /** The next line that has {@code words} in it; other lines are passed over. */
+  /** Skips to the next line that contains {@code words}, and returns it. */
   public String awaitLineWith(String words) throws IOException {
     return awaitLine(line -> line.contains(words), "has \"" + words + "\" in it");
   }
@@ -95,20 +94,23 @@ public final class ForkedJvm implements AutoCloseable {
   }
 
   /**
-   * Kills the process as {@code kill -9} does, and waits until it is gone. What it had printed can
+   * Kills the process as {@code kill -9} does, and waits for it to exit. Its earlier output can
    * still be read.
    */
   public void kill() {
     process.kill();
   }
 
-  /** Reads on to the end of the output; all lines, the earlier ones included. */
+  /** Reads to the end of the output, and returns all lines, including those read before. */
   public List<String> readAll() throws IOException {
     seen.addAll(process.readLines());
     return List.copyOf(seen);
   }
 
-  /** Waits for the process to end; what it ended with. */
+  /**
+   * Waits for the process to exit and returns its exit code. Throws {@link AssertionError} after 60
+   * seconds.
+   */
   public int exitCode() {
     try {
       if (!process.endsWithin(EXIT_TIMEOUT)) {

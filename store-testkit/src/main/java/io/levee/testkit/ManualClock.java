@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** A clock that stands still until a test moves it. Safe for use by many threads. */
+/** A clock that changes only when a test sets or advances it. Thread-safe. */
 public final class ManualClock implements InstantSource {
 
   private volatile Instant now;
 
-  /** A clock that shows {@code start}. */
+  /** Creates a clock that is set to {@code start}. */
   public ManualClock(Instant start) {
     this.now = start;
   }
@@ -19,12 +19,12 @@ public final class ManualClock implements InstantSource {
     return now;
   }
 
-  /** Shows {@code instant} from now on, which may be earlier than before. */
+  /** Sets the time, which may go backwards. */
   public void set(Instant instant) {
     now = instant;
   }
 
-  /** Shows {@code step} more than before. */
+  /** Adds {@code step} to the time. */
   public synchronized void advance(Duration step) {
     now = now.plus(step);
   }

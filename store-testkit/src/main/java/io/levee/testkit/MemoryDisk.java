@@ -4,10 +4,11 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 
 /**
- * What outlives a {@link MemoryEngine}: open one on it, close it or let it die, open the next.
+ * The storage of a {@link MemoryEngine}. It outlives the engine, so that a test can close or crash
+ * one engine and open another on the same data.
  *
- * <p>It knows what was only buffered and what was synced, so that a test can take either of the two
- * ways a machine stops. Thread-safe.
+ * <p>It tracks which writes were synced, to simulate both a process crash and a power cut.
+ * Thread-safe.
  */
 public final class MemoryDisk {
 
@@ -16,21 +17,27 @@ public final class MemoryDisk {
   private Object holder;
   private long capacityBytes = Long.MAX_VALUE;
 
-  /** An empty disk without a limit. */
+  /** Creates an empty disk of unlimited capacity. */
   public MemoryDisk() {}
 
-  /** The process dies: an open engine is gone without a close; all that was written stays. */
+  /**
+   * Simulates a process crash. The open engine loses the disk without a close, and all writes are
+   * kept.
+   */
   public synchronized void kill() {
     holder = null;
   }
 
-  /** The power fails: as {@link #kill}, and all that was written since the last sync is lost. */
+  /** Simulates a power cut. It is like {@link #kill}, but writes since the last sync are lost. */
   public synchronized void cutPower() {
     holder = null;
     written = synced;
   }
 
-  /** From now on, writes that would leave less than nothing free are refused as a full disk. */
+  /**
+   * Sets the capacity. A write that grows the data beyond it is refused with {@link
+   * Code#DISK_FULL}.
+   */
   public synchronized void setCapacityBytes(long capacityBytes) {
     this.capacityBytes = capacityBytes;
   }

@@ -9,7 +9,7 @@ import io.levee.engine.RawEngine;
 import io.levee.engine.ScanVisitor;
 import java.util.Optional;
 
-/** An engine whose entries live in a {@link MemoryDisk}: fast, exact, the same on every run. */
+/** A fast, deterministic engine that keeps its entries in a {@link MemoryDisk}. */
 public final class MemoryEngine implements RawEngine {
 
   private final MemoryDisk disk;
@@ -18,12 +18,12 @@ public final class MemoryEngine implements RawEngine {
     this.disk = disk;
   }
 
-  /** A new engine on an empty disk of its own. */
+  /** Opens an engine on a new, empty disk. */
   public static Engine open() {
     return open(new MemoryDisk());
   }
 
-  /** A new engine on {@code disk}, which no other engine may have at the time. */
+  /** Opens an engine on {@code disk}. Fails with {@code LOCKED} if another engine has it open. */
   public static Engine open(MemoryDisk disk) {
     MemoryEngine engine = new MemoryEngine(disk);
     disk.take(engine);

@@ -40,12 +40,12 @@ import io.levee.testkit.contract.xa.BranchWorkContract;
 import org.junit.jupiter.api.Nested;
 
 /**
- * What every {@link io.levee.store.MessageStore} promises, as tests: one nested class for each part
- * of the interface. A store passes when a subclass that opens it does.
+ * The tests that every {@link io.levee.store.MessageStore} must pass, with one nested class per
+ * feature. Extend it and implement {@link #newFixture}.
  */
 public abstract class MessageStoreContract {
 
-  /** A fixture whose state is empty. It is closed by the test that asked for it. */
+  /** Returns a new fixture without stored data. The calling test closes it. */
   protected abstract StoreFixture newFixture();
 
   @Nested

@@ -34,12 +34,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Does the same random steps to a store and to the model, and compares what they answer and what
- * they hold. Now and then the store is closed and opened again, a write of it fails, or the power
- * is cut; after a failure it must hold what the model held before or after the step under way,
- * after a power cut what the model held at some time since the last durable step.
+ * Applies the same random operations to a store and to the {@link StoreModel}, and compares their
+ * results and contents.
  *
- * <p>One seed is one sequence of steps. A failure names it, and the last steps.
+ * <p>It also reopens the store, fails writes and cuts the power. After a failed write, the store
+ * must match the model before or after that operation. After a power cut, it must match a state of
+ * the model since the last durable operation.
+ *
+ * <p>The seed determines the operations. A failure reports the seed and the last operations.
  */
 public final class RandomOperations {
 
@@ -78,7 +80,7 @@ public final class RandomOperations {
   private boolean mayFail;
   private int passedMillis;
 
-  /** Steps from {@code seed} for the store that {@code fixture} opens. */
+  /** Creates a run with the given {@code seed} for the store that {@code fixture} opens. */
   public RandomOperations(CrashableFixture fixture, long seed) {
     this.fixture = fixture;
     this.seed = seed;
@@ -91,7 +93,7 @@ public final class RandomOperations {
     this.steps = new RandomSteps(random, places, transactions, logs);
   }
 
-  /** Does {@code count} steps; fails with all that is needed to do them again. */
+  /** Runs {@code count} operations. A failure says how to repeat the run. */
   public void run(int count) {
     store = fixture.open(clock);
     try {

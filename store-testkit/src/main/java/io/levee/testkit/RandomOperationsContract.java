@@ -3,14 +3,14 @@ package io.levee.testkit;
 import org.junit.jupiter.api.RepeatedTest;
 
 /**
- * A store against the model, with failures: short in every build, as long as {@code
- * -Dlevee.operations} says on demand. See {@link Seeds}.
+ * Runs {@link RandomOperations} as a test. The run is short by default, and {@code
+ * -Dlevee.operations} sets its length; see {@link Seeds}.
  */
 public abstract class RandomOperationsContract {
 
   private static final int USUAL_OPERATIONS = 1000;
 
-  /** A fixture whose state is empty. */
+  /** Returns a new fixture without stored data. */
   protected abstract CrashableFixture newFixture();
 
   @RepeatedTest(3)

@@ -3,8 +3,8 @@ package io.levee.testkit;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Where random tests take their seed and their length from, so that a failure can be replayed:
- * {@code -Dlevee.seed=N} and {@code -Dlevee.operations=N}.
+ * Provides the seed and length of randomised tests. To replay a failure, set {@code -Dlevee.seed=N}
+ * and {@code -Dlevee.operations=N}.
  */
 public final class Seeds {
 
@@ -16,17 +16,17 @@ public final class Seeds {
 
   private Seeds() {}
 
-  /** The seed that was asked for, or a new one at each call. */
+  /** Returns the value of {@link #SEED}, or a new random seed if it is not set. */
   public static long next() {
     return Long.getLong(SEED, ThreadLocalRandom.current().nextLong(1_000_000_000));
   }
 
-  /** How many operations were asked for, or {@code usual}. */
+  /** Returns the value of {@link #OPERATIONS}, or {@code usual} if it is not set. */
   public static int operations(int usual) {
     return Integer.getInteger(OPERATIONS, usual);
   }
 
-  /** What to add to the command line to run {@code operations} operations of {@code seed} again. */
+  /** Returns the JVM options that replay {@code operations} operations of {@code seed}. */
   public static String replay(long seed, int operations) {
     return "-D" + SEED + "=" + seed + " -D" + OPERATIONS + "=" + operations;
   }

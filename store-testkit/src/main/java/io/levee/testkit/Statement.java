@@ -6,12 +6,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The numbers of those statements about topics, in docs/log-topics.md, that a test shows to be
- * true.
+ * Marks a test with the statements about log topics that it checks. They are listed in {@code
+ * log-topic-statements.md}, a test resource of {@code levee-store-leveldb}.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Statement {
-  /** The numbers. */
+  /** Returns the statements' numbers. */
   int[] value();
 }

@@ -5,24 +5,24 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * One place that a store keeps its state in, as a contract sees it: it opens the store, closes it
- * through {@link MessageStore#close}, and opens it again over what is there.
+ * The storage of a store under test, such as a directory. A contract opens the store, closes it
+ * with {@link MessageStore#close}, and reopens it on the same data.
  */
 public interface StoreFixture extends AutoCloseable {
 
   /**
-   * Opens the store over the state that the last one left; over nothing the first time. The store
-   * takes its time from {@code clock} and removes by itself what expired, within seconds.
+   * Opens the store on the data of the previous open, or empty the first time. The store must take
+   * its time from {@code clock}, and remove expired messages in the background within seconds.
    */
   MessageStore open(InstantSource clock);
 
-  /** What a check of the whole state finds wrong. Called only while no store is open. */
+  /** Checks all stored data and returns the problems found. Called only while no store is open. */
   List<String> check();
 
-  /** The limits that the store is opened with. */
+  /** Returns the limits with which the store is opened. */
   StoreLimits limits();
 
-  /** Releases the place and its state. Called only while no store is open. */
+  /** Releases the storage and its data. Called only while no store is open. */
   @Override
   void close();
 }

@@ -33,9 +33,9 @@ import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * Prints everything that a store shows as one text, so that two states are compared by one
- * assertion and a difference is read as two lines. Numbers that stores may choose, as those of
- * destinations and commits, are left out.
+ * Renders a store's contents as text, so that one assertion compares two states and a diff shows
+ * what differs. It omits numbers that depend on the implementation, such as destination ids and
+ * commit numbers.
  *
  * <pre>
  * queue://orders lanes=1 expiry=DISCARD messages=2 bytes=4 last=3
@@ -56,7 +56,7 @@ public final class StoreText {
     this.store = store;
   }
 
-  /** Everything that {@code store} shows. Nothing may change it meanwhile. */
+  /** Returns the contents of {@code store} as text. The store must not change during the call. */
   public static String describe(MessageStore store) {
     StoreText description = new StoreText(store);
     store.destinations().forEach(description::destination);

@@ -20,6 +20,9 @@ final class PackageOverviews {
   private static final Pattern BLOCK =
       Pattern.compile("<pre>\\{@code\n(.*?)}</pre>|<pre>\n(.*?)</pre>", Pattern.DOTALL);
 
+  /** Its example needs ActiveMQ on the class path, so that module's own tests run it. */
+  private static final Path ADAPTER = Path.of("io/levee/activemq/package-info.java");
+
   private PackageOverviews() {}
 
   /** The overviews in the main sources of all modules. */
@@ -40,7 +43,10 @@ final class PackageOverviews {
       return List.of();
     }
     try (Stream<Path> files = Files.walk(sources)) {
-      return files.filter(file -> file.endsWith("package-info.java")).sorted().toList();
+      return files
+          .filter(file -> file.endsWith("package-info.java") && !file.endsWith(ADAPTER))
+          .sorted()
+          .toList();
     }
   }
 

@@ -8,7 +8,7 @@ public interface Leadership extends AutoCloseable {
 
   /**
    * Returns the open store. When the leadership has ended, its commits fail with {@code
-   * TAKEN_OVER}. A commit that fails so may still take effect on the next leader.
+   * TAKEN_OVER}. Such a commit may still take effect on the next leader.
    */
   LevelDbMessageStore store();
 

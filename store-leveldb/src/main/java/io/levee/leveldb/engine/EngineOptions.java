@@ -11,31 +11,32 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * How a {@link LevelDbEngine} uses memory and disk.
+ * The memory and disk settings of a {@link LevelDbEngine}. Start from {@link #defaults}. A value
+ * that is out of range throws {@link IllegalArgumentException}.
  *
  * @param writeBufferBytes how much log is written between two checkpoints; up to four times as much
- *     is replayed after a crash. A segment is half of it, at most 64 MiB. The heap holds up to as
- *     much in the overlay, and LevelDB half as much outside the heap
- * @param blockCacheBytes memory for blocks that were read, uncompressed
- * @param maxOpenFiles the table files that are kept open
- * @param blockBytes the unit in which a table is read and compressed
+ *     is replayed after a crash. A segment is half this size, at most 64 MiB. Writes that await a
+ *     checkpoint use up to this much heap, and LevelDB half as much native memory
+ * @param blockCacheBytes the size of the cache of uncompressed index blocks
+ * @param maxOpenFiles the number of index tables that are kept open
+ * @param blockBytes the size of the blocks in which a table is read and compressed
  * @param snappy whether tables are compressed
- * @param floorBytes the free disk space below which nothing is written. LevelDB writes through
- *     memory maps, and a disk that is full kills the process; the floor leaves room for what it
- *     writes on its own account, in compactions
- * @param ballastBytes the size of a file that only takes up space, and is deleted at an open that
- *     finds less than the floor; 0 for none
- * @param filedKeys the keys whose values may stay in the commit log; may change between openings
- * @param filedBytes the length from which they do. With {@link #MAX_FILED_BYTES}, every value is
- *     stored in LevelDB
- * @param toleratesDamage whether the store opens although a segment with values is missing or cut
- *     off, and keeps writing to the log when a damaged table stops checkpoints, until a quarter of
- *     the heap is used. For saving what can be read
- * @param nativeDirectory where the native library is unpacked; if empty, in the directory that the
- *     system property {@code levee.native.dir} names, or else beside the data
- * @param index the index of a new store; if empty, the one that the system property {@code
- *     levee.index} names, or else LevelDB where its library loads and RocksDB elsewhere. An
- *     existing store keeps its index
+ * @param floorBytes the free disk space below which writes are refused. It leaves room for
+ *     LevelDB's compactions, which write through memory maps, so that a full disk would kill the
+ *     process
+ * @param ballastBytes the size of a placeholder file, which an open deletes if less than the floor
+ *     is free; 0 for none
+ * @param filedKeys the keys whose values may stay in the commit log; may differ at each open
+ * @param filedBytes the size from which those values stay in the log. With {@link
+ *     #MAX_FILED_BYTES}, every value is copied into the index
+ * @param toleratesDamage whether the store opens although a segment with values is missing or
+ *     truncated. If a damaged table stops checkpoints, it also keeps writing to the log until a
+ *     quarter of the heap is used. Use it to rescue readable data
+ * @param nativeDirectory where the native library is unpacked. If empty, the system property {@code
+ *     levee.native.dir} decides, or else it is unpacked beside the data
+ * @param index the index of a new store. If empty, the system property {@code levee.index} decides,
+ *     or else LevelDB is used where its library loads and RocksDB elsewhere. An existing store
+ *     keeps its index
  * @param scrub how often and how fast the files are verified in the background
  */
 public record EngineOptions(
@@ -76,7 +77,7 @@ public record EngineOptions(
     Objects.requireNonNull(scrub, "scrub");
   }
 
-  /** With the default {@link #scrub}. */
+  /** Creates options with the default {@link #scrub}. */
   public EngineOptions(
       long writeBufferBytes,
       long blockCacheBytes,
@@ -106,7 +107,7 @@ public record EngineOptions(
         ScrubOptions.DEFAULT);
   }
 
-  /** With the default {@link #index}. */
+  /** Creates options with the default {@link #index} and {@link #scrub}. */
   public EngineOptions(
       long writeBufferBytes,
       long blockCacheBytes,
@@ -134,7 +135,10 @@ public record EngineOptions(
         Optional.empty());
   }
 
-  /** For a store that shares a machine with a broker: about 110 MiB of memory. */
+  /**
+   * Returns the defaults. They use about 110 MiB of memory, which suits a store that shares a
+   * machine with a broker.
+   */
   public static EngineOptions defaults() {
     return new EngineOptions(
         32 * MIB,
@@ -150,22 +154,22 @@ public record EngineOptions(
         Optional.empty());
   }
 
-  /** These options with another {@link #writeBufferBytes}. */
+  /** Returns a copy with the given {@link #writeBufferBytes}. */
   public EngineOptions withWriteBufferBytes(long bytes) {
     return with(changed -> changed.writeBufferBytes = bytes);
   }
 
-  /** These options with another {@link #blockCacheBytes}. */
+  /** Returns a copy with the given {@link #blockCacheBytes}. */
   public EngineOptions withBlockCacheBytes(long bytes) {
     return with(changed -> changed.blockCacheBytes = bytes);
   }
 
-  /** These options with another {@link #maxOpenFiles}. */
+  /** Returns a copy with the given {@link #maxOpenFiles}. */
   public EngineOptions withMaxOpenFiles(int files) {
     return with(changed -> changed.maxOpenFiles = files);
   }
 
-  /** These options with another {@link #floorBytes} and {@link #ballastBytes}. */
+  /** Returns a copy with the given {@link #floorBytes} and {@link #ballastBytes}. */
   public EngineOptions withDiskReserve(long newFloorBytes, long newBallastBytes) {
     return with(
         changed -> {
@@ -174,7 +178,7 @@ public record EngineOptions(
         });
   }
 
-  /** These options with other {@link #filedKeys} and {@link #filedBytes}. */
+  /** Returns a copy with the given {@link #filedKeys} and {@link #filedBytes}. */
   public EngineOptions withFiledValues(KeyRange keys, int leastBytes) {
     return with(
         changed -> {
@@ -183,27 +187,27 @@ public record EngineOptions(
         });
   }
 
-  /** These options with tables compressed or not. */
+  /** Returns a copy with the given {@link #snappy}. */
   public EngineOptions withSnappy(boolean compressed) {
     return with(changed -> changed.snappy = compressed);
   }
 
-  /** These options with another {@link #toleratesDamage}. */
+  /** Returns a copy with the given {@link #toleratesDamage}. */
   public EngineOptions withToleratesDamage(boolean tolerates) {
     return with(changed -> changed.toleratesDamage = tolerates);
   }
 
-  /** These options with the native library unpacked into {@code directory}. */
+  /** Returns a copy with the given {@link #nativeDirectory}. */
   public EngineOptions withNativeDirectory(Path directory) {
     return with(changed -> changed.nativeDirectory = Optional.of(directory));
   }
 
-  /** These options with {@code type} as the {@link #index} of a new store. */
+  /** Returns a copy with the given {@link #index}. */
   public EngineOptions withIndex(IndexType type) {
     return with(changed -> changed.index = Optional.of(type));
   }
 
-  /** These options with other {@link #scrub} settings. */
+  /** Returns a copy with the given {@link #scrub} settings. */
   public EngineOptions withScrub(ScrubOptions settings) {
     return with(changed -> changed.scrub = settings);
   }

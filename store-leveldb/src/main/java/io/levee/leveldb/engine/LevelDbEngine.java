@@ -125,7 +125,7 @@ public final class LevelDbEngine implements RawEngine {
   }
 
   /**
-   * Opens the store in {@code directory}, and makes one if the directory is missing or empty. A
+   * Opens the store in {@code directory}, and creates one if the directory is missing or empty. A
    * store of format 1 is migrated, after which older releases cannot open it.
    *
    * @throws EngineException with {@link Code#LOCKED}, {@link Code#DIRECTORY}, {@link Code#CORRUPT},
@@ -144,7 +144,7 @@ public final class LevelDbEngine implements RawEngine {
   }
 
   /**
-   * Opens the store in {@code directory}, and makes none.
+   * Opens the existing store in {@code directory}.
    *
    * @throws EngineException as {@link #open}; with {@link Code#DIRECTORY} when there is no store
    */
@@ -152,7 +152,7 @@ public final class LevelDbEngine implements RawEngine {
     return openExisting(directory, options, view -> {});
   }
 
-  /** As {@link #open(Path, EngineOptions, Consumer)}, and makes no store. */
+  /** As {@link #open(Path, EngineOptions, Consumer)}, but never creates a store. */
   public static OpenedEngine openExisting(
       Path directory, EngineOptions options, Consumer<Engine> check) {
     return new Opening(directory, options).readWrite(false, check);

@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an open found and did, for an operator to read.
+ * Describes what an open found and recovered. {@link #warnings} formats it for an operator.
  *
- * @param created whether the directory held no store and one was made
- * @param droppedTailBytes a lower bound for the incomplete bytes that were left out at the end of
- *     the log. They belong to no acknowledged synced write, unless the file was also damaged
- * @param missingOperations a lower bound for the puts and deletes that an earlier run had written
- *     and the log no longer holds: buffered writes that a power cut took. 0 where every write is
- *     synced
- * @param ballastReleased whether the disk was below its floor and the ballast file was deleted
- * @param ignoredMarker why the record of where the log ends was not used, so that a log cut off
- *     between two batches would not have been noticed; empty when it was used
- * @param mirrorMissing whether a format 1 store had neither the marker of a close nor the mirror
- *     that a crash leaves, so that the last writes may be missing unnoticed
- * @param migrated whether the store had storage format 1 and now has format 2
- * @param damage what was found damaged but did not prevent the open, one sentence each
+ * @param created whether a new store was created
+ * @param droppedTailBytes a lower bound for the incomplete bytes that were dropped from the end of
+ *     the log. They belong to no confirmed synced write, unless the file was also damaged
+ * @param missingOperations a lower bound for the buffered puts and deletes that were lost in a
+ *     power cut; 0 if every write was synced
+ * @param ballastReleased whether the ballast file was deleted because free space was below the
+ *     floor
+ * @param ignoredMarker why the record of the log's end could not be used; empty if it was used.
+ *     Without it, a log that was truncated between two batches goes unnoticed
+ * @param mirrorMissing whether a format 1 store had neither a close marker nor a log mirror, so
+ *     that its last writes may be missing
+ * @param migrated whether the store was migrated from storage format 1 to format 2
+ * @param damage the damage that did not prevent the open, one sentence per finding
  */
 public record OpenReport(
     boolean created,
@@ -36,7 +36,7 @@ public record OpenReport(
     damage = List.copyOf(damage);
   }
 
-  /** The report of an open that migrated nothing and found no damage. */
+  /** Creates the report of an open that migrated nothing and found no damage. */
   public OpenReport(
       boolean created,
       long droppedTailBytes,
@@ -55,7 +55,7 @@ public record OpenReport(
         List.of());
   }
 
-  /** What an operator has to know of the store in {@code directory}; nothing, as a rule. */
+  /** Returns the warnings to log for the store in {@code directory}. The list is usually empty. */
   public List<String> warnings(Path directory) {
     List<String> warnings = new ArrayList<>(damage);
     if (droppedTailBytes > 0 || missingOperations > 0) {

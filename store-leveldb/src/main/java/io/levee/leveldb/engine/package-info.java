@@ -1,7 +1,29 @@
 /**
- * The storage engine: a commit log in front of a LevelDB index. This package joins the two with the
- * in-memory overlay, checkpoints and the segment collector, and opens and closes a store.
+ * The storage engine: an ordered key-value map, made of a commit log and a LevelDB or RocksDB
+ * index. It does not know what the keys and values mean. Most applications use it only through
+ * {@code LevelDbMessageStore}.
  *
- * <p>It does not know what the keys and values mean.
+ * <p>{@link io.levee.leveldb.engine.LevelDbEngine} opens an engine with {@link
+ * io.levee.leveldb.engine.EngineOptions}, and an {@link io.levee.leveldb.engine.OpenReport} says
+ * what recovery found. Open the engine yourself to read that report, or to wrap the engine:
+ *
+ * <pre>{@code
+ * import io.levee.leveldb.engine.*;
+ *
+ * StoreOptions options = StoreOptions.DEFAULT;
+ * OpenedEngine opened = LevelDbEngine.open(Path.of("data"), options.engineOptions());
+ * try (MessageStore store = LevelDbMessageStore.open(opened.engine(), options)) {
+ *   store.declare(Destination.queue("orders"));
+ *   System.out.println("created: " + opened.report().created());
+ * }
+ * }</pre>
+ *
+ * <p>It prints:
+ *
+ * <pre>
+ * created: true
+ * </pre>
+ *
+ * <p>The subpackages, and the types marked {@code Internal}, are not API.
  */
 package io.levee.leveldb.engine;
