@@ -27,7 +27,7 @@ public record DiskHolder(
 
   /** The users of disk space. */
   public enum Kind {
-    /** The messages of a destination. */
+    /** The messages of a destination, including its delayed jobs. */
     DESTINATION,
     /**
      * The messages that are pending for only this subscription. They are also counted in its JMS

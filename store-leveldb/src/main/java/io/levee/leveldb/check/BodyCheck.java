@@ -2,9 +2,11 @@ package io.levee.leveldb.check;
 
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.damage.SurvivingRecords;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
 import java.util.HashSet;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /** The chunks of large bodies against the messages and unfinished streams that own them. */
 final class BodyCheck {
@@ -32,7 +35,7 @@ final class BodyCheck {
     this.head = head;
   }
 
-  /** Notes the body of a message that is stored, to be erased, or prepared. */
+  /** Notes the body of a message that is stored, delayed, to be erased, or prepared. */
   void noteOwner(EntryRecord entry) {
     if (entry.chunked() && entry.bodySize() > 0) {
       sizes.add(entry.contentId(), Fingerprints.hash(entry.contentId(), entry.bodySize()));
@@ -96,7 +99,16 @@ final class BodyCheck {
           round.check(key, PreparedRecord.fromBytes(key, value).entry());
           return true;
         });
-    if (!findings.isDamaged(KeyFamily.ENTRY) && !findings.isDamaged(KeyFamily.PREPARED)) {
+    records.scan(
+        Keys.family(KeyFamily.DELAYED_ENTRY),
+        (key, value) -> {
+          if (KeyShapes.isWellFormed(key)) {
+            DelayedEntryRecord.jobOf(key, value).ifPresent(job -> round.check(key, job.entry()));
+          }
+          return true;
+        });
+    if (Stream.of(KeyFamily.ENTRY, KeyFamily.PREPARED, KeyFamily.DELAYED_ENTRY)
+        .noneMatch(findings::isDamaged)) {
       round.checkOwners();
     }
   }

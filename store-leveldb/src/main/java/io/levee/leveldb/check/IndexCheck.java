@@ -60,8 +60,9 @@ final class IndexCheck {
   private static OptionalLong target(KeyFamily family, byte[] key, byte[] value) {
     if (family == KeyFamily.IDENTITY) {
       IdentityRecord place = IdentityRecord.fromBytes(key, value);
-      return OptionalLong.of(
-          group(Keys.destinationOfIdentity(key), place.lane(), place.sequence()));
+      return place.isDelayed()
+          ? OptionalLong.empty()
+          : OptionalLong.of(group(Keys.destinationOfIdentity(key), place.lane(), place.sequence()));
     }
     if (family == KeyFamily.EXPIRY && !Arrays.equals(key, Keys.expiryFence())) {
       Position position = Keys.positionOfExpiry(key);

@@ -66,9 +66,11 @@ public final class StoreScan {
     private final SubscriptionCheck subscriptions = new SubscriptionCheck(records, findings);
     private final EntryCheck entries = new EntryCheck(records, findings, destinations);
     private final IndexCheck indexes = new IndexCheck(records, findings, destinations);
+    private final QueueScheduleCheck schedules;
     private final BodyCheck bodies;
 
     Comparison(HeadRecord head) {
+      schedules = new QueueScheduleCheck(records, findings, destinations, entries, head);
       bodies = new BodyCheck(records, findings, head);
       destinations.run(head);
       subscriptions.load();
@@ -86,7 +88,11 @@ public final class StoreScan {
                 },
                 subscriptions::count);
         case CHUNK -> bodies.noteChunk(key, value);
-        default -> indexes.noteRecord(family, key, value);
+        case DELAYED_ENTRY -> schedules.check(key, value, bodies::noteOwner);
+        default -> {
+          indexes.noteRecord(family, key, value);
+          schedules.noteRecord(family, key, value);
+        }
       }
     }
 
@@ -95,6 +101,7 @@ public final class StoreScan {
       entries.checkTotals();
       subscriptions.checkTotals(destinations);
       indexes.run(entries);
+      schedules.run();
       new BranchCheck(records, findings, bodies).run();
       bodies.run(entries);
       new CollectionCheck(records, findings).run();

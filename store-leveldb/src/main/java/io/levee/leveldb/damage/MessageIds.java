@@ -1,7 +1,10 @@
 package io.levee.leveldb.damage;
 
+import io.levee.leveldb.key.DelayedEntryKeys;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
+import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Bytes;
@@ -55,8 +58,7 @@ public final class MessageIds {
         KeyShapes.identitiesOfProducer(identityKey),
         (key, value) -> {
           sibling[0] =
-              records
-                  .find(entryKey(key, IdentityRecord.fromBytes(key, value)), EntryRecord::fromBytes)
+              find(messageKey(key, IdentityRecord.fromBytes(key, value)))
                   .filter(entry -> entry.identity().filter(id -> hasKey(id, key)).isPresent())
                   .orElse(null);
           return sibling[0] == null && ++lookups[0] < maxLookups;
@@ -68,9 +70,20 @@ public final class MessageIds {
         .map(MessageIdentity::producer);
   }
 
-  /** Returns the key of the message that an {@code IDENTITY} record points to. */
-  public static byte[] entryKey(byte[] identityKey, IdentityRecord record) {
-    return Keys.entry(Keys.destinationOfIdentity(identityKey), record.lane(), record.sequence());
+  /** Returns the intact message under an {@code ENTRY} key or the key of a delayed job. */
+  public Optional<EntryRecord> find(byte[] key) {
+    return key[0] == KeyFamily.ENTRY.tag()
+        ? records.find(key, EntryRecord::fromBytes)
+        : records.find(key, DelayedEntryRecord::fromBytes).map(DelayedEntryRecord::entry);
+  }
+
+  /** Returns the key of the message or delayed job that an {@code IDENTITY} record points to. */
+  public static byte[] messageKey(byte[] identityKey, IdentityRecord record) {
+    int id = Keys.destinationOfIdentity(identityKey);
+    return record
+        .dueIn(record.generation())
+        .map(due -> DelayedEntryKeys.key(id, record.generation(), due))
+        .orElseGet(() -> Keys.entry(id, record.lane(), record.sequence()));
   }
 
   private static boolean hasKey(MessageIdentity identity, byte[] key) {

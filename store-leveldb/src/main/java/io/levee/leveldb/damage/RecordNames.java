@@ -4,6 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.key.BranchRecord;
 import io.levee.leveldb.key.CollectionRecord;
+import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.DestinationRecord;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.KeyFamily;
@@ -17,6 +18,8 @@ import io.levee.leveldb.measure.StoreLog;
 import io.levee.store.Bytes;
 import io.levee.store.NameResolver;
 import io.levee.store.PlainText;
+import io.levee.store.Position;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -194,7 +197,7 @@ public final class RecordNames {
       case SETTLED -> raw + " of " + subscription(Keys.idOf(key), Keys.subscriptionOf(key));
       case MESSAGE_PACK -> pack(key, search);
       case DELAYED -> delayed(key, search);
-      case DELAYED_ENTRY -> raw + " of " + destination(Keys.idOf(key));
+      case DELAYED_ENTRY -> delayedEntry(key, search);
       case TOPIC,
           TOPIC_IDENTITY,
           READER,
@@ -288,6 +291,21 @@ public final class RecordNames {
             due.number(),
             logTopic(Keys.idOf(key)),
             search ? id(lookups.delayedId(key)) : "");
+  }
+
+  private String delayedEntry(byte[] key, boolean search) {
+    Due due = Keys.dueOf(key);
+    String when = ", due at " + Instant.ofEpochMilli(due.atMillis());
+    Optional<Position> waiting = DelayedEntryKeys.retryOf(key);
+    if (waiting.isPresent()) {
+      return "the retry of " + message(Keys.entry(waiting.get()), false) + when;
+    }
+    return "delayed job %s of %s%s%s"
+        .formatted(
+            due.number(),
+            destination(Keys.idOf(key)),
+            search ? id(lookups.messageId(key)) : "",
+            when);
   }
 
   private String operation(byte[] key) {

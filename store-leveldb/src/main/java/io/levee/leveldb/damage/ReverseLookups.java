@@ -2,6 +2,7 @@ package io.levee.leveldb.damage;
 
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.DelayedIdentityRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
@@ -12,16 +13,20 @@ import io.levee.leveldb.key.PositionRecord;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.store.Bytes;
 import io.levee.store.NameResolver;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the records that point to an unreadable one: an index entry with its id, or the message of
@@ -29,7 +34,7 @@ import java.util.stream.Collectors;
  */
 final class ReverseLookups {
 
-  /** Damage often hits a run of messages, so one search covers this many sequence numbers. */
+  /** Damage often hits a run of messages, so one search covers this many of them. */
   private static final int WINDOW = 10_000;
 
   /** What reading one message counts for in a bounded search. */
@@ -41,7 +46,7 @@ final class ReverseLookups {
 
   private final long searchBytes;
 
-  /** The result of the last search: {@code IDENTITY} keys by {@code ENTRY} key. */
+  /** The result of the last search: {@code IDENTITY} keys by the key of their message. */
   private Map<Bytes, byte[]> identities = Map.of();
 
   private Predicate<byte[]> searched = key -> false;
@@ -56,7 +61,8 @@ final class ReverseLookups {
 
   void prefetch(Collection<byte[]> keys) {
     Set<Bytes> unreadable =
-        ofFamily(keys, KeyFamily.ENTRY).stream()
+        Stream.of(KeyFamily.ENTRY, KeyFamily.DELAYED_ENTRY)
+            .flatMap(family -> ofFamily(keys, family).stream())
             .filter(key -> records.find(key).isEmpty())
             .map(Bytes::wrap)
             .collect(Collectors.toSet());
@@ -70,39 +76,45 @@ final class ReverseLookups {
     return keys.stream().filter(key -> KeyFamily.of(key).equals(Optional.of(family))).toList();
   }
 
+  /** Returns the id of the message or delayed job under a key. */
   Optional<String> messageId(byte[] entryKey) {
-    Optional<EntryRecord> entry = records.find(entryKey, EntryRecord::fromBytes);
+    Optional<EntryRecord> entry = ids.find(entryKey);
     if (entry.isPresent()) {
       return ids.of(entry.get());
     }
     if (!searched.test(entryKey)) {
-      int id = Keys.idOf(entryKey);
-      long from = Keys.sequenceOf(entryKey);
       searchIdentities(
           key ->
-              Keys.idOf(key) == id
-                  && Keys.sequenceOf(key) >= from
-                  && Keys.sequenceOf(key) < from + WINDOW);
+              key[0] == entryKey[0]
+                  && Keys.idOf(key) == Keys.idOf(entryKey)
+                  && Arrays.compareUnsigned(key, entryKey) >= 0);
     }
     return Optional.ofNullable(identities.get(Bytes.wrap(entryKey))).flatMap(ids::ofIdentity);
   }
 
+  /** Finds the identities of the first {@link #WINDOW} wanted keys. */
   private void searchIdentities(Predicate<byte[]> wanted) {
-    Map<Bytes, byte[]> found = new HashMap<>();
+    NavigableMap<Bytes, byte[]> found = new TreeMap<>();
     scan(
         Keys.family(KeyFamily.IDENTITY),
         (key, value) -> {
-          byte[] entryKey = MessageIds.entryKey(key, IdentityRecord.fromBytes(key, value));
+          byte[] entryKey = MessageIds.messageKey(key, IdentityRecord.fromBytes(key, value));
           if (wanted.test(entryKey)) {
             found.put(Bytes.wrap(entryKey), key);
+          }
+          if (found.size() > WINDOW) {
+            found.pollLastEntry();
           }
           return true;
         });
     identities = found;
-    searched = wanted;
+    searched =
+        found.size() < WINDOW
+            ? wanted
+            : wanted.and(key -> Bytes.wrap(key).compareTo(found.lastKey()) <= 0);
   }
 
-  /** Returns the {@code ENTRY} or {@code PREPARED} key of the message that has this chunk. */
+  /** Returns the key of the stored, prepared or delayed message that has this chunk. */
   Optional<byte[]> ownerOfChunk(byte[] chunkKey) {
     long content = Keys.contentOf(chunkKey);
     if (!owners.containsKey(content)) {
@@ -133,6 +145,14 @@ final class ReverseLookups {
           (key, value) ->
               Keys.sequenceOf(key) == Keys.FENCE
                   || note.apply(key, EntryRecord.fromBytes(key, value)));
+    }
+    if (!open.isEmpty()) {
+      scan(
+          Keys.family(KeyFamily.DELAYED_ENTRY),
+          (key, value) ->
+              DelayedEntryRecord.jobOf(key, value)
+                  .map(job -> note.apply(key, job.entry()))
+                  .orElse(true));
     }
     owners = found;
   }

@@ -1,6 +1,7 @@
 package io.levee.leveldb.key;
 
 import io.levee.engine.KeyRange;
+import io.levee.store.DestinationOptions;
 import io.levee.store.Position;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import java.util.Optional;
  */
 public final class DelayedEntryKeys {
 
-  static final int BYTES = 25;
+  private static final int BYTES = 25;
 
   private static final long RETRY = 1L << 62;
   private static final int SEQUENCE_BITS = 56;
@@ -38,6 +39,18 @@ public final class DelayedEntryKeys {
   /** Returns the keys of the generations before {@code generation}, which is at least 1. */
   public static KeyRange purged(int queueId, int generation) {
     return KeyRange.closedOpen(key(queueId, 0, Due.FIRST), key(queueId, generation, Due.FIRST));
+  }
+
+  /** Whether {@link #retryOf} can read the key. The start of a scan can be any bytes. */
+  static boolean isWellFormed(byte[] key) {
+    if (key.length != BYTES) {
+      return false;
+    }
+    long number = Keys.dueOf(key).number();
+    return (number & RETRY) == 0
+        || (Keys.idOf(key) > 0
+            && (number ^ RETRY) >>> SEQUENCE_BITS < DestinationOptions.MAX_LANES
+            && (number & ((1L << SEQUENCE_BITS) - 1)) > 0);
   }
 
   /** Returns the generation in a key. */

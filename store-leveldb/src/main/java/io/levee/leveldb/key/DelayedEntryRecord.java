@@ -1,5 +1,7 @@
 package io.levee.leveldb.key;
 
+import java.util.Optional;
+
 /**
  * A delayed job: a message that is added to its queue when it is due.
  *
@@ -16,6 +18,13 @@ public record DelayedEntryRecord(int lane, EntryRecord entry) {
     FieldWriter out = new FieldWriter(1 + entry.storedBytes()).u8(lane);
     entry.writeTo(out);
     return out.sealed(key);
+  }
+
+  /** Reads the value of any {@code DELAYED_ENTRY} key. Returns empty for the key of a retry. */
+  public static Optional<DelayedEntryRecord> jobOf(byte[] key, byte[] stored) {
+    return DelayedEntryKeys.retryOf(key).isPresent()
+        ? Optional.empty()
+        : Optional.of(fromBytes(key, stored));
   }
 
   /** Reads the stored form. */

@@ -30,7 +30,7 @@ public final class KeyShapes {
       case CHUNK, MESSAGE_PACK, PREPARED, HOLD, PROMISE -> key.length == 13;
       case DEAD_LETTER, IN_FLIGHT, SETTLED, PRODUCER -> key.length == 17;
       case DELAYED, REMOVAL -> key.length == 21;
-      case DELAYED_ENTRY -> key.length == DelayedEntryKeys.BYTES;
+      case DELAYED_ENTRY -> DelayedEntryKeys.isWellFormed(key);
       case EXPIRY -> key.length == 22;
       case IDENTITY, TOPIC_KEY -> key.length == 29;
       case TOPIC_IDENTITY, READER, GROUP, REPETITION, TOPIC_PRODUCER, ITEM ->

@@ -10,6 +10,7 @@ import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.PromiseRecord;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.key.TopicRecord;
 import io.levee.leveldb.visible.Visible;
@@ -59,7 +60,9 @@ public final class DiskUseReader {
     LargestHolders largest = new LargestHolders(limit);
     for (DestinationView view : visible.destinations()) {
       Volume stored = new Volume(view.counters().count(), view.counters().bytes());
-      largest.add(holder(Kind.DESTINATION, view.destination(), stored));
+      QueueSchedule schedule = view.counters().schedule();
+      Volume delayed = new Volume(schedule.jobs(), schedule.keys().bytes());
+      largest.add(holder(Kind.DESTINATION, view.destination(), sum(stored, delayed)));
       addSubscriptions(view, stored, largest);
     }
     addBranches(largest);

@@ -52,7 +52,7 @@ final class DestinationLosses {
         || place.sequence() < owner.state().oldLow(place.lane())) {
       return;
     }
-    byte[] entryKey = MessageIds.entryKey(key, place);
+    byte[] entryKey = MessageIds.messageKey(key, place);
     // Either it was saved, or the same message was under another position, or its header is there.
     if (rebuild.target().contains(key)
         || source.find(entryKey, EntryRecord::fromBytes).isPresent()) {
