@@ -77,6 +77,7 @@ public record Arguments(
         List.of(
             new KillCampaign(),
             new WorkerKillCampaign(),
+            new JobKillCampaign(),
             new PowerCutCampaign(),
             new IoErrorCampaign(),
             new DamageCampaign(),

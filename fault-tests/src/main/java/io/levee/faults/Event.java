@@ -27,6 +27,8 @@ record Event(Type type, String text) {
     REJECTED,
     /** The outcome of the commit is unknown. Text: writer, latency and the exception. */
     FAILED,
+    /** A step of a work queue's job. Text: the step, the job, its attempt and a time. */
+    JOB,
     /** The workload has finished and the store is still open. */
     IDLE,
     /** {@code close()} returned or threw a {@code StoreException}. Text: that exception. */

@@ -96,7 +96,7 @@ final class QueueWorkersMain {
   }
 
   /** Returns the value before the increment. */
-  private static int increment(StoreTransaction transaction, Bytes key) {
+  static int increment(StoreTransaction transaction, Bytes key) {
     int before = transaction.get(COUNTS, key).map(QueueWorkersMain::number).orElse(0);
     transaction.put(COUNTS, key, key(before + 1));
     return before;

@@ -12,7 +12,7 @@ final class StoreCommand implements CampaignCommand {
   private static final String USAGE =
       "Usage: fault-campaign [--seed N] [--jobs N] [--index NAME] [--baseline DIR] [--keep DIR]"
           + " [--checkout DIR] [--round N] [--from N]"
-          + " (all | kill | worker-kill | power-cut | io-error | damage | repair"
+          + " (all | kill | worker-kill | job-kill | power-cut | io-error | damage | repair"
           + " | disk-full | space | backup | swarm)[=ROUNDS]...";
 
   private Arguments arguments;

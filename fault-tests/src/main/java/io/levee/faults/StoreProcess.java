@@ -20,7 +20,7 @@ final class StoreProcess implements AutoCloseable {
 
   /** A store that is stuck may still log, or reject one commit after another. */
   private static final Set<Event.Type> NO_PROGRESS =
-      Set.of(Event.Type.LOG, Event.Type.BEGIN, Event.Type.REJECTED);
+      Set.of(Event.Type.LOG, Event.Type.BEGIN, Event.Type.REJECTED, Event.Type.JOB);
 
   private final ChildProcess process;
   private final List<Event> events = new ArrayList<>();

@@ -1,29 +1,14 @@
 package io.levee.faults;
 
-import static io.levee.faults.QueueWorkersMain.COUNTS;
-import static io.levee.faults.QueueWorkersMain.FAILED;
 import static io.levee.faults.QueueWorkersMain.JOBS;
-import static io.levee.faults.QueueWorkersMain.RESULTS;
-import static io.levee.faults.QueueWorkersMain.SENT;
 
-import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
-import io.levee.leveldb.StoreCheck;
-import io.levee.leveldb.engine.EngineOptions;
-import io.levee.leveldb.engine.LevelDbEngine;
-import io.levee.store.Bytes;
-import io.levee.store.Destination;
 import io.levee.store.MessageStore;
-import io.levee.store.Page;
-import io.levee.store.PageRequest;
 import io.levee.store.QueueConsumer;
 import io.levee.store.StoreException;
-import io.levee.store.StoredMessage;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -64,7 +49,7 @@ final class WorkerKillCampaign implements Campaign {
     private final Testbed testbed;
     private final Path directory;
     private final StoreSettings settings;
-    private final BitSet confirmed = new BitSet();
+    private final JobLedger ledger = new JobLedger();
 
     Kills(Testbed testbed, Path directory, StoreSettings settings) {
       this.testbed = testbed;
@@ -76,13 +61,7 @@ final class WorkerKillCampaign implements Campaign {
     public String run(SplittableRandom random)
         throws IOException, InterruptedException, BadRoundException {
       Path store = directory.resolve("store");
-      for (Event event : runUntilKilled(store, random)) {
-        if (event.type() == Event.Type.CONFIRMED) {
-          int job = Integer.parseInt(event.words().get(0));
-          require(!confirmed.get(job), "DUPLICATED", job, "was committed twice");
-          confirmed.set(job);
-        }
-      }
+      ledger.confirm(runUntilKilled(store, random));
       // A copy is examined, so that the next process has to recover the store itself.
       Path scratch = testbed.newMemoryDirectory();
       try {
@@ -118,64 +97,12 @@ final class WorkerKillCampaign implements Campaign {
     /** Checks the store as the kill left it, and again after its remaining jobs are done. */
     private void examine(Path copy) throws BadRoundException {
       try (MessageStore store = LevelDbMessageStore.openExisting(copy, settings.options())) {
-        requireExactlyOnce(store);
+        ledger.requireExactlyOnce(store, List.of(JOBS));
         QueueConsumer.start(store, JOBS, 4, QueueWorkersMain::applyEffect).drain();
-        long left = store.find(JOBS).orElseThrow().messageCount();
-        if (left > 0) {
-          throw new BadRoundException("STUCK", left + " jobs cannot be consumed after the restart");
-        }
-        requireExactlyOnce(store);
+        JobLedger.requireDrained(store, JOBS);
+        ledger.requireExactlyOnce(store, List.of(JOBS));
       }
-      try (Engine engine = LevelDbEngine.openExisting(copy, EngineOptions.defaults()).engine()) {
-        List<String> faults = StoreCheck.faults(engine);
-        if (!faults.isEmpty()) {
-          throw new BadRoundException("INCONSISTENT", faults.get(0));
-        }
-      }
-    }
-
-    private void requireExactlyOnce(MessageStore store) throws BadRoundException {
-      int sent = count(store, SENT);
-      BitSet found = new BitSet();
-      BitSet done = new BitSet();
-      for (Destination place : List.of(JOBS, FAILED, RESULTS)) {
-        for (StoredMessage message : messages(store, place)) {
-          int job = QueueWorkersMain.number(message.header());
-          require(job < sent, "RESURRECTED", job, "was never sent");
-          require(!found.get(job), "DUPLICATED", job, "is also in " + place);
-          require(!place.equals(RESULTS) || message.bodySize() == 0, "ALTERED", job, "was altered");
-          found.set(job);
-          done.set(job, place.equals(RESULTS));
-        }
-      }
-      for (int job = 0; job < Math.max(sent, confirmed.length()); job++) {
-        int effects = count(store, QueueWorkersMain.key(job));
-        require(found.get(job), "LOST", job, "is nowhere");
-        require(done.get(job) || !confirmed.get(job), "LOST", job, "was confirmed but is not done");
-        require(effects == (done.get(job) ? 1 : 0), "TORN", job, "has " + effects + " effects");
-      }
-    }
-
-    private static int count(MessageStore store, Bytes key) {
-      return store.collections().get(COUNTS, key).map(QueueWorkersMain::number).orElse(0);
-    }
-
-    private static List<StoredMessage> messages(MessageStore store, Destination place) {
-      List<StoredMessage> all = new ArrayList<>();
-      Page<StoredMessage> page;
-      do {
-        long after = all.isEmpty() ? 0 : all.get(all.size() - 1).position().sequence();
-        page = store.browse(place, PageRequest.after(after, 10_000));
-        all.addAll(page.items());
-      } while (page.more());
-      return all;
-    }
-
-    private static void require(boolean holds, String outcome, int job, String otherwise)
-        throws BadRoundException {
-      if (!holds) {
-        throw new BadRoundException(outcome, "job " + job + " " + otherwise);
-      }
+      JobLedger.requireConsistent(copy);
     }
 
     @Override

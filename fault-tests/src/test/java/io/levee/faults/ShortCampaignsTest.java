@@ -80,6 +80,12 @@ class ShortCampaignsTest {
 
   @Test
   @Tag("slow")
+  void killedMixedJobsAreNeverEarlyAndOnlyBadOnesAreDeadLettered() throws InterruptedException {
+    assertGood("job-kill=5");
+  }
+
+  @Test
+  @Tag("slow")
   void damage() throws InterruptedException {
     assertGood("damage=80");
   }

@@ -28,6 +28,8 @@ import picocli.CommandLine.ParseResult;
       Branches.class,
       TopicLogs.class,
       WorkQueueScenario.class,
+      DelayedJobsScenario.class,
+      WorkerRateScenario.class,
       FailoverScenario.class,
       ReplicationScenario.class,
       XaCrashes.class,

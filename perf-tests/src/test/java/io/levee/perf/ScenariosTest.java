@@ -87,6 +87,33 @@ class ScenariosTest {
   }
 
   @Test
+  void readyJobsAreMeasuredBesideDelayedOnes() throws IOException {
+    String figures =
+        run(
+            "delayed-jobs",
+            "--here",
+            "--delayed=2000",
+            "--retries=50",
+            "--messages=50",
+            "--rounds=1");
+
+    assertThat(figures).contains("delayed_slowdown", "retries_heap", "due_admitted");
+  }
+
+  @Test
+  @Tag("slow")
+  void queueWorkersAreComparedWithTheRecordedRelease() throws IOException {
+    String figures =
+        run(
+            "worker-rate",
+            "--baseline=../compatibility/src/test/resources/jars/6d14cc1",
+            "--messages=50",
+            "--rounds=2");
+
+    assertThat(figures).contains("worker_rate_to_baseline");
+  }
+
+  @Test
   void aBrokerWithManyQueuesIsStarted() throws IOException {
     String figures = run("many-queues", "--queues=30", "--messages=2", "--rounds=1");
 

@@ -1,0 +1,90 @@
+package io.levee.perf;
+
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Compares the rate of queue workers with that of another release, each in its own JVM. */
+@Command(name = "worker-rate", description = "Measures queue workers against another release.")
+final class WorkerRateScenario extends Scenario {
+
+  private static final double MIN_RATIO = 0.95;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "DIR",
+      description = "Directory with the other release's levee-store-*.jar files.",
+      defaultValue = "compatibility/src/test/resources/jars/6d14cc1")
+  private Path baseline;
+
+  @Option(names = "--messages", description = "Jobs per round.", defaultValue = "10000")
+  private int messages;
+
+  @Option(names = "--rounds", description = "Rounds after as many to warm up.", defaultValue = "40")
+  private int rounds;
+
+  @Override
+  void measure(Workplace workplace) throws IOException {
+    require(messages > 0 && rounds > 1, "--messages must be positive, and --rounds at least 2");
+    String own = System.getProperty("java.class.path");
+    String other = baselineJars() + File.pathSeparator + own;
+    List<Double> ratios = new ArrayList<>();
+    try (ChildProcess now = start(own, workplace.fresh("now"));
+        ChildProcess before = start(other, workplace.fresh("before"))) {
+      for (int round = -rounds; round < rounds; round++) {
+        boolean nowFirst = round % 2 == 0;
+        double first = nanos(nowFirst ? now : before);
+        double second = nanos(nowFirst ? before : now);
+        if (round >= 0) {
+          ratios.add(nowFirst ? second / first : first / second);
+        }
+      }
+    }
+    double mean = ratios.stream().mapToDouble(Math::log).sum() / rounds;
+    double squares = ratios.stream().mapToDouble(r -> Math.pow(Math.log(r) - mean, 2)).sum();
+    print("16 workers with synced acknowledgements, geometric mean of %d rounds:", rounds);
+    atLeast("worker_rate_to_baseline", Math.exp(mean), MIN_RATIO, "times");
+    metric("worker_rate_standard_error", 100 * Math.sqrt(squares / (rounds - 1) / rounds), "%");
+  }
+
+  private String baselineJars() throws IOException {
+    require(Files.isDirectory(baseline), "--baseline is not a directory: " + baseline);
+    try (Stream<Path> files = Files.list(baseline)) {
+      String jars =
+          files
+              .filter(jar -> jar.getFileName().toString().matches("levee-store-.*\\.jar"))
+              .map(Path::toString)
+              .collect(Collectors.joining(File.pathSeparator));
+      require(!jars.isEmpty(), "--baseline has no levee-store-*.jar: " + baseline);
+      return jars;
+    }
+  }
+
+  private static ChildProcess start(String classPath, Path store) throws IOException {
+    return Launcher.java(classPath, List.of("-Xmx512m"), WorkerRound.class)
+        .arguments(store.toString())
+        .start();
+  }
+
+  /** Skips the lines of the store's log. */
+  private double nanos(ChildProcess child) throws IOException {
+    child.sendLine(Integer.toString(messages));
+    StringBuilder log = new StringBuilder();
+    for (String line = child.readLine(); line != null; line = child.readLine()) {
+      if (line.matches("\\d+")) {
+        return Long.parseLong(line);
+      }
+      log.append('\n').append(line);
+    }
+    throw new IOException("a worker process ended:" + log);
+  }
+}
