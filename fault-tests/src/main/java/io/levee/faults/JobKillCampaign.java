@@ -6,7 +6,6 @@ import static io.levee.faults.MixedJobsMain.QUEUES;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
-import io.levee.store.QueueConsumer;
 import io.levee.store.StoreException;
 import io.levee.store.StoredMessage;
 import io.levee.testkit.process.Launcher;
@@ -172,8 +171,7 @@ final class JobKillCampaign implements Campaign {
               copy, settings.options().withClock(() -> Instant.now().plusSeconds(86_400)))) {
         requireOnlyBadJobsDead(store);
         for (Destination queue : QUEUES) {
-          QueueConsumer.start(store, queue, 4, QueueWorkersMain::applyEffect).drain();
-          JobLedger.requireDrained(store, queue);
+          JobLedger.drain(store, queue);
         }
         ledger.requireExactlyOnce(store, QUEUES);
       }

@@ -14,7 +14,9 @@ import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
+import io.levee.store.QueueConsumer;
 import io.levee.store.StoredMessage;
+import io.levee.store.WorkQueueOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -85,7 +87,11 @@ final class JobLedger {
     }
   }
 
-  static void requireDrained(MessageStore store, Destination queue) throws BadRoundException {
+  /** Does the remaining jobs. One that crashed while it ran alone must not wait for a backoff. */
+  static void drain(MessageStore store, Destination queue) throws BadRoundException {
+    WorkQueueOptions atOnce = WorkQueueOptions.DEFAULT.backingOff(List.of(0L, 0L, 0L, 0L, 1L));
+    QueueConsumer.start(store, store.workQueue(queue, atOnce), 4, QueueWorkersMain::applyEffect)
+        .drain();
     long left = store.find(queue).orElseThrow().messageCount();
     if (left > 0) {
       throw new BadRoundException("STUCK", left + " jobs cannot be consumed after the restart");

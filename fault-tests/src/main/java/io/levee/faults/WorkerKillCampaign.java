@@ -4,7 +4,6 @@ import static io.levee.faults.QueueWorkersMain.JOBS;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.MessageStore;
-import io.levee.store.QueueConsumer;
 import io.levee.store.StoreException;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
@@ -98,8 +97,7 @@ final class WorkerKillCampaign implements Campaign {
     private void examine(Path copy) throws BadRoundException {
       try (MessageStore store = LevelDbMessageStore.openExisting(copy, settings.options())) {
         ledger.requireExactlyOnce(store, List.of(JOBS));
-        QueueConsumer.start(store, JOBS, 4, QueueWorkersMain::applyEffect).drain();
-        JobLedger.requireDrained(store, JOBS);
+        JobLedger.drain(store, JOBS);
         ledger.requireExactlyOnce(store, List.of(JOBS));
       }
       JobLedger.requireConsistent(copy);

@@ -47,7 +47,8 @@ public record TopicInfo(
    *
    * @param name the reader's name
    * @param position the position of the last message that it has read or skipped
-   * @param lag the number of messages after {@code position}; an upper bound in a compacted topic
+   * @param lag the number of messages after {@code position}; an upper bound if compaction or a
+   *     repair has left gaps
    */
   public record ReaderInfo(String name, long position, long lag) {}
 }
