@@ -3,5 +3,6 @@ module io.levee.store {
   exports io.levee.store.cluster;
   exports io.levee.store.topic;
   exports io.levee.store.worker to
-      io.levee.leveldb;
+      io.levee.leveldb,
+      io.levee.narayana;
 }

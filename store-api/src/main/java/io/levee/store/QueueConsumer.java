@@ -1,5 +1,6 @@
 package io.levee.store;
 
+import io.levee.store.worker.Transactor;
 import java.time.Duration;
 
 /**
@@ -18,7 +19,8 @@ import java.time.Duration;
  *
  * <p>A temporary refusal by the store, such as a full disk, is retried and does not count as a
  * failed attempt. Thread-safe. {@link io.levee.store.topic.TopicConsumer} does the same for log
- * topics.
+ * topics. To commit each message together with a database, start the consumer with {@code
+ * Narayana.consume} of {@code levee-narayana}.
  */
 public final class QueueConsumer implements AutoCloseable {
 
@@ -56,7 +58,26 @@ public final class QueueConsumer implements AutoCloseable {
       int workers,
       ConsumerOptions options,
       QueueHandler handler) {
-    QueueWorkers pool = new QueueWorkers(store, queue, workers, options, handler);
+    // Drops a failed transaction. A rollback would end the lease before the message is settled.
+    Transactor local =
+        work -> {
+          StoreTransaction transaction = store.begin();
+          work.accept(transaction);
+          transaction.commit();
+        };
+    return start(store, queue, workers, options, local, handler);
+  }
+
+  /** Not API: {@code levee-narayana} starts its consumers with this method. */
+  @Internal
+  public static QueueConsumer start(
+      MessageStore store,
+      WorkQueue queue,
+      int workers,
+      ConsumerOptions options,
+      Transactor transactor,
+      QueueHandler handler) {
+    QueueWorkers pool = new QueueWorkers(store, queue, workers, options, transactor, handler);
     pool.start();
     return new QueueConsumer(pool);
   }

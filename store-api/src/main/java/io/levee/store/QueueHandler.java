@@ -10,8 +10,9 @@ public interface QueueHandler {
   /**
    * Processes one message. If it returns {@link Settlement#ACKNOWLEDGE}, its writes to {@code
    * transaction} commit together with the acknowledgement. After any other result or an exception
-   * they are discarded, together with the bodies that it streamed on this thread, and the attempt
-   * counts as failed. The handler must not commit or roll back.
+   * they are discarded, and the attempt counts as failed. The bodies that were begun during the
+   * call are then freed, if they were streamed on this thread or passed to {@code transaction}. The
+   * handler must not commit or roll back.
    *
    * <p>Effects outside the transaction happen at least once. The handler is also called again if
    * its commit fails with {@code CONFLICT}.
@@ -23,7 +24,8 @@ public interface QueueHandler {
   /**
    * Called when {@link #handle} threw or ran too long, or its commit was refused. By default it
    * logs {@code cause} and returns {@link Settlement#RETRY}. If the message becomes a dead letter,
-   * {@code cause} is the reason. An exception from this method ends the consumer.
+   * {@code cause} is the reason. The lease is renewed while this method runs, and an exception from
+   * it ends the consumer.
    *
    * @return what to do with the message
    */

@@ -1,7 +1,11 @@
 package io.levee.store;
 
 import io.levee.store.topic.Settlement;
+import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.HandlerException;
+import io.levee.store.worker.ResourceUnavailableException;
+import io.levee.store.worker.Transactor;
+import io.levee.store.worker.UnknownOutcomeException;
 import io.levee.store.worker.WorkerPool;
 import java.util.List;
 import java.util.Objects;
@@ -13,7 +17,11 @@ import java.util.stream.Stream;
 /** The workers of a {@link QueueConsumer}. */
 final class QueueWorkers extends WorkerPool<QueueDelivery> {
 
+  /** Receives the messages with an unknown outcome if the queue has no dead-letter channel. */
+  private static final String UNKNOWN_OUTCOME_CHANNEL = "xa-unknown";
+
   private final MessageStore store;
+  private final Transactor transactor;
   private final WorkQueue queue;
   private final QueueHandler handler;
 
@@ -22,9 +30,11 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
       WorkQueue queue,
       int workers,
       ConsumerOptions options,
+      Transactor transactor,
       QueueHandler handler) {
     super(Objects.requireNonNull(queue, "queue").destination().toString(), workers, options);
     this.store = Objects.requireNonNull(store, "store");
+    this.transactor = transactor;
     this.queue = queue;
     this.handler = Objects.requireNonNull(handler, "handler");
   }
@@ -36,15 +46,13 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
     return next.isPresent();
   }
 
-  /** Drops a failed transaction. A rollback would end the lease before the message is settled. */
   @Override
   protected void transact(Consumer<StoreTransaction> work) {
     Attempts.repeatOnConflict(
         store,
         () -> {
-          StoreTransaction transaction = store.begin();
-          work.accept(transaction);
-          return transaction.commit();
+          transactor.transact(work);
+          return null;
         });
   }
 
@@ -65,12 +73,27 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
   }
 
   @Override
-  protected void fail(QueueDelivery delivery, RuntimeException failure) {
+  protected Runnable failed(QueueDelivery delivery, RuntimeException failure) {
+    boolean unknown = failure instanceof UnknownOutcomeException;
+    if (unknown) {
+      withdraw(delivery, failure); // first, because the handler may throw
+    }
     Throwable cause = failure instanceof HandlerException ? failure.getCause() : failure;
     Settlement settlement =
         Objects.requireNonNull(
             handler.failed(delivery, cause), "failed() returned null. Return a Settlement.");
-    settle(delivery, settlement, reason(cause));
+    return unknown ? () -> {} : () -> settle(delivery, settlement, reason(cause));
+  }
+
+  /** Dead-letters the message, unless the store's part of the transaction has committed. */
+  private void withdraw(QueueDelivery delivery, RuntimeException failure) {
+    ConsumerLog.error(
+        "Message %s of %s is not retried. %s"
+            .formatted(delivery.position(), delivery.queue(), failure.getMessage()),
+        failure);
+    String channel = queue.options().deadLetterChannel().orElse(UNKNOWN_OUTCOME_CHANNEL);
+    WorkQueueOptions options = queue.options().deadLetteringTo(channel, 1);
+    retrying(() -> store.workQueue(queue.destination(), options).reject(delivery, reason(failure)));
   }
 
   private void settle(QueueDelivery delivery, Settlement settlement, String reason) {
@@ -124,10 +147,10 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
     queue.release(delivery, 0);
   }
 
-  /** Trouble in the store is not the message's fault, but running out of memory may be. */
+  /** Trouble in a resource is not the message's fault, but running out of memory may be. */
   @Override
   protected void giveBack(QueueDelivery delivery, Throwable cause) {
-    if (cause instanceof StoreException) {
+    if (cause instanceof StoreException || cause instanceof ResourceUnavailableException) {
       release(delivery);
     } else {
       queue.retry(delivery, reason(cause));

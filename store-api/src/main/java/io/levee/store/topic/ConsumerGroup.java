@@ -56,6 +56,9 @@ public interface ConsumerGroup {
   /**
    * Like {@link #poll(int)}, but waits up to {@code timeoutMillis} if there is nothing to deliver.
    * The result has no messages if the timeout passes.
+   *
+   * @throws StoreException {@code INTERRUPTED} if the wait is interrupted; the interrupt status is
+   *     then set, and nothing was delivered
    */
   Deliveries poll(int limit, long timeoutMillis);
 

@@ -10,14 +10,17 @@ import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.WorkerPool;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** The workers of a {@link TopicConsumer}. */
 final class GroupWorkers extends WorkerPool<Delivery> {
 
-  /** A poll commits and is not interrupted, so a worker checks this often whether to stop. */
-  private static final long WAIT_MILLIS = 100;
+  /** A pause of this length ends a series of unreadable messages. */
+  private static final long SERIES_GAP_MILLIS = 100;
+
+  private static final Deliveries NONE = new Deliveries(List.of(), 0);
 
   private final MessageStore store;
   private final ConsumerGroup group;
@@ -41,7 +44,7 @@ final class GroupWorkers extends WorkerPool<Delivery> {
   protected boolean processNext(boolean draining) {
     Deliveries next;
     try {
-      next = retrying(() -> group.poll(1, draining ? 0 : WAIT_MILLIS));
+      next = retrying(() -> receiveBlocking(this::poll)).orElse(NONE);
     } catch (StoreException e) {
       skipUnreadable(e);
       return true;
@@ -54,6 +57,11 @@ final class GroupWorkers extends WorkerPool<Delivery> {
     }
     next.messages().forEach(this::process);
     return next.lapsed() > 0 || !next.messages().isEmpty();
+  }
+
+  private Optional<Deliveries> poll(long timeoutMillis) {
+    long limit = unreadable.get() > 0 ? SERIES_GAP_MILLIS : Long.MAX_VALUE;
+    return Optional.of(group.poll(1, Math.min(timeoutMillis, limit)));
   }
 
   private boolean hasRoom() {
@@ -90,8 +98,9 @@ final class GroupWorkers extends WorkerPool<Delivery> {
   }
 
   @Override
-  protected void fail(Delivery delivery, RuntimeException cause) {
-    settle(delivery, handler.failed(delivery, cause));
+  protected Runnable failed(Delivery delivery, RuntimeException cause) {
+    Settlement settlement = handler.failed(delivery, cause);
+    return () -> settle(delivery, settlement);
   }
 
   /** A message that the dead-letter topic refuses stays in the group and is retried. */

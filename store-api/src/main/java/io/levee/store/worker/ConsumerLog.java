@@ -25,6 +25,10 @@ public final class ConsumerLog {
     log(Level.WARNING, message, cause);
   }
 
+  public static void error(String message, Throwable cause) {
+    log(Level.ERROR, message, cause);
+  }
+
   /** Logs why a consumer or subscription has stopped. Closing the store is not an error. */
   public static void stopped(String subject, Throwable reason) {
     if (reason instanceof StoreException e && e.code() == Code.STORE_CLOSED) {

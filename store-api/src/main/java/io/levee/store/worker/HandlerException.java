@@ -1,11 +1,11 @@
 package io.levee.store.worker;
 
-/** Carries a handler's checked exception, error or interrupt through its transaction. */
+/** Carries the checked exception, error or interrupt that failed an attempt. */
 public final class HandlerException extends IllegalStateException {
 
   private static final long serialVersionUID = 1L;
 
-  HandlerException(String message, Throwable cause) {
+  public HandlerException(String message, Throwable cause) {
     super(message, cause);
   }
 }

@@ -87,8 +87,12 @@ public abstract class WorkerPool<D> {
   /** Applies a handler's result other than an acknowledgement. */
   protected abstract void settle(D delivery, Settlement settlement);
 
-  /** Settles a message whose handler threw, or whose commit was refused. */
-  protected abstract void fail(D delivery, RuntimeException cause);
+  /**
+   * Asks the application about a message whose handler threw, or whose commit was refused.
+   *
+   * @return the action that settles the message
+   */
+  protected abstract Runnable failed(D delivery, RuntimeException cause);
 
   /** Returns what all deliveries of one message have in common. */
   protected abstract Object position(D delivery);
@@ -271,7 +275,7 @@ public abstract class WorkerPool<D> {
    * Calls {@code receive} with an unlimited timeout. Closing and draining interrupt that call, and
    * never a handler or a commit.
    */
-  protected final Optional<D> receiveBlocking(LongFunction<Optional<D>> receive) {
+  protected final <T> Optional<T> receiveBlocking(LongFunction<Optional<T>> receive) {
     boolean block;
     synchronized (blocked) {
       block = isRunning() && !draining && blocked.add(Thread.currentThread());
@@ -346,37 +350,47 @@ public abstract class WorkerPool<D> {
     }
   }
 
+  /** The renewals end before the settlement, because a later one would replace its backoff. */
   private void attempt(D delivery, Job<D> job) {
+    Runnable settlement;
     try {
-      try {
-        retrying(
-            () -> {
-              if (delivery instanceof TrackedDelivery tracked) {
-                tracked.recordStart();
-              }
-              transact(transaction -> runHandler(delivery, transaction, job));
-              return delivery;
-            });
-      } finally {
-        job.setRenewing(false);
-      }
+      settlement = commitOrDecide(delivery, job);
+    } finally {
+      job.setRenewing(false);
+    }
+    settlement.run();
+  }
+
+  /** Returns the action that settles the message if the handler's transaction has not. */
+  private Runnable commitOrDecide(D delivery, Job<D> job) {
+    try {
+      retrying(
+          () -> {
+            if (delivery instanceof TrackedDelivery tracked) {
+              tracked.recordStart();
+            }
+            transact(transaction -> runHandler(delivery, transaction, job));
+            return delivery;
+          });
+      return () -> {};
     } catch (NotAcknowledged e) {
-      if (e.settlement == null) {
-        ConsumerLog.warn(
-            "Returning message %s of %s, because the consumer was closed before its handler had finished."
-                .formatted(position(delivery), name),
-            e.getCause());
-        release(delivery);
-      } else {
-        settle(delivery, e.settlement);
+      if (e.settlement != null) {
+        return () -> settle(delivery, e.settlement);
       }
+      ConsumerLog.warn(
+          "Returning message %s of %s, because the consumer was closed before its handler had finished."
+              .formatted(position(delivery), name),
+          e.getCause());
+      return () -> release(delivery);
+    } catch (ResourceUnavailableException e) {
+      throw e;
     } catch (StoreException e) {
       if (e.category() != Category.REFUSED) {
         throw e;
       }
-      fail(delivery, e);
+      return failed(delivery, e);
     } catch (RuntimeException e) {
-      fail(delivery, e);
+      return failed(delivery, e);
     }
   }
 
@@ -391,7 +405,7 @@ public abstract class WorkerPool<D> {
       if (abandoning && survivesRelease(delivery)) {
         job.interruptAfter(0, Interruption.CLOSE);
       } else {
-        settlement = call(delivery, transaction);
+        settlement = call(delivery, StreamedBodies.watch(transaction));
       }
     } catch (RuntimeException e) {
       failure = e;
@@ -461,19 +475,29 @@ public abstract class WorkerPool<D> {
         if (e.code() == Code.INTERRUPTED && isRunning()) {
           continue;
         }
-        if (e.category() != Category.RETRY || draining) {
+        if (e.category() != Category.RETRY) {
           throw e;
         }
-        if (!logged) {
-          ConsumerLog.warn(
-              "A worker of consumer %s is blocked and retries every %d ms. %s"
-                  .formatted(name, PAUSE_MILLIS, e.getMessage()));
-          logged = true;
-        }
-        if (isClosedAfterPause()) {
-          throw e;
-        }
+        pause(e, logged);
+      } catch (ResourceUnavailableException e) {
+        pause(e, logged);
       }
+      logged = true;
+    }
+  }
+
+  /** Throws {@code refusal} if the pool is draining or closed. */
+  private void pause(RuntimeException refusal, boolean logged) {
+    if (draining) {
+      throw refusal;
+    }
+    if (!logged) {
+      ConsumerLog.warn(
+          "A worker of consumer %s is blocked and retries every %d ms. %s"
+              .formatted(name, PAUSE_MILLIS, refusal.getMessage()));
+    }
+    if (isClosedAfterPause()) {
+      throw refusal;
     }
   }
 

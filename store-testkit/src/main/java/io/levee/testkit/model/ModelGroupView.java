@@ -46,12 +46,17 @@ record ModelGroupView(ModelStore model, String topic, String name) implements Co
     if (limit < 1 || limit > GroupOptions.MAX_IN_FLIGHT) {
       throw new IllegalArgumentException("limit must be 1 to 10,000, not " + limit);
     }
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+    long begin = System.nanoTime();
     while (true) {
-      Deliveries deliveries = isIdle() ? NO_DELIVERIES : model.change(next -> poll(next, limit));
+      Deliveries deliveries =
+          isIdle() ? NO_DELIVERIES : model.changeThroughInterrupts(next -> poll(next, limit));
       boolean any = !deliveries.messages().isEmpty() || deliveries.lapsed() > 0;
-      if (any || System.nanoTime() >= deadline) {
+      if (any || System.nanoTime() - begin >= TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
         return deliveries;
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        throw new StoreException(
+            StoreException.Code.INTERRUPTED, "Interrupted while waiting for a message.");
       }
       LockSupport.parkNanos(100_000);
     }

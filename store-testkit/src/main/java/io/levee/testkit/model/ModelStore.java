@@ -391,13 +391,23 @@ public final class ModelStore implements MessageStore {
 
   /** Carries out {@code work} on a copy of the state; what it answers is the answer. */
   <T> T change(Function<ModelState, T> work) {
-    return await(
-        submit(
-            next -> {
-              T answer = work.apply(next);
-              next.makeDurable();
-              return answer;
-            }));
+    return await(submitChange(work));
+  }
+
+  /** Like {@link #change}, for a caller that must not lose the result to an interrupt. */
+  <T> T changeThroughInterrupts(Function<ModelState, T> work) {
+    CompletableFuture<T> change = submitChange(work);
+    change.exceptionally(thrownByAwait -> null).join();
+    return await(change);
+  }
+
+  private <T> CompletableFuture<T> submitChange(Function<ModelState, T> work) {
+    return submit(
+        next -> {
+          T answer = work.apply(next);
+          next.makeDurable();
+          return answer;
+        });
   }
 
   private <T> CompletableFuture<T> submit(Function<ModelState, T> work) {
