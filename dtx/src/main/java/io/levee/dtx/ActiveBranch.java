@@ -20,17 +20,19 @@ final class ActiveBranch {
   private final StoreTransaction work;
   private final BranchWork shared;
   private final long deadlineMillis;
+  private final boolean keepsLeases;
   private final Set<XaSession> working = new HashSet<>();
   private final Set<XaSession> suspended = new HashSet<>();
   private int rollbackCode; // 0 while it can be committed
   private String rollbackReason = "";
 
   /** A branch that is rolled back when it is not prepared before {@code deadlineMillis}. */
-  ActiveBranch(BranchId id, StoreTransaction work, long deadlineMillis) {
+  ActiveBranch(BranchId id, StoreTransaction work, long deadlineMillis, boolean keepsLeases) {
     this.id = id;
     this.work = work;
     this.shared = new BranchWork(work);
     this.deadlineMillis = deadlineMillis;
+    this.keepsLeases = keepsLeases;
   }
 
   BranchId id() {
@@ -80,6 +82,13 @@ final class ActiveBranch {
     if (rollbackCode == 0) {
       rollbackCode = code;
       rollbackReason = reason;
+      discardWork();
+    }
+  }
+
+  /** A transaction holds nothing of the store, so dropping it is a rollback that spares leases. */
+  void discardWork() {
+    if (!keepsLeases) {
       synchronized (shared) { // a session may be asking for more
         work.rollback();
       }

@@ -5,6 +5,7 @@ import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.DtxStore;
 import io.levee.store.DtxStore.Vote;
+import io.levee.store.Internal;
 import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.Receipt;
@@ -83,7 +84,16 @@ public final class XaResourceManager {
    *     none; usually {@code TransactionSynchronizationRegistry::getTransactionKey}
    */
   public XaSession openSession(Supplier<?> transactionKey) {
-    return new XaSession(this, Objects.requireNonNull(transactionKey, "transactionKey"));
+    return new XaSession(this, Objects.requireNonNull(transactionKey, "transactionKey"), false);
+  }
+
+  /**
+   * Not API. Opens a session for a queue consumer, which settles its deliveries itself. A rollback
+   * before the prepare leaves their leases as they are.
+   */
+  @Internal
+  public XaSession openConsumerSession() {
+    return new XaSession(this, () -> null, true);
   }
 
   // Work.
@@ -100,7 +110,7 @@ public final class XaResourceManager {
     }
     long deadlineMillis =
         timeoutSeconds == 0 ? Long.MAX_VALUE : clock.millis() + timeoutSeconds * 1000L;
-    ActiveBranch branch = new ActiveBranch(id, beginWork(), deadlineMillis);
+    ActiveBranch branch = new ActiveBranch(id, beginWork(), deadlineMillis, session.keepsLeases());
     branch.join(session);
     active.put(id, branch);
     return branch;
@@ -180,7 +190,7 @@ public final class XaResourceManager {
             XAException.XA_RBROLLBACK,
             "A session was closed while still associated with branch " + branch.id() + ".");
       } else if (worked) {
-        branch.work().rollback();
+        branch.discardWork();
         all.remove();
       }
     }
@@ -302,7 +312,7 @@ public final class XaResourceManager {
               .formatted(id));
     }
     active.remove(id);
-    branch.work().rollback();
+    branch.discardWork();
     return true;
   }
 

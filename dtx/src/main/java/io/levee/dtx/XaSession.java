@@ -26,14 +26,20 @@ public final class XaSession implements AutoCloseable {
 
   private final XaResourceManager manager;
   private final Supplier<?> transactionKey;
+  private final boolean keepsLeases;
   private final XAResource resource = new Resource();
   private final Map<Object, Association> associations = new HashMap<>(2); // guarded by this
   private int timeoutSeconds;
   private boolean closed;
 
-  XaSession(XaResourceManager manager, Supplier<?> transactionKey) {
+  XaSession(XaResourceManager manager, Supplier<?> transactionKey, boolean keepsLeases) {
     this.manager = manager;
     this.transactionKey = transactionKey;
+    this.keepsLeases = keepsLeases;
+  }
+
+  boolean keepsLeases() {
+    return keepsLeases;
   }
 
   /**

@@ -38,12 +38,25 @@ final class Enlistments {
     return session.transaction();
   }
 
+  /** Makes this thread's transaction a consumer's job, and returns the store's part of it. */
+  JobBranch job(String name, XaResourceManager store) {
+    XaSession session = store.openConsumerSession();
+    JobBranch job = new JobBranch(name, session.resource());
+    enlist(job, session::close);
+    current.putResource(store, session);
+    current.putResource(JobBranch.class, job);
+    return job;
+  }
+
   Connection connection(DatabasePool pool) throws SQLException {
     requireActive(pool.name());
     if (current.getResource(pool) instanceof Connection enlisted) {
       return enlisted;
     }
-    DatabaseBranch branch = pool.borrow();
+    DatabaseBranch branch =
+        current.getResource(JobBranch.class) instanceof JobBranch job
+            ? job.borrow(pool)
+            : pool.borrow();
     enlist(branch, branch::release);
     current.putResource(pool, branch.connection());
     return branch.connection();

@@ -5,9 +5,13 @@ import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.dtx.narayana.NarayanaRecovery;
 import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.store.ConsumerOptions;
 import io.levee.store.MessageStore;
+import io.levee.store.QueueConsumer;
+import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import io.levee.store.WorkQueue;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
@@ -124,12 +128,10 @@ public final class Narayana implements AutoCloseable {
     }
   }
 
-  private record Store(
-      String name, MessageStore store, XaResourceManager manager, NarayanaRecovery recovery) {}
-
-  private final List<Store> stores = new CopyOnWriteArrayList<>();
+  private final List<RegisteredStore> stores = new CopyOnWriteArrayList<>();
   private final IdentityHashMap<XADataSource, DatabasePool> pools = new IdentityHashMap<>();
   private final List<DatabaseRecovery> recoveries = new ArrayList<>();
+  private final List<QueueConsumer> consumers = new CopyOnWriteArrayList<>();
   private final NarayanaRuntime runtime;
   private final TransactionManager manager;
   private final Enlistments enlistments;
@@ -158,7 +160,7 @@ public final class Narayana implements AutoCloseable {
     XaResourceManager branches = new XaResourceManager(store);
     NarayanaRecovery recovery = new NarayanaRecovery(name, branches);
     runtime.recoverWith(recovery);
-    stores.add(new Store(name, store, branches, recovery));
+    stores.add(new RegisteredStore(name, store, branches, recovery));
   }
 
   /**
@@ -189,7 +191,8 @@ public final class Narayana implements AutoCloseable {
       throw new IllegalStateException("Narayana is closed, and cannot register a store.");
     }
     boolean inDoubt = !store.dtx().list(0, 1).items().isEmpty();
-    List<Store> replaced = stores.stream().filter(known -> known.name().equals(name)).toList();
+    List<RegisteredStore> replaced =
+        stores.stream().filter(known -> known.name().equals(name)).toList();
     if (name.isBlank()
         || find(store) != null
         || pools.values().stream().anyMatch(pool -> pool.name().equals(name))
@@ -216,8 +219,8 @@ public final class Narayana implements AutoCloseable {
   }
 
   @SuppressWarnings("ReferenceEquality") // like the builder
-  private Store find(MessageStore store) {
-    for (Store known : stores) {
+  private RegisteredStore find(MessageStore store) {
+    for (RegisteredStore known : stores) {
       if (known.store() == store) {
         return known;
       }
@@ -252,6 +255,44 @@ public final class Narayana implements AutoCloseable {
   }
 
   /**
+   * Starts a {@link QueueConsumer} that runs each job in an XA transaction. If the handler returns
+   * {@code ACKNOWLEDGE}, its writes to its store transaction and to any {@link #connection} commit
+   * together with the acknowledgement. Any other result rolls them all back.
+   *
+   * <ul>
+   *   <li>A rollback is one failed attempt, also if a resource refuses to prepare or the handler
+   *       marks the transaction rollback-only.
+   *   <li>If the handler fails because {@link #connection} cannot connect, no attempt is counted.
+   *       It is called again every 500 ms, as after a temporary refusal by the store.
+   *   <li>The transaction times out one to two seconds after {@link ConsumerOptions#maxRunMillis},
+   *       which cancels a running statement.
+   *   <li>A job whose outcome is unknown is not retried, whatever {@link QueueHandler#failed}
+   *       returns. Unless its acknowledgement has committed, it moves to the queue's dead-letter
+   *       channel, or without one to the channel {@code xa-unknown}.
+   * </ul>
+   *
+   * @param queue a work queue of {@code store}
+   * @param workers how many jobs run at once, at least 1
+   * @throws IllegalArgumentException if the store is not registered
+   * @throws IllegalStateException if this instance is closed
+   */
+  public synchronized QueueConsumer consume(
+      MessageStore store,
+      WorkQueue queue,
+      int workers,
+      ConsumerOptions options,
+      QueueHandler handler) {
+    RegisteredStore registered = registered(find(store), "store", "Builder.store or registerStore");
+    XaTransactor transactor =
+        new XaTransactor(manager, enlistments, () -> closed, registered, options.maxRunMillis());
+    QueueConsumer consumer =
+        QueueConsumer.start(store, queue, workers, options, transactor, handler);
+    consumers.removeIf(earlier -> !earlier.isRunning());
+    consumers.add(consumer);
+    return consumer;
+  }
+
+  /**
    * Returns the part of this thread's XA transaction that changes {@code store}. Do not commit or
    * roll it back.
    *
@@ -259,7 +300,7 @@ public final class Narayana implements AutoCloseable {
    * @throws IllegalStateException if the thread has no active transaction
    */
   public StoreTransaction transaction(MessageStore store) {
-    Store registered = registered(find(store), "store", "Builder.store or registerStore");
+    RegisteredStore registered = registered(find(store), "store", "Builder.store or registerStore");
     return enlistments.transaction(registered.name(), registered.manager());
   }
 
@@ -298,11 +339,17 @@ public final class Narayana implements AutoCloseable {
   }
 
   /**
-   * Stops recovery, waits for the running transactions, and closes the database connections. A new
-   * instance can then be started, also with another log or node identifier.
+   * Closes the {@linkplain #consume consumers}, stops recovery, waits for the running transactions,
+   * and closes the database connections. A new instance can then be started, also with another log
+   * or node identifier.
    */
   @Override
-  public synchronized void close() throws SQLException {
+  public void close() throws SQLException {
+    consumers.forEach(QueueConsumer::close); // without the lock, which a handler may need
+    stop();
+  }
+
+  private synchronized void stop() throws SQLException {
     if (closed) {
       return;
     }

@@ -34,6 +34,7 @@ public final class DatabaseBranch extends NamedResource {
   private volatile boolean disconnected;
   private volatile boolean prepared;
   private volatile boolean completed;
+  private volatile boolean missingIsHazard;
 
   DatabaseBranch(String name, ConnectionWrapper pooled, SecondPhase secondPhase) {
     super(name, pooled.getHandler().getXaResource());
@@ -44,6 +45,14 @@ public final class DatabaseBranch extends NamedResource {
 
   public Connection connection() {
     return connection;
+  }
+
+  /**
+   * Reports a prepared branch that is missing at its commit as an unknown outcome. Narayana would
+   * take it for rolled back and roll back the other resources, but it may have been committed.
+   */
+  public void reportMissingAsHazard() {
+    missingIsHazard = true;
   }
 
   CallGate gate() {
@@ -164,9 +173,13 @@ public final class DatabaseBranch extends NamedResource {
    * connection. Recovery would take the missing branch for committed.
    */
   private XAException failedCommit(Xid xid, XAException failure) {
-    return failure.errorCode == XA_OK && pooled.getHandler().isValid()
+    if (failure.errorCode == XA_OK && pooled.getHandler().isValid()) {
+      return SecondPhase.hazard(failure);
+    }
+    XAException classified = secondPhase.classify(this, xid, failure);
+    return missingIsHazard && SecondPhase.isAmbiguous(classified)
         ? SecondPhase.hazard(failure)
-        : secondPhase.classify(this, xid, failure);
+        : classified;
   }
 
   /** H2 sets no error code, and Narayana would then report a failed one-phase commit as done. */

@@ -1,0 +1,101 @@
+package io.levee.narayana;
+
+import io.levee.dtx.narayana.NamedResource;
+import io.levee.narayana.jdbc.DatabaseBranch;
+import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.store.StoreException;
+import io.levee.store.worker.ResourceUnavailableException;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.jboss.tm.LastResource;
+
+/**
+ * The store's branch of a consumer's job, and the errors that decide what becomes of the job.
+ *
+ * <p>{@link LastResource} only orders it last; it still commits in two phases. If a database
+ * refuses to prepare, the store has therefore not prepared. The rollback of a prepared branch would
+ * offer the message to other workers before its failure is recorded.
+ */
+final class JobBranch extends NamedResource implements LastResource {
+
+  private static final int MAX_CAUSES = 20; // a chain of causes can be circular
+
+  private volatile StoreException refusal;
+  private volatile ResourceUnavailableException outage;
+
+  JobBranch(String name, XAResource resource) {
+    super(name, resource);
+  }
+
+  /** Borrows a connection for the job's transaction. */
+  DatabaseBranch borrow(DatabasePool pool) throws SQLException {
+    try {
+      DatabaseBranch branch = pool.borrow();
+      branch.reportMissingAsHazard(); // otherwise the job could run twice
+      return branch;
+    } catch (SQLException e) {
+      outage =
+          new ResourceUnavailableException(
+              "Cannot connect to the database %s: %s".formatted(pool.name(), e.getMessage()), e);
+      throw e;
+    }
+  }
+
+  /** Returns the failure to connect that caused {@code failure}, if one did. */
+  Optional<ResourceUnavailableException> outageBehind(Throwable failure) {
+    return Optional.ofNullable(outage)
+        .filter(
+            known ->
+                Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                    .limit(MAX_CAUSES)
+                    .anyMatch(known.getCause()::equals));
+  }
+
+  /** Returns why the store did not prepare, or did not commit in one phase. */
+  Optional<StoreException> refusal() {
+    return Optional.ofNullable(refusal);
+  }
+
+  @Override
+  public int prepare(Xid xid) throws XAException {
+    dropLateInterrupt();
+    try {
+      return super.prepare(xid);
+    } catch (XAException e) {
+      throw noted(e);
+    }
+  }
+
+  @Override
+  public void commit(Xid xid, boolean onePhase) throws XAException {
+    dropLateInterrupt();
+    try {
+      super.commit(xid, onePhase);
+    } catch (XAException e) {
+      throw onePhase ? noted(e) : e;
+    }
+  }
+
+  @Override
+  public void rollback(Xid xid) throws XAException {
+    dropLateInterrupt();
+    super.rollback(xid);
+  }
+
+  /** It was meant for the handler, and would leave the message held until the next scan. */
+  private static void dropLateInterrupt() {
+    Thread.interrupted();
+  }
+
+  private XAException noted(XAException failure) {
+    if (failure.getCause() instanceof StoreException cause) {
+      refusal = cause;
+    }
+    return failure;
+  }
+}

@@ -1,0 +1,192 @@
+package io.levee.narayana;
+
+import io.levee.dtx.XaResourceManager;
+import io.levee.store.BranchInfo;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Category;
+import io.levee.store.StoreException.Code;
+import io.levee.store.StoreTransaction;
+import io.levee.store.worker.HandlerException;
+import io.levee.store.worker.ResourceUnavailableException;
+import io.levee.store.worker.Transactor;
+import io.levee.store.worker.UnknownOutcomeException;
+import jakarta.transaction.HeuristicMixedException;
+import jakarta.transaction.HeuristicRollbackException;
+import jakarta.transaction.NotSupportedException;
+import jakarta.transaction.RollbackException;
+import jakarta.transaction.Status;
+import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
+import jakarta.transaction.TransactionManager;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Runs each attempt of a queue consumer in an XA transaction, and translates the outcome. */
+final class XaTransactor implements Transactor {
+
+  private static final long HOLD_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long HOLD_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final int MAX_BRANCHES = 1_000;
+
+  private final TransactionManager manager;
+  private final Enlistments enlistments;
+  private final BooleanSupplier closed;
+  private final String name;
+  private final MessageStore store;
+  private final XaResourceManager branches;
+  private final int timeoutSeconds;
+
+  XaTransactor(
+      TransactionManager manager,
+      Enlistments enlistments,
+      BooleanSupplier closed,
+      RegisteredStore store,
+      long maxRunMillis) {
+    this.manager = manager;
+    this.enlistments = enlistments;
+    this.closed = closed;
+    this.name = store.name();
+    this.store = store.store();
+    this.branches = store.manager();
+    // One to two seconds after the handler's interrupt, which does not end a JDBC call.
+    this.timeoutSeconds = (int) Math.min(Integer.MAX_VALUE, (maxRunMillis - 1) / 1_000 + 2);
+  }
+
+  @Override
+  public void transact(Consumer<StoreTransaction> work) {
+    Transaction transaction = begin();
+    JobBranch job = null;
+    try {
+      job = enlist();
+      work.accept(enlistments.transaction(name, branches));
+      requireCurrent(transaction);
+    } catch (Throwable e) {
+      rollBack(transaction, e);
+      if (job != null) {
+        throwIfOutage(job, e);
+      }
+      throw e;
+    }
+    commit(job);
+  }
+
+  private Transaction begin() {
+    if (closed.getAsBoolean()) {
+      throw new ResourceUnavailableException("Narayana is closed. Close its consumers too.", null);
+    }
+    try {
+      manager.setTransactionTimeout(timeoutSeconds);
+      try {
+        manager.begin();
+      } finally {
+        manager.setTransactionTimeout(0); // the handler's own transactions get the default
+      }
+      return manager.getTransaction();
+    } catch (NotSupportedException | SystemException e) {
+      throw new ResourceUnavailableException("Cannot begin an XA transaction: " + e, e);
+    }
+  }
+
+  private JobBranch enlist() {
+    try {
+      return enlistments.job(name, branches);
+    } catch (IllegalStateException e) {
+      store.begin(); // throws if the store has stopped, which Narayana only logs
+      throw new ResourceUnavailableException(e.getMessage(), e);
+    }
+  }
+
+  private void requireCurrent(Transaction transaction) {
+    try {
+      if (!transaction.equals(manager.getTransaction())) {
+        throw new IllegalStateException(
+            "The handler has ended or suspended its XA transaction. Return a Settlement instead.");
+      }
+    } catch (SystemException e) {
+      throw new HandlerException("Cannot find the handler's XA transaction", e);
+    }
+  }
+
+  /** Also rolls back a transaction that the handler has left in the place of its own. */
+  private void rollBack(Transaction transaction, Throwable failure) {
+    try {
+      if (manager.getStatus() != Status.STATUS_NO_TRANSACTION) {
+        manager.rollback();
+      }
+      int status = transaction.getStatus();
+      if (status == Status.STATUS_ACTIVE || status == Status.STATUS_MARKED_ROLLBACK) {
+        transaction.rollback();
+      }
+    } catch (SystemException | RuntimeException e) {
+      failure.addSuppressed(e); // nothing was prepared, so nothing can commit
+    }
+  }
+
+  private static void throwIfOutage(JobBranch job, Throwable failure) {
+    Optional<ResourceUnavailableException> outage = job.outageBehind(failure);
+    if (outage.isPresent()) {
+      throw outage.get();
+    }
+  }
+
+  private void commit(JobBranch job) {
+    try {
+      manager.commit();
+    } catch (RollbackException | HeuristicRollbackException e) {
+      throwIfOutage(job, e); // JPA connects as late as its flush
+      throw job.refusal().<RuntimeException>map(this::afterHolds).orElseGet(() -> rolledBack(e));
+    } catch (HeuristicMixedException | SystemException | RuntimeException e) {
+      Optional<StoreException> refusal = job.refusal();
+      if (refusal.isPresent() && refusal.get().category() == Category.FATAL) {
+        throw refusal.get();
+      }
+      throw new UnknownOutcomeException(
+          "The XA transaction may have committed in part. Check the databases for the job's writes"
+              + " before you send it again.",
+          withCause(e));
+    }
+  }
+
+  private static HandlerException rolledBack(Exception rollback) {
+    return new HandlerException("The XA transaction was rolled back", withCause(rollback));
+  }
+
+  /** Narayana attaches a resource's error as suppressed, but a dead letter shows only causes. */
+  private static Exception withCause(Exception outcome) {
+    if (outcome.getCause() != null || outcome.getSuppressed().length == 0) {
+      return outcome;
+    }
+    Exception copy =
+        outcome instanceof RollbackException
+            ? new RollbackException(outcome.getMessage())
+            : new SystemException(outcome.toString());
+    copy.initCause(outcome.getSuppressed()[0]);
+    copy.addSuppressed(outcome);
+    return copy;
+  }
+
+  /**
+   * Jobs that use the same key meet each other's prepared branches all the time. Those end within
+   * milliseconds, so this is a conflict, and neither pauses the worker nor ends a drain.
+   */
+  private StoreException afterHolds(StoreException refusal) {
+    if (refusal.code() != Code.MESSAGE_HELD) {
+      return refusal;
+    }
+    long begin = System.nanoTime();
+    for (BranchInfo branch : store.dtx().list(0, MAX_BRANCHES).items()) {
+      while (branch.state() == BranchInfo.State.PREPARED
+          && store.dtx().find(branch.id()).isPresent()) {
+        if (System.nanoTime() - begin > HOLD_WAIT_NANOS || Thread.interrupted()) {
+          return refusal;
+        }
+        LockSupport.parkNanos(HOLD_CHECK_NANOS);
+      }
+    }
+    return new StoreException(Code.CONFLICT, refusal.getMessage(), refusal);
+  }
+}
