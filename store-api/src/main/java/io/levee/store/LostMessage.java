@@ -18,7 +18,8 @@ import java.util.OptionalLong;
  * @param sequence the sequence number, or the first of the range; empty for items and retained
  *     messages
  * @param lastSequence the last of the range; empty if that is open-ended, or the loss is certain
- * @param position the position of a single message, or the key of an item in hexadecimal
+ * @param position the position of a single message, or the key of an item in hexadecimal. For a
+ *     delayed message or job it is {@code dueAtMillis/sequence}
  * @param messageId the JMS message id, or the identity that an application gave the message
  * @param certain true for one message that is known to be lost; false for a range, whose messages
  *     may also have been consumed before the damage

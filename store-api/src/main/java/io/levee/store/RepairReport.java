@@ -51,7 +51,9 @@ public record RepairReport(
     /** The items of a collection. */
     COLLECTION,
     /** The operations of an XA branch. */
-    BRANCH
+    BRANCH,
+    /** The {@linkplain StoreTransaction#enqueueAt delayed jobs} of a queue. */
+    DELAYED_JOB
   }
 
   /**
@@ -161,6 +163,7 @@ public record RepairReport(
       case SUBSCRIPTION -> "subscription ";
       case LOG_TOPIC -> "log topic ";
       case DELAYED -> "delayed messages of log topic ";
+      case DELAYED_JOB -> "delayed jobs of ";
       case COLLECTION -> "collection ";
       case BRANCH -> "operations of XA branch ";
     };
@@ -201,6 +204,9 @@ public record RepairReport(
   }
 
   private static String where(LostMessage loss) {
+    if (loss.kind() == Kind.DELAYED_JOB && loss.position().isEmpty()) {
+      return ""; // their numbers say nothing about their order
+    }
     if (loss.position().isPresent()) {
       return " at " + loss.position().get();
     }

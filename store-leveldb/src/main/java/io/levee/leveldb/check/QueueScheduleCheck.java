@@ -161,15 +161,11 @@ final class QueueScheduleCheck {
           stored.jobs(),
           stored.keys().bytes());
     }
-    if (retries(recorded) != retries(stored)) {
+    if (recorded.retries() != stored.retries()) {
       findings.add(
           "%s records %d waiting retries but contains %d",
-          destinationName(id), retries(recorded), retries(stored));
+          destinationName(id), recorded.retries(), stored.retries());
     }
-  }
-
-  private static long retries(QueueSchedule schedule) {
-    return schedule.keys().count() - schedule.jobs();
   }
 
   private void forEach(KeyFamily family, BiConsumer<byte[], byte[]> check) {

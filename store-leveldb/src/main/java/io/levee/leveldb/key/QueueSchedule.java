@@ -17,6 +17,11 @@ public record QueueSchedule(int generation, boolean erasing, long jobs, Schedule
   /** The schedule of a queue that has nothing delayed, and has never purged anything delayed. */
   public static final QueueSchedule NONE = new QueueSchedule(0, false, 0, ScheduleRecord.NONE);
 
+  /** Returns how many messages wait for a retry. */
+  public long retries() {
+    return keys.count() - jobs;
+  }
+
   /** Returns the schedule with one more delayed job. */
   public QueueSchedule withJob(Due due, long bytes) {
     return new QueueSchedule(generation, erasing, jobs + 1, keys.with(due, bytes));

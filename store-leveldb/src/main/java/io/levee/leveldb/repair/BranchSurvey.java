@@ -29,6 +29,7 @@ final class BranchSurvey {
   private final Map<Integer, byte[]> preparedKeys = new HashMap<>();
   private final Map<Integer, Set<Integer>> subscriptions = new HashMap<>();
   private final Map<Integer, Map<Bytes, Long>> readPositions = new HashMap<>();
+  private final Set<Integer> queues = new HashSet<>();
   private final Set<Integer> channels = new HashSet<>();
   private final Set<Integer> collections = new HashSet<>();
   private final Set<Integer> logTopics = new HashSet<>();
@@ -76,6 +77,9 @@ final class BranchSurvey {
   private void addPrepared(byte[] key, PreparedRecord message) {
     lanes.merge(message.destinationId(), message.lane() + 1, Math::max);
     preparedKeys.putIfAbsent(message.destinationId(), key);
+    if (message.dueAtMillis() != 0) {
+      queues.add(message.destinationId());
+    }
   }
 
   private void addHold(byte[] key, HoldRecord hold) {
@@ -117,6 +121,11 @@ final class BranchSurvey {
   /** How many lanes a destination needs at least. */
   int lanes(int destinationId) {
     return lanes.getOrDefault(destinationId, 1);
+  }
+
+  /** Whether a branch has a delayed job for it, which only a queue can take. */
+  boolean isQueue(int destinationId) {
+    return queues.contains(destinationId);
   }
 
   boolean isChannel(int destinationId) {

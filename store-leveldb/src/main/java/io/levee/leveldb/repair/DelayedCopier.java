@@ -81,7 +81,7 @@ final class DelayedCopier {
           DelayedIdentityRecord::fromBytes,
           this::identify);
       new LossListing(rebuild, entry, OptionalInt.empty())
-          .withPositions(key -> Keys.dueOf(key).atMillis() + "/" + Keys.dueOf(key).number())
+          .withDueTimesInPositions()
           .listSparse(keys, current.map(was -> losses.countAgainst(was.count())));
     }
   }

@@ -2,7 +2,6 @@ package io.levee.leveldb.repair;
 
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.damage.MessageIds;
-import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyShapes;
@@ -15,7 +14,10 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Lists the lost messages of destinations, with the ids that the identity index still has. */
+/**
+ * Lists the lost messages and delayed jobs of destinations, with the ids that the identity index
+ * still has.
+ */
 final class DestinationLosses {
 
   private record Affected(DestinationState state, Entry outcome) {}
@@ -23,6 +25,7 @@ final class DestinationLosses {
   private final Rebuild rebuild;
   private final SourceRecords source;
   private final SortedMap<Integer, Affected> affected = new TreeMap<>();
+  private final SortedMap<Integer, Affected> affectedJobs = new TreeMap<>();
   private long visited;
 
   DestinationLosses(Rebuild rebuild) {
@@ -36,26 +39,31 @@ final class DestinationLosses {
     }
   }
 
+  void addJobs(DestinationState state, Entry outcome) {
+    if (LossListing.isNeeded(outcome)) {
+      affectedJobs.put(state.id, new Affected(state, outcome));
+    }
+  }
+
   void list() {
-    if (!affected.isEmpty()) {
+    if (!affected.isEmpty() || !affectedJobs.isEmpty()) {
       rebuild.target().flush();
       source.scan(Keys.family(KeyFamily.IDENTITY), IdentityRecord::fromBytes, this::identify);
       affected.values().forEach(each -> list(each.state(), each.outcome()));
+      affectedJobs.values().forEach(each -> listJobs(each.state(), each.outcome()));
     }
   }
 
   private void identify(byte[] key, IdentityRecord place, byte[] stored) {
     rebuild.progress().progress("Naming lost messages", ++visited, 0);
-    Affected owner = affected.get(Keys.destinationOfIdentity(key));
-    if (owner == null
-        || place.lane() >= owner.state().options.lanes()
-        || place.sequence() < owner.state().oldLow(place.lane())) {
+    Affected owner =
+        (place.isDelayed() ? affectedJobs : affected).get(Keys.destinationOfIdentity(key));
+    if (owner == null || !mayBeLive(place, owner.state())) {
       return;
     }
     byte[] entryKey = MessageIds.messageKey(key, place);
     // Either it was saved, or the same message was under another position, or its header is there.
-    if (rebuild.target().contains(key)
-        || source.find(entryKey, EntryRecord::fromBytes).isPresent()) {
+    if (rebuild.target().contains(key) || rebuild.ids().find(entryKey).isPresent()) {
       return;
     }
     Optional<Single> known = rebuild.ledger().find(entryKey);
@@ -69,6 +77,20 @@ final class DestinationLosses {
             !source.isUncertain(key) || known.filter(Single::certain).isPresent(),
             known.map(Single::reason).orElse(LossLedger.MISSING),
             rebuild.ids().ofIdentity(key));
+  }
+
+  private static boolean mayBeLive(IdentityRecord place, DestinationState state) {
+    return place.isDelayed()
+        ? place.generation() == state.schedule.generation()
+        : place.lane() < state.options.lanes() && place.sequence() >= state.oldLow(place.lane());
+  }
+
+  private void listJobs(DestinationState state, Entry outcome) {
+    new LossListing(rebuild, outcome, OptionalInt.empty())
+        .withDueTimesInPositions()
+        .listSparse(
+            state.delayedKeys(),
+            state.currentCounters().map(was -> state.jobs.countAgainst(was.schedule().jobs())));
   }
 
   private void list(DestinationState state, Entry outcome) {

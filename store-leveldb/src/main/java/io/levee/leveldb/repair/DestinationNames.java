@@ -1,6 +1,7 @@
 package io.levee.leveldb.repair;
 
 import io.levee.leveldb.key.DeadLetterRecord;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyShapes;
@@ -91,9 +92,17 @@ final class DestinationNames {
       }
     }
     state.provenLanes = Math.max(state.provenLanes, branches.lanes(state.id));
+    boolean[] hasJobs = {branches.isQueue(state.id)};
+    source.scan(
+        state.delayedKeys(),
+        DelayedEntryRecord::jobOf,
+        (key, job, stored) -> {
+          hasJobs[0] |= job.isPresent();
+          job.ifPresent(each -> state.provenLanes = Math.max(state.provenLanes, each.lane() + 1));
+        });
     Optional<EntryRecord> first =
         source.first(MessageCopier.live(state, 0), 1, EntryRecord::fromBytes).stream().findFirst();
-    if (state.provenLanes > 1) {
+    if (state.provenLanes > 1 || hasJobs[0]) {
       state.provenKind = Optional.of(Kind.QUEUE);
     } else if (state.subscriptions.hasTraces()) {
       state.provenKind = Optional.of(Kind.TOPIC);
@@ -150,6 +159,11 @@ final class DestinationNames {
           .first(MessageCopier.live(state, lane), LostAndFound.SAMPLES, ask)
           .forEach(answer -> answer.ifPresent(answers::add));
     }
+    source.first(state.delayedKeys(), LostAndFound.SAMPLES, DelayedEntryRecord::jobOf).stream()
+        .flatMap(Optional::stream)
+        .flatMap(
+            job -> names.destinationOf(job.entry().header(), bodies.start(job.entry())).stream())
+        .forEach(answers::add);
     branches
         .preparedKey(state.id)
         .flatMap(key -> source.find(key, PreparedRecord::fromBytes))
@@ -224,6 +238,7 @@ final class DestinationNames {
   private boolean isOnlyAName(DestinationState state) {
     return state.oldCounters().isEmpty()
         && !state.subscriptions.hasRecords()
+        && !state.hadSchedule
         && !branches.destinations().contains(state.id)
         && source.firstKey(KeyShapes.ownedBy(KeyFamily.ENTRY, state.id)).isEmpty();
   }

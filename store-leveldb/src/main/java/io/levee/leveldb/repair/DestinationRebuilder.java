@@ -28,6 +28,7 @@ final class DestinationRebuilder {
   private final BranchSurvey branches;
   private final DestinationLosses losses;
   private final SortedMap<Integer, DestinationState> states = new TreeMap<>();
+  private boolean mayMissJobs;
 
   DestinationRebuilder(Rebuild rebuild, BranchSurvey branches) {
     this.rebuild = rebuild;
@@ -44,12 +45,15 @@ final class DestinationRebuilder {
 
     MessageCopier messages = new MessageCopier(rebuild, states);
     states.values().forEach(messages::copy);
-    Map<Integer, Long> indexed = new ProducerRebuilder(rebuild).run();
+    ProducerRebuilder producers = new ProducerRebuilder(rebuild);
+    Map<Integer, Long> indexed = producers.load();
     for (DestinationState state : states.values()) {
       if (indexed.getOrDefault(state.id, 0L) != state.identities) {
         messages.removeDuplicates(state);
       }
+      new DelayedJobCopier(rebuild, state, messages, producers).run();
     }
+    producers.write();
 
     Map<Integer, DestinationState> kept = new HashMap<>();
     for (DestinationState state : states.values()) {
@@ -84,8 +88,15 @@ final class DestinationRebuilder {
         .flatMap(family -> source.owners(family).stream())
         .forEach(this::state);
     branches.destinations().forEach(this::state);
+    for (int id : source.owners(KeyFamily.DELAYED_ENTRY)) {
+      if (!DelayedJobSurvey.isErased(source, id)
+          || !source.isUncertain(KeyShapes.ownedBy(KeyFamily.DELAYED_ENTRY, id))) {
+        state(id);
+      }
+    }
     states.keySet().forEach(rebuild.head()::sawDestination);
     states.values().removeIf(DestinationState::isRemoved);
+    DelayedJobSurvey.findGenerations(source, states);
     for (DestinationState state : states.values()) {
       state.subscriptions.load(branches.subscriptions(state.id), rebuild.head());
       state.sawSequence(state.subscriptions.highestSettled());
@@ -104,6 +115,7 @@ final class DestinationRebuilder {
     boolean kept =
         state.declared
             || state.losses.saved() > 0
+            || state.jobs.saved() > 0
             || retained.isPresent()
             || state.subscriptions.hasRecords()
             || branches.destinations().contains(state.id);
@@ -120,6 +132,7 @@ final class DestinationRebuilder {
     Entry entry = outcome(state);
     rebuild.report().add(entry);
     losses.add(state, entry);
+    reportJobs(state);
     if (state.retainedLost) {
       new LossListing(rebuild, entry, OptionalInt.empty())
           .listOther("the retained message is damaged or missing");
@@ -155,6 +168,33 @@ final class DestinationRebuilder {
     return found;
   }
 
+  private void reportJobs(DestinationState state) {
+    String name = state.name.toString();
+    Optional<CountersRecord> current = state.currentCounters();
+    boolean complete = !source.isUncertain(state.delayedKeys());
+    if (current.isEmpty() && !state.hadSchedule) {
+      // Most queues never had a delayed job, so one line of the report covers them all.
+      mayMissJobs |= !complete && state.name.kind() == Destination.Kind.QUEUE;
+      return;
+    }
+    if (current.isEmpty() && state.jobs.saved() + state.jobs.unreadable() > 0) {
+      state.jobs.note("Without the queue's current counters, recently purged jobs may be back.");
+    }
+    Entry entry =
+        current
+            .map(was -> state.jobs.against(was.schedule().jobs(), Kind.DELAYED_JOB, name))
+            .orElseGet(() -> state.jobs.withoutCount(complete, Kind.DELAYED_JOB, name));
+    if (entry.saved() > 0 || entry.affected()) {
+      rebuild.report().add(entry);
+    }
+    losses.addJobs(state, entry);
+  }
+
+  /** Whether a queue may have lost delayed jobs of which no record is left. */
+  boolean mayMissJobs() {
+    return mayMissJobs;
+  }
+
   private Entry outcome(DestinationState state) {
     String name = state.name.toString();
     Optional<CountersRecord> current = state.currentCounters();
@@ -162,8 +202,13 @@ final class DestinationRebuilder {
       boolean countsInDoubt =
           source.isUncertain(KeyShapes.ownedBy(KeyFamily.REDELIVERY, state.id))
               && state.redelivered > 0;
-      if (countsInDoubt || state.redelivered != current.get().redelivered()) {
+      if (countsInDoubt || state.countsLost || state.redelivered != current.get().redelivered()) {
         state.losses.note("Redelivery counts may be lost or too low.");
+      }
+      long lostWaits = current.get().schedule().retries() - state.schedule.retries();
+      if (lostWaits > 0) {
+        state.losses.note(
+            "Up to %d messages lost their retry time and are due at once.", lostWaits);
       }
       return state.losses.against(current.get().count(), Kind.DESTINATION, name);
     }

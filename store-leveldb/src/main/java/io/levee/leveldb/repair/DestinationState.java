@@ -1,9 +1,15 @@
 package io.levee.leveldb.repair;
 
+import io.levee.engine.KeyRange;
 import io.levee.leveldb.key.CountersRecord;
+import io.levee.leveldb.key.DelayedEntryKeys;
+import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.QueueSchedule;
+import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.store.Destination;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationOptions;
@@ -28,6 +34,7 @@ final class DestinationState {
 
   final int id;
   final LossCount losses = new LossCount();
+  final LossCount jobs = new LossCount();
   final SubscriptionSet subscriptions;
 
   /** Null until it is found or chosen. */
@@ -49,6 +56,16 @@ final class DestinationState {
   boolean retainedLost;
   long identities;
   long redelivered;
+  boolean countsLost;
+
+  /** The copied delayed jobs and retry keys, in the latest generation that any record shows. */
+  QueueSchedule schedule;
+
+  /** Whether any record shows that it has had delayed jobs or waiting retries. */
+  boolean hadSchedule;
+
+  /** The surviving counters were written at this time or later. */
+  long countedAtMillis;
 
   private final Optional<CountersRecord> old;
   private final Map<Integer, Lane> lanes = new HashMap<>();
@@ -61,6 +78,29 @@ final class DestinationState {
     this.countersCurrent = old.isPresent() && !source.isUncertain(Keys.counters(id));
     this.subscriptions = new SubscriptionSet(id, source);
     old.ifPresent(counters -> provenLanes = counters.lanes().size());
+    QueueSchedule was = old.orElse(CountersRecord.NONE).schedule();
+    this.schedule = emptySchedule(was.generation());
+    this.hadSchedule = !was.equals(QueueSchedule.NONE);
+  }
+
+  private static QueueSchedule emptySchedule(int generation) {
+    return new QueueSchedule(generation, false, 0, ScheduleRecord.NONE);
+  }
+
+  /** Notes that a generation of delayed jobs was begun. Must precede all copying. */
+  void sawGeneration(int generation) {
+    hadSchedule = true;
+    if (generation > schedule.generation()) {
+      schedule = emptySchedule(generation);
+      countersCurrent = false;
+    }
+  }
+
+  /** The keys of the delayed jobs and retries that are not known to be purged. */
+  KeyRange delayedKeys() {
+    return KeyRange.closedOpen(
+        DelayedEntryKeys.key(id, schedule.generation(), Due.FIRST),
+        KeyShapes.ownedBy(KeyFamily.DELAYED_ENTRY, id).end());
   }
 
   /** The surviving counters, which may be outdated. */
@@ -101,6 +141,13 @@ final class DestinationState {
   void sawSequence(long sequence) {
     highestSequence = Math.max(highestSequence, sequence);
     countersCurrent = countersCurrent && sequence <= old.orElseThrow().lastSequence();
+  }
+
+  void sawMessage(long sequence, long storedAtMillis) {
+    sawSequence(sequence);
+    if (sequence <= old.orElse(CountersRecord.NONE).lastSequence()) {
+      countedAtMillis = Math.max(countedAtMillis, storedAtMillis);
+    }
   }
 
   /** Counts a copied message, or takes one back if {@code change} is -1. */
@@ -151,6 +198,6 @@ final class DestinationState {
         redelivered,
         sweep ? rebuilt.get(0).low() : 0,
         rebuilt,
-        QueueSchedule.NONE);
+        schedule);
   }
 }

@@ -36,6 +36,10 @@ final class LossCount {
     return saved;
   }
 
+  long unreadable() {
+    return unreadable;
+  }
+
   long doubtful() {
     return doubtful;
   }

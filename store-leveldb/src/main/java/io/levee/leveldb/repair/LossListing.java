@@ -60,6 +60,10 @@ final class LossListing {
     return this;
   }
 
+  LossListing withDueTimesInPositions() {
+    return withPositions(key -> Keys.dueOf(key).atMillis() + "/" + Keys.dueOf(key).number());
+  }
+
   LossListing withPositions(Function<byte[], String> positions) {
     positionOfKey = positions;
     return this;
@@ -210,7 +214,7 @@ final class LossListing {
     return switch (KeyFamily.of(key).orElseThrow()) {
       case ENTRY -> OptionalLong.of(Keys.sequenceOf(key));
       case MESSAGE_PACK -> OptionalLong.of(Keys.lastOfPack(key));
-      case DELAYED -> OptionalLong.of(Keys.dueOf(key).number());
+      case DELAYED, DELAYED_ENTRY -> OptionalLong.of(Keys.dueOf(key).number());
       case PREPARED, HOLD, PROMISE -> OptionalLong.of(Keys.ordinalOfOperation(key));
       default -> OptionalLong.empty();
     };

@@ -7,7 +7,6 @@ import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
-import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.store.Destination;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
@@ -19,17 +18,11 @@ final class MessageCopier {
 
   private static final String LOST_REASON = "unknown: the record was lost in a repair";
 
-  /** Whether a surviving entry was still stored when the damage happened. */
-  private enum Liveness {
-    LIVE,
-    DOUBTFUL,
-    REMOVED
-  }
-
   private final Rebuild rebuild;
   private final SourceRecords source;
   private final TargetWriter target;
   private final BodyCopier bodies;
+  private final DeliveryStateWriter deliveryStates;
   private final Map<Integer, DestinationState> destinations;
   private final long expected;
   private long visited;
@@ -43,6 +36,7 @@ final class MessageCopier {
     this.source = rebuild.source();
     this.target = rebuild.target();
     this.bodies = new BodyCopier(rebuild);
+    this.deliveryStates = new DeliveryStateWriter(rebuild);
     this.destinations = destinations;
     this.expected =
         destinations.values().stream()
@@ -104,7 +98,7 @@ final class MessageCopier {
     visited++;
     rebuild.progress().progress("Copying messages", visited, visited > expected ? 0 : expected);
     Position position = Keys.positionOf(key);
-    state.sawSequence(position.sequence());
+    state.sawMessage(position.sequence(), entry.storedAtMillis());
     gapThrough(state, position.lane(), entry.firstCovered(position.sequence()) - 1);
     next = position.sequence() + 1;
     Liveness liveness = liveness(state, position, entry);
@@ -127,11 +121,7 @@ final class MessageCopier {
     if (entry.expiresAtMillis() != 0 && state.isExpiryIndexed()) {
       target.mark(Keys.expiry(entry.expiresAtMillis(), position));
     }
-    Optional<RedeliveryRecord> count = redeliveries.at(position);
-    if (count.isPresent()) {
-      target.put(Keys.redelivery(position), count.get()::toBytes);
-      state.redelivered++;
-    }
+    redeliveries.at(position).ifPresent(found -> deliveryStates.put(state, position, found));
     if (entry.originId() != 0) {
       copyDeadLetter(position, entry);
     }
@@ -144,7 +134,7 @@ final class MessageCopier {
   }
 
   /** Only an entry with an uncertain key can have come back, and other records may tell. */
-  private Liveness liveness(DestinationState state, Position position, EntryRecord entry) {
+  Liveness liveness(DestinationState state, Position position, EntryRecord entry) {
     if (!source.isUncertain(Keys.entry(position)) || state.isGapless(position.lane())) {
       return Liveness.LIVE;
     }
@@ -224,12 +214,12 @@ final class MessageCopier {
     target.flush();
   }
 
-  private void remove(DestinationState state, Position position) {
+  /** Takes a flushed message out of the new store. The caller updates the identity index. */
+  void remove(DestinationState state, Position position) {
     EntryRecord entry = target.find(Keys.entry(position), EntryRecord::fromBytes).orElseThrow();
     state.count(position, entry, -1, liveness(state, position, entry) == Liveness.DOUBTFUL);
-    state.redelivered -= target.contains(Keys.redelivery(position)) ? 1 : 0;
+    deliveryStates.remove(state, position);
     target.delete(Keys.entry(position));
-    target.delete(Keys.redelivery(position));
     target.delete(Keys.expiry(entry.expiresAtMillis(), position));
     target.delete(letterKey(position, entry));
     bodies.delete(entry.contentId(), entry.chunkCount());

@@ -19,14 +19,14 @@ final class ProducerRebuilder {
 
   private final Rebuild rebuild;
   private final Map<Bytes, ProducerRecord> producers = new HashMap<>();
-  private final Map<Integer, Long> identities = new HashMap<>();
 
   ProducerRebuilder(Rebuild rebuild) {
     this.rebuild = rebuild;
   }
 
-  /** Returns how many identities are indexed for each destination id. */
-  Map<Integer, Long> run() {
+  /** Reads the table and the index. Returns how many identities each destination id has. */
+  Map<Integer, Long> load() {
+    Map<Integer, Long> identities = new HashMap<>();
     rebuild
         .source()
         .scan(
@@ -43,15 +43,19 @@ final class ProducerRebuilder {
         .forEachKey(
             Keys.family(KeyFamily.IDENTITY),
             key -> {
+              identities.merge(Keys.destinationOfIdentity(key), 1L, Long::sum);
               advance(key);
               rebuild.progress().progress("Rebuilding the producer table", ++visited[0], 0);
             });
-    producers.forEach((key, record) -> rebuild.target().put(key.toArray(), record::toBytes));
     return identities;
   }
 
-  private void advance(byte[] identityKey) {
-    identities.merge(Keys.destinationOfIdentity(identityKey), 1L, Long::sum);
+  void write() {
+    producers.forEach((key, record) -> rebuild.target().put(key.toArray(), record::toBytes));
+  }
+
+  /** Notes an identity that the new store has. */
+  void advance(byte[] identityKey) {
     Bytes producer = Bytes.wrap(KeyShapes.producerOfIdentity(identityKey));
     long sequence = KeyShapes.sequenceOfIdentity(identityKey);
     ProducerRecord known = producers.get(producer);

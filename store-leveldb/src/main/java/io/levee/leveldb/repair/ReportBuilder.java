@@ -19,7 +19,7 @@ final class ReportBuilder {
   private static final int MAX_TEXTS = 100;
   private static final int MAX_FIRST_LOST = 10;
   private static final Set<Kind> MESSAGES =
-      EnumSet.of(Kind.DESTINATION, Kind.LOG_TOPIC, Kind.DELAYED);
+      EnumSet.of(Kind.DESTINATION, Kind.LOG_TOPIC, Kind.DELAYED, Kind.DELAYED_JOB);
 
   private static final Comparator<Entry> ORDER =
       Comparator.comparing((Entry entry) -> !entry.affected())

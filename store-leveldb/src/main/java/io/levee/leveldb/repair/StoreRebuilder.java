@@ -16,7 +16,6 @@ import io.levee.store.RepairReport;
 import io.levee.store.RepairReport.Kind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -71,9 +70,9 @@ public final class StoreRebuilder {
     BranchSurvey branches = new BranchSurvey(source);
     new LogTopicRebuilder(rebuild, branches).run();
     new CollectionRebuilder(rebuild, branches).run();
-    Map<Integer, DestinationState> destinations = new DestinationRebuilder(rebuild, branches).run();
-    new BranchRebuilder(rebuild, destinations).run(branches);
-    noteUnlisted(source, report);
+    DestinationRebuilder destinations = new DestinationRebuilder(rebuild, branches);
+    new BranchRebuilder(rebuild, destinations.run()).run(branches);
+    noteUnlisted(source, report, destinations.mayMissJobs());
     ledger.clear();
 
     target.put(Keys.store(HeadRecord.NAME), head.toRecord()::toBytes);
@@ -91,11 +90,18 @@ public final class StoreRebuilder {
   }
 
   /** What has lost all of its records cannot have an entry. */
-  private static void noteUnlisted(SourceRecords source, ReportBuilder report) {
+  private static void noteUnlisted(
+      SourceRecords source, ReportBuilder report, boolean mayMissJobs) {
     List<String> kinds = new ArrayList<>();
     if (areUncertain(source, KeyFamily.DESTINATION, KeyFamily.COUNTERS, KeyFamily.ENTRY)) {
       kinds.add("destination");
       report.lose(unnamed(Kind.DESTINATION));
+    }
+    if (mayMissJobs
+        || areUncertain(
+            source, KeyFamily.DESTINATION, KeyFamily.COUNTERS, KeyFamily.DELAYED_ENTRY)) {
+      kinds.add("delayed job");
+      report.lose(unnamed(Kind.DELAYED_JOB));
     }
     if (areUncertain(source, KeyFamily.TOPIC, KeyFamily.MESSAGE_PACK)
         || areUncertain(source, KeyFamily.TOPIC, KeyFamily.DELAYED, KeyFamily.SCHEDULE)) {

@@ -5,8 +5,11 @@ import io.levee.leveldb.key.BranchRecord;
 import io.levee.leveldb.key.ChunkRecord;
 import io.levee.leveldb.key.CollectionRecord;
 import io.levee.leveldb.key.CountersRecord;
+import io.levee.leveldb.key.DelayedEntryKeys;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.DelayedRecord;
 import io.levee.leveldb.key.DestinationRecord;
+import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyShapes;
@@ -17,6 +20,7 @@ import io.levee.leveldb.key.SettledRecord;
 import io.levee.leveldb.key.SubscriptionRecord;
 import io.levee.leveldb.key.TopicRecord;
 import io.levee.store.Bytes;
+import io.levee.store.Position;
 import io.levee.store.RepairReport.Kind;
 import io.levee.store.topic.TopicMessage;
 import java.util.ArrayList;
@@ -41,6 +45,7 @@ final class Contents {
 
   final Map<Owner, Map<Object, Held>> held = new HashMap<>();
   final Map<Owner, String> names = new HashMap<>();
+  final Map<Position, byte[]> retryKeys = new HashMap<>();
   final NavigableMap<Bytes, Bytes> records;
 
   Contents(NavigableMap<Bytes, Bytes> records) {
@@ -74,13 +79,32 @@ final class Contents {
   private void addDestination(byte[] nameKey, byte[] value) {
     int id = DestinationRecord.fromBytes(nameKey, value).id();
     Map<Object, Held> messages = add(Kind.DESTINATION, id, Keys.destinationOf(nameKey).toString());
-    List<CountersRecord.Lane> lanes = record(Keys.counters(id), CountersRecord::fromBytes).lanes();
+    CountersRecord counters = record(Keys.counters(id), CountersRecord::fromBytes);
+    addSchedule(id, counters.schedule().generation(), Keys.destinationOf(nameKey).toString());
+    List<CountersRecord.Lane> lanes = counters.lanes();
     for (int lane = 0; lane < lanes.size(); lane++) {
       forEach(
           Keys.entries(id, lane, lanes.get(lane).low(), Long.MAX_VALUE),
           (key, stored) ->
               messages.put(Keys.sequenceOf(key), message(key, EntryRecord.fromBytes(key, stored))));
     }
+  }
+
+  private void addSchedule(int id, int generation, String name) {
+    Map<Object, Held> jobs = add(Kind.DELAYED_JOB, id, name);
+    forEach(
+        DelayedEntryKeys.from(id, generation, Due.FIRST),
+        (key, stored) -> {
+          DelayedEntryKeys.retryOf(key).ifPresent(position -> retryKeys.put(position, key));
+          DelayedEntryRecord.jobOf(key, stored)
+              .ifPresent(
+                  job -> {
+                    Held message = message(key, job.entry());
+                    jobs.put(
+                        Keys.dueOf(key),
+                        new Held(List.of(job.lane(), message.content()), message.keys()));
+                  });
+        });
   }
 
   private Held message(byte[] key, EntryRecord entry) {
@@ -163,9 +187,13 @@ final class Contents {
         add(Kind.BRANCH, number, BranchRecord.fromBytes(branchKey, value).id().toString());
     forEach(
         KeyShapes.ofBranch(KeyFamily.PREPARED, number),
-        (key, stored) ->
-            operations.put(
-                Bytes.wrap(key), message(key, PreparedRecord.fromBytes(key, stored).entry())));
+        (key, stored) -> {
+          PreparedRecord send = PreparedRecord.fromBytes(key, stored);
+          Held message = message(key, send.entry());
+          operations.put(
+              Bytes.wrap(key),
+              new Held(List.of(send.dueAtMillis(), message.content()), message.keys()));
+        });
     for (KeyFamily family : List.of(KeyFamily.HOLD, KeyFamily.PROMISE)) {
       forEach(
           KeyShapes.ofBranch(family, number),

@@ -71,8 +71,8 @@ final class Damage {
   }
 
   /** Adds one random fault. Families are picked evenly, so that the small ones are hit often. */
-  void addRandom(Random random) {
-    KeyRange family = Keys.family(anyOf(List.of(KeyFamily.values()), random));
+  void addRandom(Random random, List<KeyFamily> families) {
+    KeyRange family = Keys.family(anyOf(families, random));
     List<Bytes> keys =
         List.copyOf(
             store.history.subMap(Bytes.wrap(family.first()), Bytes.wrap(family.end())).keySet());

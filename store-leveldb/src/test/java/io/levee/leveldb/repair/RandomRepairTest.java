@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.key.CountersRecord;
+import io.levee.leveldb.key.DelayedEntryKeys;
+import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HeadRecord;
+import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.TopicRecord;
 import io.levee.leveldb.repair.Contents.Held;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -57,16 +61,42 @@ class RandomRepairTest {
 
   @Test
   void aRepairKeepsWhatIsIntactAndAccountsForTheRest() {
+    repairRandomStores(
+        List.of(KeyFamily.values()),
+        (store, random) -> {
+          store.run(random, 100 + random.nextInt(500));
+          store.run(random, random.nextInt(300)); // a reopened store reuses some ids
+        });
+  }
+
+  @Test
+  void aRepairKeepsDelayedJobsAndRetryTimes() {
+    repairRandomStores(
+        List.of(
+            KeyFamily.DESTINATION,
+            KeyFamily.COUNTERS,
+            KeyFamily.ENTRY,
+            KeyFamily.CHUNK,
+            KeyFamily.IDENTITY,
+            KeyFamily.REDELIVERY,
+            KeyFamily.DELAYED_ENTRY,
+            KeyFamily.DELAYED_ENTRY,
+            KeyFamily.PREPARED),
+        (store, random) -> store.runJobs(random, 100 + random.nextInt(400)));
+  }
+
+  private static void repairRandomStores(
+      List<KeyFamily> damaged, BiConsumer<RandomStore, Random> fill) {
     for (long seed = FIRST_SEED; seed < FIRST_SEED + STORES; seed++) {
       Random random = new Random(seed);
       RandomStore store = new RandomStore(Instant.parse("2026-03-01T12:00:00Z"));
-      store.run(random, 100 + random.nextInt(500));
-      store.run(random, random.nextInt(300)); // a reopened store reuses some ids
+      fill.accept(store, random);
+      assertThat(store.faults()).as("seed %d", seed).isEmpty();
       Contents before = new Contents(store.records());
       for (int i = 0; i <= REPAIRS_PER_STORE; i++) {
         Damage damage = new Damage(store);
         for (int faults = i == 0 ? 0 : 1 + random.nextInt(8); faults > 0; faults--) {
-          damage.addRandom(random);
+          damage.addRandom(random, damaged);
         }
         try {
           verify(store, before, damage, random);
@@ -102,7 +132,9 @@ class RandomRepairTest {
         assertKeepsIntact(owner, before, damage, after);
         assertAccounts(owner, before, after, repaired.report());
         assertListsLosses(owner, before, after, repaired);
+        assertNoPurgedJobIsBack(owner, before, damage, after);
       }
+      assertNoRetryIsEarly(before, damage, after);
       assertReusesNoNumber(before, after);
     }
     assertWorks(repaired.store(), random);
@@ -117,7 +149,7 @@ class RandomRepairTest {
               boolean intact =
                   !held.keys().isEmpty()
                       && held.keys().stream()
-                          .allMatch(key -> before.records.get(key).equals(damage.records.get(key)));
+                          .allMatch(key -> isIntact(key.toArray(), before, damage));
               if (intact) {
                 assertThat(after.of(owner).get(place))
                     .as("%s of %s", place, owner)
@@ -126,6 +158,34 @@ class RandomRepairTest {
                     .isEqualTo(held.content());
               }
             });
+  }
+
+  private static boolean isIntact(byte[] key, Contents before, Damage damage) {
+    return before.records.get(Bytes.wrap(key)).equals(damage.records.get(Bytes.wrap(key)));
+  }
+
+  /** Either of the two records of a wait is enough to keep it. */
+  private static void assertNoRetryIsEarly(Contents before, Damage damage, Contents after) {
+    before.retryKeys.forEach(
+        (position, key) -> {
+          if (after.records.containsKey(Bytes.wrap(Keys.entry(position)))
+              && (damage.records.containsKey(Bytes.wrap(key))
+                  || isIntact(Keys.redelivery(position), before, damage))) {
+            assertThat(after.retryKeys).containsKey(position);
+            assertThat(Keys.dueOf(after.retryKeys.get(position))).isEqualTo(Keys.dueOf(key));
+          }
+        });
+  }
+
+  private static void assertNoPurgedJobIsBack(
+      Owner owner, Contents before, Damage damage, Contents after) {
+    byte[] counters = Keys.counters((int) owner.id());
+    if (owner.kind() == Kind.DELAYED_JOB && isIntact(counters, before, damage)) {
+      int generation = before.record(counters, CountersRecord::fromBytes).schedule().generation();
+      assertThat(after.of(owner).values())
+          .allMatch(
+              job -> DelayedEntryKeys.generationOf(job.keys().get(0).toArray()) == generation);
+    }
   }
 
   private static void assertAccounts(
@@ -177,7 +237,11 @@ class RandomRepairTest {
                         || (owner.kind() == Kind.DELAYED
                             && line.kind() == Kind.LOG_TOPIC
                             && line.destination().isEmpty()))
-            .filter(line -> name.isEmpty() || line.destination().equals(name))
+            .filter(
+                line ->
+                    name.isEmpty()
+                        || line.destination().equals(name)
+                        || (line.kind() == Kind.DELAYED_JOB && line.destination().isEmpty()))
             .toList();
     before
         .of(owner)
@@ -196,13 +260,16 @@ class RandomRepairTest {
                 return;
               }
               assertThat(covering).as(context).isNotEmpty();
+              if (name.isPresent() && owner.kind() == Kind.DELAYED_JOB) {
+                byte[] key = held.keys().get(0).toArray();
+                Optional<String> id = id(before.record(key, DelayedEntryRecord::fromBytes).entry());
+                assertThat(covering)
+                    .as(context)
+                    .allMatch(line -> line.messageId().isEmpty() || line.messageId().equals(id));
+              }
               if (name.isPresent() && owner.kind() == Kind.DESTINATION) {
                 byte[] key = held.keys().get(0).toArray();
-                Optional<String> id =
-                    before
-                        .record(key, EntryRecord::fromBytes)
-                        .identity()
-                        .map(identity -> identity.producer().toUtf8() + ":" + identity.sequence());
+                Optional<String> id = id(before.record(key, EntryRecord::fromBytes));
                 int lane = Keys.positionOf(key).lane();
                 assertThat(covering)
                     .as(context)
@@ -210,6 +277,12 @@ class RandomRepairTest {
                     .allMatch(line -> line.messageId().isEmpty() || line.messageId().equals(id));
               }
             });
+  }
+
+  private static Optional<String> id(EntryRecord entry) {
+    return entry
+        .identity()
+        .map(identity -> identity.producer().toUtf8() + ":" + identity.sequence());
   }
 
   private static boolean covers(LostMessage line, Object place) {
@@ -267,6 +340,7 @@ class RandomRepairTest {
       store.runHousekeeping();
     }
     repaired.run(random, 60);
+    repaired.runJobs(random, 20);
     assertThat(repaired.faults()).isEmpty();
     assertThat(repaired.describe()).doesNotContain("NOT LOCATED", "cannot be read");
   }

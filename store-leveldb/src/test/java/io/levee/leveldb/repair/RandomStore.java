@@ -107,16 +107,30 @@ final class RandomStore {
     }
   }
 
+  /** Runs steps that delay, cancel, retry, consume and purge the jobs of two queues. */
+  void runJobs(Random random, int count) {
+    try (LevelDbMessageStore store = open()) {
+      for (int i = 0; i < count; i++) {
+        run("a step with jobs", () -> RandomJobs.step(store, random));
+        clock.advance(Duration.ofMillis(1));
+      }
+    }
+  }
+
   private static void run(RandomStep step, MessageStore store) {
+    run(step.text(), () -> step.action().on(store, position -> position));
+  }
+
+  private static void run(String text, Runnable step) {
     try {
-      step.action().on(store, position -> position);
+      step.run();
     } catch (StoreException e) {
       boolean refused =
           e.category() == StoreException.Category.REFUSED
               || e.code() == StoreException.Code.MESSAGE_HELD
               || e.code() == StoreException.Code.BRANCH_IN_DOUBT;
       if (!refused) {
-        throw new AssertionError(step.text(), e);
+        throw new AssertionError(text, e);
       }
     }
   }
