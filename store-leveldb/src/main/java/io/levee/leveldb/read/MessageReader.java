@@ -11,6 +11,7 @@ import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RedeliveryRecord;
+import io.levee.leveldb.plan.Damage;
 import io.levee.leveldb.visible.Holds;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
@@ -153,25 +154,44 @@ public final class MessageReader {
   /** A message with its delivery state. */
   public record Queued(StoredMessage message, RedeliveryRecord state) {}
 
-  /** Like {@link #page(DestinationView, PageRequest)}, with the delivery states. */
+  /**
+   * Like {@link #page(DestinationView, PageRequest)}, with the delivery states. A message whose
+   * state is damaged is logged and shown as waiting, because it may not be due.
+   */
   public Page<Queued> queued(DestinationView view, PageRequest request) {
     Page<EntryPage.Found> page = entries(view, request, sequence -> sequence);
     List<EntryPage.Found> found = page.items();
-    Map<Position, RedeliveryRecord> states =
+    Optional<Map<Position, RedeliveryRecord>> states =
         found.isEmpty() || !hasStates(view.id())
-            ? Map.of()
-            : states(found.get(0).position(), found.get(found.size() - 1).position());
+            ? Optional.of(Map.of())
+            : Damage.passOver(
+                () -> states(found.get(0).position(), found.get(found.size() - 1).position()));
     List<Queued> queued = new ArrayList<>(found.size());
     for (EntryPage.Found each : found) {
-      RedeliveryRecord state = states.getOrDefault(each.position(), RedeliveryRecord.NONE);
+      RedeliveryRecord state =
+          states.isPresent()
+              ? states.get().getOrDefault(each.position(), RedeliveryRecord.NONE)
+              : stateOrWaiting(each.position());
       queued.add(queued(each.position(), each.entry(), state));
     }
     return new Page<>(queued, page.more());
   }
 
-  /** Like {@link #read}, with the delivery state. */
+  /** Like {@link #read}, with the delivery state. A damaged state is treated as in a page. */
   public Optional<Queued> queued(Position position) {
-    return entry(position).map(entry -> queued(position, entry, state(position)));
+    return entry(position).map(entry -> queued(position, entry, stateOrWaiting(position)));
+  }
+
+  private RedeliveryRecord stateOrWaiting(Position position) {
+    try {
+      return state(position);
+    } catch (StoreException e) {
+      if (!DamagedMessages.isDamage(e)) {
+        throw e;
+      }
+      damaged.tell(Keys.redelivery(position), e, errors);
+      return new RedeliveryRecord(0, Long.MAX_VALUE, 0);
+    }
   }
 
   private Queued queued(Position position, EntryRecord entry, RedeliveryRecord state) {
@@ -192,7 +212,7 @@ public final class MessageReader {
 
   /** The message at a position. */
   public Optional<StoredMessage> read(Position position) {
-    return queued(position).map(Queued::message);
+    return entry(position).map(entry -> message(position, entry, state(position).count()));
   }
 
   /** A small body comes along also when it lies apart, as that of a branch's message does. */
