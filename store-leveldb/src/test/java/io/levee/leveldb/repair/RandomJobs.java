@@ -70,7 +70,7 @@ final class RandomJobs {
   }
 
   private static long delayMillis(Random random) {
-    return 1 + random.nextInt(random.nextBoolean() ? 40 : 600);
+    return 1L + random.nextInt(random.nextBoolean() ? 40 : 600);
   }
 
   private static Message message(Random random) {
