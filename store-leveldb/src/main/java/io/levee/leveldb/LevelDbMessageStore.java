@@ -4,6 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.engine.StartState;
+import io.levee.leveldb.read.DelayedJobs;
 import io.levee.leveldb.transaction.BufferedTransaction;
 import io.levee.leveldb.transaction.StreamingContentWriter;
 import io.levee.store.Bytes;
@@ -329,6 +330,12 @@ public final class LevelDbMessageStore implements MessageStore {
   @Internal
   public Optional<StartState> startState() {
     return parts.engine.service(StartState.class);
+  }
+
+  /** Returns the delayed jobs and waiting retries, for Levee's tools. */
+  @Internal
+  public DelayedJobs delayedJobs() {
+    return parts.delayedJobs;
   }
 
   @Override

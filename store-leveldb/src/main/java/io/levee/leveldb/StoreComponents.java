@@ -31,6 +31,7 @@ import io.levee.leveldb.monitor.Monitor;
 import io.levee.leveldb.read.BodyReader;
 import io.levee.leveldb.read.CollectionReader;
 import io.levee.leveldb.read.DeadLetterReader;
+import io.levee.leveldb.read.DelayedJobs;
 import io.levee.leveldb.read.DestinationCatalog;
 import io.levee.leveldb.read.MessageReader;
 import io.levee.leveldb.read.ProducerReader;
@@ -66,6 +67,7 @@ final class StoreComponents {
   final DestinationCatalog destinations;
   final MessageReader messages;
   final BodyReader bodies;
+  final DelayedJobs delayedJobs;
   final ProducerReader producers;
   final ContentBatches contentBatches;
   final ExpiryChore expiry;
@@ -107,6 +109,8 @@ final class StoreComponents {
     DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
     messages = new MessageReader(engine, visible, options.inlineBytes(), damaged, image.outlines());
     bodies = new BodyReader(engine, messages);
+    delayedJobs =
+        new DelayedJobs(access, engine, visible, messages, options.clock(), image::takeContentId);
     contentBatches = new ContentBatches(access, image::takeContentId, options.chunkBytes());
     expiry = new ExpiryChore(access, engine, visible, watermark, options.clock());
     deadLetters = new DeadLetterReader(access, engine, visible, messages);

@@ -108,6 +108,9 @@ public sealed interface Intent {
   /** Remove the delayed job with this identity. */
   record CancelDelayedEntry(Destination queue, MessageIdentity identity) implements Intent {}
 
+  /** Remove the delayed job at this place in the schedule. */
+  record RemoveDelayedEntry(Destination queue, Due due) implements Intent {}
+
   /** Set a message's count of unfinished runs, and make it wait unless the delay is 0. */
   record SetDeliveryState(Position position, int unfinished, long delayMillis) implements Intent {}
 

@@ -41,6 +41,11 @@ public final class Access {
     return replicationFormat.get().orElse(DELAY_FORMAT) >= DELAY_FORMAT;
   }
 
+  /** Keeps delayed jobs and retries waiting until the store is closed, even if they are due. */
+  public void pauseDelayedJobs() {
+    committer.pauseDelayedJobs();
+  }
+
   public Receipt execute(Intent intent) {
     return execute(List.of(intent), CommitDurability.SYNC);
   }

@@ -289,6 +289,10 @@ public final class Committer implements Runnable {
     return bytes >= CommitQueue.LARGE_GROUP_BYTES;
   }
 
+  void pauseDelayedJobs() {
+    dueMessages.pauseQueues();
+  }
+
   /** When nothing came in time, what was written is forced. */
   private List<Commit> flushWhatIsDue() {
     flushing.putOff(System.nanoTime());

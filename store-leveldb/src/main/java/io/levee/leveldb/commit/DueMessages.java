@@ -42,6 +42,7 @@ final class DueMessages {
   private final Engine engine;
   private final Image image;
   private final DamageErrors errors;
+  private volatile boolean queuesPaused;
 
   DueMessages(Engine engine, Image image) {
     this.engine = engine;
@@ -49,16 +50,23 @@ final class DueMessages {
     this.errors = new DamageErrors(engine);
   }
 
+  /** From now on, nothing in a queue is due. Any thread may call this. */
+  void pauseQueues() {
+    queuesPaused = true;
+  }
+
   boolean isAnyDueAt(long nowMillis) {
     return !image.topics().schedules().dueAt(nowMillis).isEmpty()
-        || !image.queueSchedules().dueAt(nowMillis).isEmpty();
+        || (!queuesPaused && !image.queueSchedules().dueAt(nowMillis).isEmpty());
   }
 
   /** Returns a commit for each topic and queue with due messages, as far as they fit a batch. */
   List<Commit> find(long nowMillis) {
     List<Commit> found = new ArrayList<>();
     findInTopics(nowMillis, found);
-    findInQueues(nowMillis, found);
+    if (!queuesPaused) {
+      findInQueues(nowMillis, found);
+    }
     return found;
   }
 

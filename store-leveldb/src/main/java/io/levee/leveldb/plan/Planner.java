@@ -73,6 +73,8 @@ public final class Planner {
       ErasePlanner.erase(erase, draft);
     } else if (intent instanceof Intent.CancelDelayedEntry cancel) {
       QueueDelayPlanner.cancel(cancel, draft);
+    } else if (intent instanceof Intent.RemoveDelayedEntry remove) {
+      QueueDelayPlanner.remove(remove, draft);
     } else if (intent instanceof Intent.EraseDelayedEntries erase) {
       QueueDelayPlanner.erase(erase, draft);
     } else if (intent instanceof Intent.RaiseLow raise) {

@@ -85,12 +85,25 @@ final class QueueDelayPlanner {
     if (due.isPresent()) {
       byte[] key = DelayedEntryKeys.key(id, schedule.generation(), due.get());
       byte[] stored = draft.get(key).orElseThrow(() -> Seal.corrupt(key, "it is missing"));
-      EntryRecord entry = DelayedEntryRecord.fromBytes(key, stored).entry();
-      draft.add(new KeyRemoved(id, schedule.generation(), due.get()));
-      draft.add(new JobDropped(id, entry, true));
-      draft.setSchedule(id, schedule.withoutJob(entry.countedBytes()));
+      drop(id, due.get(), DelayedEntryRecord.fromBytes(key, stored).entry(), draft);
     }
     draft.outcome(due.isPresent() ? Status.APPLIED : Status.ABSENT, null);
+  }
+
+  static void remove(Intent.RemoveDelayedEntry intent, Draft draft) {
+    int id = draft.require(intent.queue()).id();
+    byte[] key = DelayedEntryKeys.key(id, draft.schedule(id).generation(), intent.due());
+    Optional<EntryRecord> job =
+        draft.get(key).map(stored -> DelayedEntryRecord.fromBytes(key, stored).entry());
+    job.ifPresent(entry -> drop(id, intent.due(), entry, draft));
+    draft.outcome(job.isPresent() ? Status.APPLIED : Status.ABSENT, null);
+  }
+
+  private static void drop(int queueId, Due due, EntryRecord job, Draft draft) {
+    QueueSchedule schedule = draft.schedule(queueId);
+    draft.add(new KeyRemoved(queueId, schedule.generation(), due));
+    draft.add(new JobDropped(queueId, job, true));
+    draft.setSchedule(queueId, schedule.withoutJob(job.countedBytes()));
   }
 
   private static Optional<Due> reserved(

@@ -13,6 +13,7 @@ import io.levee.store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** Reads bodies, a chunk at a time. A chunk that is gone because its message went is no damage. */
 public final class BodyReader {
@@ -41,7 +42,7 @@ public final class BodyReader {
     int ordinal = Math.toIntExact(offset / chunkBytes);
     Optional<Bytes> chunk = chunk(position, entry.get().contentId(), ordinal);
     if (chunk.isEmpty() && messages.entry(position).isPresent()) {
-      throw missingChunk(position, entry.get().contentId(), ordinal);
+      throw missingChunk(Keys.entry(position), entry.get().contentId(), ordinal);
     }
     return chunk.map(bytes -> from(bytes, Math.toIntExact(offset % chunkBytes)));
   }
@@ -51,17 +52,17 @@ public final class BodyReader {
     try {
       return engine.get(key).map(stored -> ChunkRecord.fromBytes(key, stored).bytes());
     } catch (StoreException | EngineException e) {
-      throw named(e, position);
+      throw named(e, Keys.entry(position));
     }
   }
 
-  private RuntimeException missingChunk(Position position, long contentId, int ordinal) {
+  private RuntimeException missingChunk(byte[] owner, long contentId, int ordinal) {
     return named(
-        Seal.corrupt(Keys.chunk(contentId, ordinal), "a chunk of its body is missing"), position);
+        Seal.corrupt(Keys.chunk(contentId, ordinal), "a chunk of its body is missing"), owner);
   }
 
-  private RuntimeException named(RuntimeException failure, Position position) {
-    return messages.errors().of(failure, Keys.entry(position));
+  private RuntimeException named(RuntimeException failure, byte[] owner) {
+    return messages.errors().of(failure, owner);
   }
 
   private static Bytes from(Bytes bytes, int offset) {
@@ -75,18 +76,35 @@ public final class BodyReader {
 
   /** The whole body as a stream. */
   public Optional<InputStream> open(Position position) {
-    return messages.entry(position).map(entry -> new BodyStream(position, entry));
+    return messages
+        .entry(position)
+        .map(
+            entry ->
+                open(
+                    entry,
+                    Keys.entry(position),
+                    "message at " + position,
+                    () -> messages.entry(position).isPresent()));
+  }
+
+  /** Opens the body of {@code entry}, which is stored under the key {@code owner}. */
+  InputStream open(EntryRecord entry, byte[] owner, String name, BooleanSupplier exists) {
+    return new BodyStream(entry, owner, name, exists);
   }
 
   /** Holds one chunk; asks for the next when it is read. Not thread-safe. */
   private final class BodyStream extends InputStream {
-    private final Position position;
+    private final byte[] owner;
+    private final String name;
+    private final BooleanSupplier exists;
     private final EntryRecord entry;
     private InputStream current;
     private int nextOrdinal;
 
-    BodyStream(Position position, EntryRecord entry) {
-      this.position = position;
+    BodyStream(EntryRecord entry, byte[] owner, String name, BooleanSupplier exists) {
+      this.owner = owner;
+      this.name = name;
+      this.exists = exists;
       this.entry = entry;
       this.current = new BytesStream(entry.body());
     }
@@ -119,18 +137,18 @@ public final class BodyReader {
         nextOrdinal++; // after a failure the same chunk is asked for again
         return found;
       } catch (EngineException e) {
-        throw new IOException(named(Errors.of(e), position));
+        throw new IOException(named(Errors.of(e), owner));
       } catch (StoreException e) {
-        throw new IOException(named(e, position));
+        throw new IOException(named(e, owner));
       }
     }
 
     private IOException missing(int ordinal) {
-      return messages.entry(position).isPresent()
-          ? new IOException(missingChunk(position, entry.contentId(), ordinal))
+      return exists.getAsBoolean()
+          ? new IOException(missingChunk(owner, entry.contentId(), ordinal))
           : new IOException(
-              "The message at %s was removed before chunk %d of its body could be read."
-                  .formatted(position, ordinal));
+              "The %s was removed before chunk %d of its body could be read."
+                  .formatted(name, ordinal));
     }
   }
 

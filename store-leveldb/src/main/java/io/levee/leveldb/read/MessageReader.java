@@ -239,7 +239,7 @@ public final class MessageReader {
         .isPresent();
   }
 
-  private RedeliveryRecord state(Position position) {
+  RedeliveryRecord state(Position position) {
     byte[] key = Keys.redelivery(position);
     try {
       Optional<byte[]> stored =

@@ -1,7 +1,8 @@
 /**
- * Reads destinations, messages, bodies, dead letters, durable subscriptions and collections on the
- * caller's thread. The classes for destinations, subscriptions and collections also submit the
- * commits that create and remove them. Log topics are read in {@code topic}.
+ * Reads destinations, messages, bodies, dead letters, durable subscriptions, delayed jobs and
+ * collections on the caller's thread. The classes for destinations, subscriptions, delayed jobs and
+ * collections also submit the commits that create and remove them. Log topics are read in {@code
+ * topic}.
  */
 @Internal
 package io.levee.leveldb.read;
