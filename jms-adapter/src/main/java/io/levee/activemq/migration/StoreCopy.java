@@ -355,6 +355,7 @@ public final class StoreCopy implements AutoCloseable {
 
   private static boolean isUsed(MessageStore store, DestinationInfo info) {
     return info.lastSequence() > 0
+        || info.delayedCount() > 0
         || (info.destination().kind() == Destination.Kind.TOPIC
             && !store.subscriptions().list(info.destination()).isEmpty());
   }

@@ -14,6 +14,8 @@ import io.levee.activemq.XaBrokerCase;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.StoreTransaction;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.ForkedJvm;
@@ -516,6 +518,23 @@ final class StoreCopyTest extends FaultCase {
     HandedOut all = new HandedOut();
     adapter.createQueueMessageStore(QUEUE).recover(all);
     assertThat(all.numbers()).isEqualTo(LongStream.rangeClosed(1, MANY).boxed().toList());
+  }
+
+  @Test
+  void nothingIsCopiedIntoAStoreWithADelayedJob() throws Exception {
+    sendBefore("before");
+    try (LevelDbMessageStore used =
+        LevelDbMessageStore.open(store(), StoreOptions.DEFAULT.withDiskReserveBytes(0))) {
+      Destination reminders = Destination.queue("reminders");
+      used.declare(reminders);
+      StoreTransaction transaction = used.begin();
+      transaction.enqueueAt(
+          reminders, io.levee.store.Message.of(Bytes.EMPTY, Bytes.EMPTY), Long.MAX_VALUE);
+      transaction.commit();
+    }
+
+    adapter.setCopyFrom(kahaDb());
+    assertThat(refusal()).hasStackTraceContaining("has already held messages");
   }
 
   @Test
