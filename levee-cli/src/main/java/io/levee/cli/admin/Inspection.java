@@ -3,9 +3,9 @@ package io.levee.cli.admin;
 import io.levee.cli.console.ProgressBar;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.OpenedSnapshot;
-import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -76,7 +76,7 @@ public final class Inspection implements AutoCloseable {
   }
 
   /** Opens the store over the engine. Closing the store also closes the engine. */
-  public MessageStore openStore() {
+  public LevelDbMessageStore openStore() {
     return place.openReadOnly(engine);
   }
 

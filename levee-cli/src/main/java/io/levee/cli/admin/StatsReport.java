@@ -34,6 +34,7 @@ final class StatsReport {
     out.println("Disk      " + Plural.of(figures.diskBytes(), "byte"));
     List.of(
             destinations("Queue", Kind.QUEUE),
+            delays(),
             destinations("JMS topic", Kind.TOPIC),
             subscriptions(),
             destinations("Dead-letter channel", Kind.DEAD_LETTER_CHANNEL),
@@ -54,6 +55,16 @@ final class StatsReport {
     for (Place place : figures.destinations()) {
       if (place.kind().equals(StoreFigures.kind(kind))) {
         table.add(place.name(), place.messageCount(), place.messageBytes(), place.lastSequence());
+      }
+    }
+    return table;
+  }
+
+  private TextTable delays() {
+    TextTable table = new TextTable("Delayed in queue", "Jobs", "Bytes", "Waiting retries");
+    for (Place place : figures.destinations()) {
+      if (place.delayedCount() > 0 || place.retryCount() > 0) {
+        table.add(place.name(), place.delayedCount(), place.delayedBytes(), place.retryCount());
       }
     }
     return table;

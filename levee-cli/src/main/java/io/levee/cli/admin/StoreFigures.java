@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.activemq.scheduler.JobEntry;
 import io.levee.activemq.scheduler.OfflineJobs;
 import io.levee.engine.Engine;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.Destination;
@@ -62,6 +63,9 @@ public record StoreFigures(
       long messageBytes,
       long lastSequence,
       long heldCount,
+      long delayedCount,
+      long delayedBytes,
+      long retryCount,
       List<Subscription> subscriptions,
       Map<String, Long> deadLettersByOrigin) {}
 
@@ -78,7 +82,7 @@ public record StoreFigures(
   static StoreFigures of(Inspection inspection, ProgressListener progress) throws IOException {
     Path directory = inspection.place().path();
     Engine engine = inspection.engine();
-    try (MessageStore store = inspection.openStore()) {
+    try (LevelDbMessageStore store = inspection.openStore()) {
       List<Place> places = new ArrayList<>();
       for (DestinationInfo info : store.destinations()) {
         boolean channel = info.destination().kind() == Kind.DEAD_LETTER_CHANNEL;
@@ -106,7 +110,8 @@ public record StoreFigures(
     }
   }
 
-  private static Place place(MessageStore store, DestinationInfo info, Map<String, Long> origins) {
+  private static Place place(
+      LevelDbMessageStore store, DestinationInfo info, Map<String, Long> origins) {
     Destination destination = info.destination();
     return new Place(
         kind(destination.kind()),
@@ -115,6 +120,9 @@ public record StoreFigures(
         info.messageBytes(),
         info.lastSequence(),
         info.heldCount(),
+        info.delayedCount(),
+        info.delayedBytes(),
+        store.delayedJobs().retries(destination),
         subscriptions(store, destination),
         origins);
   }

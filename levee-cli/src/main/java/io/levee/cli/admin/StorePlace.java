@@ -12,6 +12,7 @@ import io.levee.leveldb.engine.ReplicaKey;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.directory.TargetChecks;
+import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -65,8 +66,8 @@ public record StorePlace(Path path, Consumer<String> warnings) {
   }
 
   /** Opens the store over {@code engine}, and warns if it holds an incomplete migration. */
-  public MessageStore openReadOnly(Engine engine) {
-    MessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT);
+  public LevelDbMessageStore openReadOnly(Engine engine) {
+    LevelDbMessageStore store = LevelDbMessageStore.openReadOnly(engine, StoreOptions.DEFAULT);
     try {
       incompleteMigration(store).ifPresent(warnings);
     } catch (StoreException e) { // the rest of a damaged store can still be read
@@ -143,12 +144,23 @@ public record StorePlace(Path path, Consumer<String> warnings) {
 
   /** Opens the store. Nothing in it expires or is tidied up meanwhile. */
   public MessageStore open() throws IOException {
+    return open(jobs -> {});
+  }
+
+  /** Like {@link #open()}, and gives {@code opened} the delayed jobs before the first commit. */
+  public MessageStore open(Consumer<DelayedJobs> opened) throws IOException {
     requireNoBackup();
     StoreOptions options =
         StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
     return writable(
         Ownership.of(path)
-            .open(MessageStore.class, () -> LevelDbMessageStore.open(openExisting(), options)));
+            .open(
+                MessageStore.class,
+                () -> {
+                  LevelDbMessageStore store = LevelDbMessageStore.open(openExisting(), options);
+                  opened.accept(store.delayedJobs());
+                  return store;
+                }));
   }
 
   /**

@@ -12,6 +12,8 @@ import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.engine.Engine;
+import io.levee.leveldb.read.DelayedJobs;
+import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
@@ -64,6 +66,7 @@ abstract class EditCommand implements Callable<Integer> {
 
   private final Verb verb;
   private EditRun writing;
+  private DelayedJobs delayedJobs;
 
   EditCommand(Verb verb) {
     this.verb = verb;
@@ -86,6 +89,11 @@ abstract class EditCommand implements Callable<Integer> {
 
   /** Does the whole edit in one step, if that is possible. */
   Optional<LongSupplier> shortcut(MessageSource source) {
+    return Optional.empty();
+  }
+
+  /** The queue whose delayed jobs the edit deletes, if any. */
+  Optional<DestinationInfo> clearedQueue(MessageSource source) {
     return Optional.empty();
   }
 
@@ -124,7 +132,7 @@ abstract class EditCommand implements Callable<Integer> {
 
   private int write(StorePlace place, Selection selection) throws IOException {
     EditReport report;
-    try (MessageStore store = place.open()) {
+    try (MessageStore store = place.open(this::pause)) {
       report = run(store, selection, false);
     } catch (IOException | UncheckedIOException | StoreException e) {
       if (writing == null || writing.committed() == 0) {
@@ -142,13 +150,21 @@ abstract class EditCommand implements Callable<Integer> {
     return print(report);
   }
 
+  /** Jobs that are due were not part of the plan, so they must not join the queue meanwhile. */
+  private void pause(DelayedJobs jobs) {
+    jobs.pause();
+    delayedJobs = jobs;
+  }
+
   private EditReport run(MessageStore store, Selection selection, boolean planning)
       throws IOException {
     MessageSource source = source(store);
     Optional<LongSupplier> shortcut = shortcut(source);
+    Optional<DestinationInfo> cleared = clearedQueue(source);
+    long delayed = cleared.map(DestinationInfo::delayedCount).orElse(0L);
     if (shortcut.isPresent()) {
-      long count = planning ? source.count() : shortcut.get().getAsLong();
-      return EditReport.ofPurge(source.name(), planning, count);
+      long count = planning ? source.count() + delayed : shortcut.get().getAsLong();
+      return EditReport.ofPurge(source.name(), planning, count, delayed);
     }
     EditRun run = new EditRun(store, action(store, source), planning);
     writing = planning ? null : run;
@@ -170,7 +186,12 @@ abstract class EditCommand implements Callable<Integer> {
                 "No message %s in %s. Run 'levee browse' to list its messages."
                     .formatted(String.join(", ", missing), source.name())));
       }
-      return run.finish(source.name());
+      EditReport report = run.finish(source.name());
+      if (delayed > 0 && !planning) {
+        delayed = delayedJobs.removeAfter(cleared.orElseThrow().destination(), 0);
+        store.flush();
+      }
+      return report.plusDelayed(delayed);
     }
   }
 

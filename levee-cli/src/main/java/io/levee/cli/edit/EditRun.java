@@ -102,6 +102,7 @@ final class EditRun {
   /** Commits the last batch. */
   EditReport finish(String source) {
     commit();
-    return new EditReport(source, dryRun, changed, targets, duplicates, List.copyOf(created), left);
+    return new EditReport(
+        source, dryRun, changed, 0, targets, duplicates, List.copyOf(created), left);
   }
 }

@@ -1,8 +1,10 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
+import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.util.Optional;
@@ -49,6 +51,11 @@ public final class PurgeCommand extends EditCommand {
   @Override
   Optional<LongSupplier> shortcut(MessageSource source) {
     return source.purge();
+  }
+
+  @Override
+  Optional<DestinationInfo> clearedQueue(MessageSource source) {
+    return source instanceof DestinationSource queue ? Optional.of(queue.info()) : Optional.empty();
   }
 
   @Override

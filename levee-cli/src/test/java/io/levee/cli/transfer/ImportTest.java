@@ -95,7 +95,7 @@ final class ImportTest {
             "Invalid selector"),
         Arguments.of("{'type':'job','destination':'q','cron':'daily'}", "Invalid cron expression"),
         Arguments.of("{'type':'entry','destination':'e','lane':3}", "lane"),
-        Arguments.of("{'type':'header','format':'levee-export','version':2}", "format version 2"),
+        Arguments.of("{'type':'header','format':'levee-export','version':3}", "format version 3"),
         Arguments.of(
             "{'destination':'q','body':'" + "x".repeat(17 << 20) + "'}", "longer than 16 MiB"),
         Arguments.of(

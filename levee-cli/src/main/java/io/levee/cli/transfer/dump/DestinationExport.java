@@ -13,9 +13,12 @@ import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.RecordWriter;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
+import io.levee.cli.transfer.scan.DelayedJobScan;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.MessageScan;
 import io.levee.cli.transfer.scan.SubscriptionScan;
+import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.DeadLetter;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
@@ -67,6 +70,7 @@ final class DestinationExport {
     for (DestinationInfo info : destinations) {
       if (!isChannel(info)) {
         messages(info);
+        delayedJobs(info);
       }
       Optional<Message> retained = store.retained(info.destination());
       if (retained.isPresent()) {
@@ -141,6 +145,9 @@ final class DestinationExport {
         record(message.isPresent() ? RecordType.MESSAGE : RecordType.ENTRY, info)
             .put("sequence", stored.position().sequence())
             .put("acknowledgedBy", acknowledgedBy.isEmpty() ? null : acknowledgedBy);
+    if (source.delayedJobs().retries(info.destination()) > 0) {
+      record.number("retryAt", source.delayedJobs().retryAt(stored.position()));
+    }
     if (message.isPresent()) {
       record.flag(
           "prioritized",
@@ -148,6 +155,23 @@ final class DestinationExport {
       write(JmsFields.write(record, message.get(), info.destination().toString()));
     } else {
       write(entry(record.put("storedAt", stored.storedAtMillis()), stored));
+    }
+  }
+
+  private void delayedJobs(DestinationInfo queue) throws IOException {
+    for (DelayedJobScan scan = new DelayedJobScan(source.delayedJobs(), queue); scan.hasNext(); ) {
+      DelayedJobs.Job job = scan.next();
+      EntryRecord entry = job.entry();
+      JsonObject record =
+          record(RecordType.DELAYED_ENTRY, queue)
+              .put("dueAt", job.due().atMillis())
+              .put("storedAt", entry.storedAtMillis());
+      write(
+          identity(record, entry.identity())
+              .number("lane", job.lane())
+              .number("expiration", entry.expiresAtMillis())
+              .put("header", entry.header().isEmpty() ? null : entry.header())
+              .body(scan.body(job)));
     }
   }
 

@@ -14,7 +14,6 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.store.CollectionInfo;
-import io.levee.store.DestinationInfo;
 import io.levee.store.Item;
 import io.levee.store.ItemRequest;
 import io.levee.store.Page;
@@ -44,14 +43,18 @@ public final class JsonExport {
 
   /** Writes everything from the header to the end record. */
   public void run(Layout layout) throws IOException {
+    // Older releases refuse the newer version at once, and still read every other export.
+    boolean delays = source.destinations().stream().anyMatch(source::hasDelays);
     out.write(
         JsonObject.of(RecordType.HEADER)
             .put("format", RecordType.FORMAT)
-            .put("version", RecordType.VERSION)
+            .put("version", delays ? RecordType.VERSION : RecordType.FIRST_VERSION)
             .put("exportedAt", Instant.now().toString())
             .put("layout", layout));
     long expected =
-        source.destinations().stream().mapToLong(DestinationInfo::messageCount).sum()
+        source.destinations().stream()
+                .mapToLong(info -> info.messageCount() + info.delayedCount())
+                .sum()
             + source.logTopics().stream().mapToLong(TopicInfo::count).sum()
             + source.collections().stream().mapToLong(CollectionInfo::count).sum();
     Runnable step =

@@ -9,6 +9,7 @@ public enum RecordType {
   MESSAGE,
   JOB,
   ENTRY,
+  DELAYED_ENTRY,
   DEAD_LETTER,
   RETAINED,
   LOG_TOPIC,
@@ -22,6 +23,9 @@ public enum RecordType {
   /** The header's {@code format}. */
   public static final String FORMAT = "levee-export";
 
-  /** The header's {@code version}. Raise it for a change that this release would refuse. */
-  public static final int VERSION = 1;
+  /** The {@code version} of an export without delayed jobs and waiting retries. */
+  public static final int FIRST_VERSION = 1;
+
+  /** The newest {@code version}. Raise it for a change that this release would refuse. */
+  public static final int VERSION = 2;
 }

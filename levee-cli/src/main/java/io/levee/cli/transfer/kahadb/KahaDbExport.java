@@ -71,6 +71,11 @@ public final class KahaDbExport {
 
   /** Writes into the empty {@code directory}. The caller syncs it. */
   public void run(Path directory) throws Exception {
+    for (DestinationInfo info : source.destinations()) {
+      if (JmsCodec.isBrokers(info) && source.hasDelays(info)) {
+        throw delaysUnsupported(info);
+      }
+    }
     try (KahaDbWriter kahaDb = new KahaDbWriter(directory)) {
       for (DestinationInfo info : source.destinations()) {
         if (JmsCodec.isBrokers(info)) {
@@ -78,7 +83,7 @@ public final class KahaDbExport {
         } else {
           leftOut(
               info.destination() + ", which a broker did not create",
-              info.messageCount(),
+              info.messageCount() + info.delayedCount(),
               "message");
         }
       }
@@ -102,6 +107,19 @@ public final class KahaDbExport {
         .collections()
         .forEach(
             collection -> leftOut("collection " + collection.name(), collection.count(), "item"));
+  }
+
+  private IOException delaysUnsupported(DestinationInfo info) {
+    return new IOException(
+        ("%s has %s and %s, which KahaDB cannot hold. Let the application process them first,"
+                + " leave the queue out with --destination, or export to a file.")
+            .formatted(
+                info.destination(),
+                Plural.of(info.delayedCount(), "delayed job"),
+                Plural.of(
+                    source.delayedJobs().retries(info.destination()),
+                    "waiting retry",
+                    "waiting retries")));
   }
 
   private void leftOut(String what, long count, String unit) {

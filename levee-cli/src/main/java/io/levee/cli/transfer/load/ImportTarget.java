@@ -8,7 +8,6 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.ImportMarker;
 import io.levee.leveldb.engine.directory.StoreDirectory;
-import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ final class ImportTarget implements AutoCloseable {
   private final boolean created;
   private final ImportMarker marker;
   private final ImportClock clock = new ImportClock();
-  private final MessageStore store;
+  private final LevelDbMessageStore store;
   private final StoreGate gate;
   private final UndoLog undo;
 
@@ -56,6 +55,8 @@ final class ImportTarget implements AutoCloseable {
       marker.close();
       throw e;
     }
+    // An undo removes all that a queue has gained, which must not include the store's own jobs.
+    store.delayedJobs().pause();
     // Another command may have filled the directory before this one had its lock.
     created =
         create
@@ -66,7 +67,7 @@ final class ImportTarget implements AutoCloseable {
     undo = new UndoLog(store, gate);
   }
 
-  MessageStore store() {
+  LevelDbMessageStore store() {
     return store;
   }
 

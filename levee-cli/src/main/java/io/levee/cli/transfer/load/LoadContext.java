@@ -4,13 +4,13 @@ import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.JmsFields;
 import io.levee.cli.transfer.format.RawBody;
 import io.levee.cli.transfer.format.Totals;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
-import io.levee.store.MessageStore;
 import java.io.IOException;
 
 /** What the loaders of the record types share. */
 record LoadContext(
-    MessageStore store,
+    LevelDbMessageStore store,
     ImportBatch batch,
     UndoLog undo,
     Totals totals,

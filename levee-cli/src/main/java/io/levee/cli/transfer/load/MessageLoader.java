@@ -9,6 +9,7 @@ import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.JmsMessage;
 import io.levee.cli.transfer.format.RawBody;
 import io.levee.cli.transfer.format.Totals.Unit;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
 import io.levee.store.ContentWriter;
@@ -16,14 +17,16 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
-import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
+import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.activemq.command.ActiveMQMessage;
 
@@ -34,10 +37,16 @@ final class MessageLoader {
   private static final int OPERATION_BYTES = 128;
 
   private final LoadContext context;
-  private final MessageStore store;
+  private final LevelDbMessageStore store;
   private final ImportBatch batch;
   private final DestinationLoader destinations;
   private final SubscriptionLoader subscriptions;
+
+  /** The queues whose delayed jobs the undo log covers. */
+  private final Set<Destination> delaying = new HashSet<>();
+
+  /** The identities in the open batch. The store refuses a delayed job that repeats one. */
+  private final Set<MessageIdentity> uncommitted = new HashSet<>();
 
   MessageLoader(
       LoadContext context, DestinationLoader destinations, SubscriptionLoader subscriptions) {
@@ -51,6 +60,7 @@ final class MessageLoader {
   void message(Fields in) throws IOException {
     Destination destination = in.address(Kind.QUEUE, Kind.TOPIC).toDestination();
     destinations.openJms(destination);
+    Consumer<Position> retry = retry(destination, in);
     JmsMessage jms = context.jms().read(in, JmsCodec.toJms(destination));
     ActiveMQMessage headers = jms.headers();
     PriorityBand band =
@@ -66,7 +76,7 @@ final class MessageLoader {
               identity,
               Math.max(0, headers.getExpiration()),
               destination.kind() == Destination.Kind.QUEUE ? band.lane() : 0);
-      enqueue(destination, message, then.get());
+      enqueue(destination, message, then.get().andThen(retry));
     }
   }
 
@@ -75,6 +85,7 @@ final class MessageLoader {
     destinations.open(destination, DestinationOptions.DEFAULT);
     batch.at(in.time("storedAt"));
     int redeliveries = in.integer("redeliveryCount", 0, MAX_REDELIVERIES);
+    Consumer<Position> retry = retry(destination, in);
     Message message = read(in, body(in.body()));
     Optional<Consumer<Position>> then =
         subscriptions.before(destination, in, message.identity(), false);
@@ -82,7 +93,42 @@ final class MessageLoader {
       enqueue(
           destination,
           message,
-          then.get().andThen(position -> countRedeliveries(position, redeliveries)));
+          then.get().andThen(retry).andThen(position -> countRedeliveries(position, redeliveries)));
+    }
+  }
+
+  private Consumer<Position> retry(Destination destination, Fields in) {
+    long atMillis = in.time("retryAt");
+    if (atMillis <= 0) {
+      return position -> {};
+    }
+    if (destination.kind() != Destination.Kind.QUEUE) {
+      throw new IllegalArgumentException(
+          "Only a queue's message can have \"retryAt\", and %s is not a queue. Remove the field."
+              .formatted(destination));
+    }
+    return position -> store.delayedJobs().setRetryAt(position, atMillis);
+  }
+
+  void delayed(Fields in) throws IOException {
+    Destination queue = in.address(Kind.QUEUE).toDestination();
+    long dueAtMillis = in.required("dueAt").time();
+    destinations.open(queue, DestinationOptions.DEFAULT);
+    if (delaying.add(queue)) {
+      context.undo().beforeDelaying(queue);
+    }
+    batch.at(in.time("storedAt"));
+    Message job = read(in, body(in.body()));
+    if (job.identity().filter(uncommitted::contains).isPresent()) {
+      batch.commit();
+    }
+    if (isStored(queue, job)) {
+      if (job.body() instanceof Content content) {
+        store.discard(content);
+      }
+      context.totals().add(Unit.DUPLICATES);
+    } else {
+      add(job, transaction -> transaction.enqueueAt(queue, job, dueAtMillis), outcome -> {});
     }
   }
 
@@ -117,7 +163,13 @@ final class MessageLoader {
   }
 
   private boolean isStored(Destination destination, Message message) {
-    return message.identity().flatMap(identity -> store.locate(destination, identity)).isPresent();
+    return message
+        .identity()
+        .filter(
+            identity ->
+                store.locate(destination, identity).isPresent()
+                    || store.delayedJobs().reserves(destination, identity))
+        .isPresent();
   }
 
   void retained(Fields in) throws IOException {
@@ -167,14 +219,25 @@ final class MessageLoader {
 
   private void enqueue(Destination destination, Message message, Consumer<Position> then)
       throws IOException {
+    add(
+        message,
+        transaction -> transaction.enqueue(destination, message, OnDuplicate.KEEP_STORED),
+        outcome -> then.accept(outcome.position().orElseThrow()));
+  }
+
+  /** {@code then} is not called for a duplicate. */
+  private void add(Message message, Consumer<StoreTransaction> work, Consumer<Receipt.Outcome> then)
+      throws IOException {
+    message.identity().ifPresent(uncommitted::add);
     batch.add(
         message.header().size() + message.body().size(),
-        transaction -> transaction.enqueue(destination, message, OnDuplicate.KEEP_STORED),
+        work,
         outcome -> {
+          message.identity().ifPresent(uncommitted::remove);
           boolean stored = outcome.status() == Receipt.Status.APPLIED;
           context.totals().add(stored ? Unit.MESSAGES : Unit.DUPLICATES);
           if (stored) {
-            then.accept(outcome.position().orElseThrow());
+            then.accept(outcome);
           }
         });
     if (message.body() instanceof Content) {

@@ -49,6 +49,7 @@ final class RecordLoader {
         case SUBSCRIPTION -> subscriptions.declare(fields);
         case MESSAGE -> messages.message(fields);
         case ENTRY -> messages.entry(fields);
+        case DELAYED_ENTRY -> messages.delayed(fields);
         case DEAD_LETTER -> messages.deadLetter(fields);
         case RETAINED -> messages.retained(fields);
         case JOB -> jobs.load(fields);

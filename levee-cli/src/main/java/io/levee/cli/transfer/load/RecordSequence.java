@@ -68,10 +68,10 @@ final class RecordSequence implements Closeable {
           "The header's \"format\" must be \"" + RecordType.FORMAT + "\".");
     }
     long version = fields.required("version").count();
-    if (version != RecordType.VERSION) {
+    if (version < RecordType.FIRST_VERSION || version > RecordType.VERSION) {
       throw new IllegalArgumentException(
-          "The export has format version %d, but this release reads version %d. Use the release that wrote it."
-              .formatted(version, RecordType.VERSION));
+          "The export has format version %d, but this release reads versions %d to %d. Use the release that wrote it."
+              .formatted(version, RecordType.FIRST_VERSION, RecordType.VERSION));
     }
     fields.time("exportedAt");
     layout =

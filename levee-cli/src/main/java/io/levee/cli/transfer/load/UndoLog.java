@@ -9,6 +9,7 @@ import io.levee.cli.transfer.format.OptionFields;
 import io.levee.cli.transfer.format.RecordReader;
 import io.levee.cli.transfer.format.RecordWriter;
 import io.levee.cli.transfer.format.ToolCollections;
+import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.CommitDurability;
@@ -16,7 +17,6 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.Item;
 import io.levee.store.ItemRequest;
-import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.ProgressListener;
@@ -44,14 +44,15 @@ final class UndoLog {
     CLEAR_RETAINED,
     DELETE_ITEM,
     RESET_LOG_TOPIC,
-    REMOVE_JOBS
+    REMOVE_JOBS,
+    REMOVE_DELAYED
   }
 
-  private final MessageStore store;
+  private final LevelDbMessageStore store;
   private final StoreGate gate;
   private long entries;
 
-  UndoLog(MessageStore store, StoreGate gate) {
+  UndoLog(LevelDbMessageStore store, StoreGate gate) {
     this.store = store;
     this.gate = gate;
   }
@@ -74,6 +75,11 @@ final class UndoLog {
   void beforeExtending(DestinationInfo info) throws IOException {
     commit(
         entry(Action.TRUNCATE, Address.of(info.destination())).put("after", info.lastSequence()));
+  }
+
+  void beforeDelaying(Destination queue) throws IOException {
+    commit(
+        entry(Action.REMOVE_DELAYED, Address.of(queue)).put("after", store.delayedJobs().mark()));
   }
 
   void beforeSubscribing(Destination topic, Bytes name) throws IOException {
@@ -160,6 +166,12 @@ final class UndoLog {
         store.topics().create(name, entry.required("options").object(OptionFields::topic));
       }
       case REMOVE_JOBS -> new OfflineJobs(gate, name).removeAfter(entry.count("after"));
+      case REMOVE_DELAYED ->
+          store
+              .find(address.toDestination())
+              .ifPresent(
+                  info ->
+                      store.delayedJobs().removeAfter(info.destination(), entry.count("after")));
     }
   }
 

@@ -24,7 +24,8 @@ final class BranchOutcomes {
   static void assume(OverlayEngine overlay, InDoubt outcome, Totals totals) throws IOException {
     StoreOptions options =
         StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
-    try (MessageStore store = LevelDbMessageStore.open(overlay, options)) {
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(overlay, options)) {
+      store.delayedJobs().pause(); // a backlog of due jobs would fill the overlay
       BranchParts.recover(store);
       List<BranchInfo> all =
           branches(store).stream().filter(branch -> !BranchParts.isPart(branch.id())).toList();

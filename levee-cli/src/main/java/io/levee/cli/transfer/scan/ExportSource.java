@@ -15,6 +15,7 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.CollectionInfo;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
@@ -34,12 +35,13 @@ import org.apache.activemq.command.ActiveMQDestination;
 public final class ExportSource implements AutoCloseable {
 
   private final Engine engine;
-  private final MessageStore store;
+  private final LevelDbMessageStore store;
   private final StoreGate gate;
   private final List<String> names;
   private final Totals totals;
 
-  private ExportSource(Engine engine, MessageStore store, List<String> names, Totals totals) {
+  private ExportSource(
+      Engine engine, LevelDbMessageStore store, List<String> names, Totals totals) {
     this.engine = engine;
     this.store = store;
     this.gate = new StoreGate(store, failure -> {}); // the gate also throws each failure
@@ -74,12 +76,12 @@ public final class ExportSource implements AutoCloseable {
     }
   }
 
-  private static MessageStore openOver(
+  private static LevelDbMessageStore openOver(
       OverlayEngine overlay, Engine engine, InDoubt inDoubt, Totals totals) throws IOException {
     // With a running clock, retention could remove messages between two pages.
     StoreOptions options = StoreOptions.DEFAULT.withClock(InstantSource.fixed(Instant.now()));
     try {
-      MessageStore store = LevelDbMessageStore.openReadOnly(overlay, options);
+      LevelDbMessageStore store = LevelDbMessageStore.openReadOnly(overlay, options);
       if (store.dtx().list(0, 1).items().isEmpty()) {
         return store;
       }
@@ -133,6 +135,15 @@ public final class ExportSource implements AutoCloseable {
 
   public MessageStore store() {
     return store;
+  }
+
+  public DelayedJobs delayedJobs() {
+    return store.delayedJobs();
+  }
+
+  /** Whether a destination has delayed jobs, or messages that wait for a retry. */
+  public boolean hasDelays(DestinationInfo info) {
+    return info.delayedCount() > 0 || delayedJobs().retries(info.destination()) > 0;
   }
 
   public JmsCodec newCodec() {
