@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -31,6 +32,7 @@ final class FollowerSpace {
   private final MemberFormats formats;
   private final AtomicBoolean asking = new AtomicBoolean();
   private long askedNanos = System.nanoTime() - FOLLOWER_INTERVAL_NANOS;
+  private List<Peer> askedMembers = List.of();
   private volatile long usableBytes = Long.MAX_VALUE;
   private volatile int loggedFormat;
   private Map<Peer, Integer> savedFormats = Map.of();
@@ -71,6 +73,20 @@ final class FollowerSpace {
     }
   }
 
+  /**
+   * Asks at once if a member has never answered, so that a new cluster refuses nothing for lack of
+   * a format. Waits for at most the election timeout.
+   */
+  void learnFormats(RaftNode raft) {
+    List<Peer> members = raft.members();
+    if (formats.lacksAny(members)) {
+      CompletableFuture.supplyAsync(() -> survey(members), node.threads("follower-space"))
+          .completeOnTimeout(
+              Map.of(), node.options().electionTimeout().toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    }
+  }
+
   /** Asks the other members in the background if that is due. */
   void update(RaftNode raft) {
     boolean leads = raft.readyTerm().isPresent();
@@ -81,6 +97,7 @@ final class FollowerSpace {
     if (isDue(raft, leads) && asking.compareAndSet(false, true)) {
       askedNanos = System.nanoTime();
       List<Peer> members = raft.members();
+      askedMembers = members;
       node.threads("follower-space").execute(() -> ask(members, leads));
     }
   }
@@ -88,15 +105,13 @@ final class FollowerSpace {
   private boolean isDue(RaftNode raft, boolean leads) {
     long elapsed = System.nanoTime() - askedNanos;
     return elapsed >= FOLLOWER_INTERVAL_NANOS
+        || !askedMembers.equals(raft.members())
         || (elapsed >= INTERVAL_NANOS && (leads || format(raft) < ReplicationFormat.CURRENT));
   }
 
   private void ask(List<Peer> members, boolean leads) {
     try {
-      Map<Peer, NodeReport> reports = node.askOthers(members).reports();
-      Map<Peer, Integer> reported = new HashMap<>();
-      reports.forEach((peer, report) -> reported.put(peer, ReplicationFormat.of(report.status())));
-      formats.update(members, reported);
+      Map<Peer, NodeReport> reports = survey(members);
       if (leads) {
         usableBytes =
             ofMajority(
@@ -106,6 +121,29 @@ final class FollowerSpace {
       }
     } finally {
       asking.set(false);
+    }
+  }
+
+  private Map<Peer, NodeReport> survey(List<Peer> members) {
+    Map<Peer, NodeReport> reports = node.askOthers(members).reports();
+    Map<Peer, Integer> reported = new HashMap<>();
+    reports.forEach((peer, report) -> reported.put(peer, ReplicationFormat.of(report.status())));
+    Map<Peer, Integer> before = formats.known();
+    formats.update(members, reported);
+    reported.forEach(
+        (peer, format) -> warnOfRollback(peer, before.getOrDefault(peer, format), format));
+    return reports;
+  }
+
+  private void warnOfRollback(Peer member, int before, int format) {
+    if (format < before) {
+      log.warn(
+          "Node {} was rolled back from replication format {} to {}. If the store has had delayed"
+              + " jobs or work queues since format 3 came into use, that node cannot read it and"
+              + " must not lead. In that case, stop the node and upgrade it again.",
+          member.id(),
+          before,
+          format);
     }
   }
 

@@ -26,6 +26,11 @@ final class MemberFormats {
     return Map.copyOf(known);
   }
 
+  /** Whether a member has never answered. */
+  boolean lacksAny(Collection<Peer> members) {
+    return members.stream().anyMatch(member -> !member.equals(self) && !known.containsKey(member));
+  }
+
   /** The newest format that all understand. A member that has never answered has the oldest. */
   int common(Collection<Peer> members) {
     return members.stream()
