@@ -24,7 +24,10 @@ import io.levee.testkit.contract.logtopic.TopicConsumerContract;
 import io.levee.testkit.contract.queue.AcknowledgeContract;
 import io.levee.testkit.contract.queue.BlockingReceiveContract;
 import io.levee.testkit.contract.queue.BrowseContract;
+import io.levee.testkit.contract.queue.CrashingJobContract;
 import io.levee.testkit.contract.queue.DeadLetterContract;
+import io.levee.testkit.contract.queue.DelayedJobBranchContract;
+import io.levee.testkit.contract.queue.DelayedJobContract;
 import io.levee.testkit.contract.queue.DestinationContract;
 import io.levee.testkit.contract.queue.EnqueueContract;
 import io.levee.testkit.contract.queue.ExpiryContract;
@@ -34,6 +37,7 @@ import io.levee.testkit.contract.queue.LeaseContract;
 import io.levee.testkit.contract.queue.MoveContract;
 import io.levee.testkit.contract.queue.PurgeContract;
 import io.levee.testkit.contract.queue.QueueConsumerContract;
+import io.levee.testkit.contract.queue.StoredBackoffContract;
 import io.levee.testkit.contract.xa.BranchContract;
 import io.levee.testkit.contract.xa.BranchEffectContract;
 import io.levee.testkit.contract.xa.BranchWorkContract;
@@ -106,6 +110,38 @@ public abstract class MessageStoreContract {
 
   @Nested
   class QueueConsumers extends QueueConsumerContract {
+    @Override
+    public StoreFixture newFixture() {
+      return MessageStoreContract.this.newFixture();
+    }
+  }
+
+  @Nested
+  class DelayedJobs extends DelayedJobContract {
+    @Override
+    public StoreFixture newFixture() {
+      return MessageStoreContract.this.newFixture();
+    }
+  }
+
+  @Nested
+  class DelayedJobsInBranches extends DelayedJobBranchContract {
+    @Override
+    public StoreFixture newFixture() {
+      return MessageStoreContract.this.newFixture();
+    }
+  }
+
+  @Nested
+  class StoredBackoffs extends StoredBackoffContract {
+    @Override
+    public StoreFixture newFixture() {
+      return MessageStoreContract.this.newFixture();
+    }
+  }
+
+  @Nested
+  class CrashingJobs extends CrashingJobContract {
     @Override
     public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();

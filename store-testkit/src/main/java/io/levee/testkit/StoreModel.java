@@ -59,6 +59,11 @@ public final class StoreModel implements MessageStore {
     return new StoreModel(store.reopened());
   }
 
+  /** Like {@link #reopened()}, but the copy takes its time from {@code clock}. */
+  public StoreModel reopened(InstantSource clock) {
+    return new StoreModel(store.reopened(clock));
+  }
+
   @Override
   public DestinationInfo declare(
       Destination destination, DestinationOptions options, CommitDurability durability) {

@@ -149,6 +149,8 @@ public final class StoreText {
             + (" bytes=" + info.messageBytes())
             + (info.heldCount() == 0 ? "" : " held=" + info.heldCount())
             + (info.heldBytes() == 0 ? "" : "/" + info.heldBytes())
+            + (info.delayedCount() == 0 ? "" : " delayed=" + info.delayedCount())
+            + (info.delayedBytes() == 0 ? "" : "/" + info.delayedBytes())
             + (" last=" + info.lastSequence()));
     store.retained(destination).ifPresent(message -> line("  retained " + value(message)));
     for (int lane = 0; lane < info.options().lanes(); lane++) {

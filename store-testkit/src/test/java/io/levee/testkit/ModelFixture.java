@@ -28,7 +28,7 @@ final class ModelFixture implements CrashableFixture {
 
   @Override
   public MessageStore open(InstantSource clock) {
-    StoreModel opened = model == null ? new StoreModel(limits(), clock) : model.reopened();
+    StoreModel opened = model == null ? new StoreModel(limits(), clock) : model.reopened(clock);
     model = opened;
     sweeping =
         sweeper.scheduleWithFixedDelay(

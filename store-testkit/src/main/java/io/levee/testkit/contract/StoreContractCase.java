@@ -23,6 +23,7 @@ import io.levee.testkit.StoreFixture;
 import io.levee.testkit.StoreLimits;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -75,6 +76,12 @@ public abstract class StoreContractCase {
   public void reopen() {
     closeAndCheck();
     store = fixture.open(clock);
+  }
+
+  /** Like {@link #reopen}, but the store then takes its time from the system clock. */
+  public void reopenWithSystemClock() {
+    closeAndCheck();
+    store = fixture.open(InstantSource.system());
   }
 
   private void closeAndCheck() {

@@ -59,24 +59,50 @@ final class ModelCommit {
     this.nowMillis = nowMillis;
   }
 
-  Outcome enqueue(Destination name, Message message, OnDuplicate onDuplicate) {
+  Outcome enqueue(Destination name, Message message, OnDuplicate onDuplicate, long dueAtMillis) {
     ModelDestination destination = checkEnqueue(name, message);
-    Optional<ModelMessage> stored = message.identity().flatMap(destination::find);
-    if (stored.isPresent()) {
+    Optional<Outcome> duplicate = duplicate(destination, message);
+    if (duplicate.isPresent()) {
       refuseUnless(onDuplicate == OnDuplicate.KEEP_STORED, DUPLICATE_ID, message);
       giveUp(message.body());
-      return new Outcome(Status.DUPLICATE, Optional.of(stored.get().position()));
+      return duplicate.get();
     }
-    return store(destination, message, take(message.body()));
+    return store(destination, message, take(message.body()), dueAtMillis);
   }
 
   /** A prepared message is stored; one of its identity may have been stored meanwhile. */
-  Outcome enqueuePrepared(Destination name, Message message, Bytes body) {
+  Outcome enqueuePrepared(Destination name, Message message, Bytes body, long dueAtMillis) {
     ModelDestination destination = state.require(name);
-    Optional<ModelMessage> stored = message.identity().flatMap(destination::find);
-    return stored.isPresent()
-        ? new Outcome(Status.DUPLICATE, Optional.of(stored.get().position()))
-        : store(destination, message, body);
+    return duplicate(destination, message)
+        .orElseGet(() -> store(destination, message, body, dueAtMillis));
+  }
+
+  private static Optional<Outcome> duplicate(ModelDestination destination, Message message) {
+    return message
+        .identity()
+        .filter(destination::uses)
+        .map(id -> new Outcome(Status.DUPLICATE, destination.find(id).map(ModelMessage::position)));
+  }
+
+  Outcome cancelDelayed(Destination name, MessageIdentity identity) {
+    ModelDestination queue = state.require(name);
+    return outcomeOfCancel(queue.findDelayed(identity).map(queue.delayed::remove).orElse(false));
+  }
+
+  Outcome setRetry(Position position, long delayMillis, int unfinishedRuns) {
+    long availableAtMillis = delayMillis == 0 ? Long.MIN_VALUE : after(nowMillis, delayMillis);
+    ModelRetry retry = new ModelRetry(availableAtMillis, unfinishedRuns);
+    state.holder(position).ifPresent(queue -> queue.retries.put(position.sequence(), retry));
+    return outcome(state.find(position).isPresent(), position);
+  }
+
+  long nowMillis() {
+    return nowMillis;
+  }
+
+  /** Adds a delay to a time without overflowing. */
+  static long after(long nowMillis, long delayMillis) {
+    return nowMillis + Math.min(delayMillis, Long.MAX_VALUE - nowMillis);
   }
 
   /** Refuses what the destination does not take. */
@@ -106,19 +132,14 @@ final class ModelCommit {
     state.lastProducerSequences.merge(identity.producer(), identity.sequence(), Math::max);
   }
 
-  private Outcome store(ModelDestination destination, Message message, Bytes body) {
+  private Outcome store(
+      ModelDestination destination, Message message, Bytes body, long dueAtMillis) {
     message.identity().ifPresent(this::advance);
-    ModelMessage added =
-        new ModelMessage(
-            destination.nextPosition(message.lane()),
-            message.header(),
-            body,
-            message.identity(),
-            message.expiresAtMillis(),
-            nowMillis,
-            0,
-            Optional.empty());
-    return add(destination, added);
+    if (dueAtMillis > nowMillis) {
+      destination.delayed.add(new ModelDelayedJob(dueAtMillis, message, body));
+      return new Outcome(Status.APPLIED, Optional.empty());
+    }
+    return new Outcome(Status.APPLIED, Optional.of(destination.append(message, body, nowMillis)));
   }
 
   Outcome acknowledge(Position position) {
@@ -537,7 +558,7 @@ final class ModelCommit {
     ModelDestination from = state.holder(position).orElseThrow();
     from.messages.remove(position.sequence());
     int lane = position.lane() < target.options.lanes() ? position.lane() : 0;
-    boolean taken = message.identity().flatMap(target::find).isPresent();
+    boolean taken = message.identity().filter(target::uses).isPresent();
     ModelMessage altered = alteration.of(from.destination, message);
     return add(target, altered.at(target.nextPosition(lane), !taken, target.isChannel()));
   }

@@ -8,8 +8,12 @@ import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.SubscriptionInfo;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -22,6 +26,13 @@ final class ModelDestination {
   final DestinationOptions options;
   final TreeMap<Long, ModelMessage> messages = new TreeMap<>();
   final TreeMap<Bytes, ModelSubscription> subscriptions = new TreeMap<>();
+
+  /** In the order of their commits. */
+  final List<ModelDelayedJob> delayed = new ArrayList<>();
+
+  /** By sequence. A message that moves gets a new sequence, and so leaves its entry behind. */
+  final Map<Long, ModelRetry> retries = new HashMap<>();
+
   Optional<Message> retained = Optional.empty();
   long lastSequence;
 
@@ -35,6 +46,9 @@ final class ModelDestination {
     ModelDestination copy = new ModelDestination(destination, id, options);
     copy.messages.putAll(messages);
     copy.subscriptions.putAll(subscriptions);
+    copy.delayed.addAll(delayed);
+    copy.retries.putAll(retries);
+    copy.retries.keySet().retainAll(messages.keySet());
     copy.retained = retained;
     copy.lastSequence = lastSequence;
     return copy;
@@ -51,6 +65,50 @@ final class ModelDestination {
   Position nextPosition(int lane) {
     lastSequence++;
     return new Position(id, lane, lastSequence);
+  }
+
+  /** Adds a new message to the end of its lane. */
+  Position append(Message message, Bytes body, long nowMillis) {
+    Position position = nextPosition(message.lane());
+    messages.put(
+        position.sequence(),
+        new ModelMessage(
+            position,
+            message.header(),
+            body,
+            message.identity(),
+            message.expiresAtMillis(),
+            nowMillis,
+            0,
+            Optional.empty()));
+    return position;
+  }
+
+  boolean isDueAt(long nowMillis) {
+    return delayed.stream().anyMatch(job -> job.dueAtMillis() <= nowMillis);
+  }
+
+  void appendDue(long nowMillis) {
+    delayed.stream()
+        .filter(job -> job.dueAtMillis() <= nowMillis)
+        .sorted(Comparator.comparingLong(ModelDelayedJob::dueAtMillis))
+        .forEachOrdered(job -> append(job.message(), job.body(), nowMillis));
+    delayed.removeIf(job -> job.dueAtMillis() <= nowMillis);
+  }
+
+  Optional<ModelDelayedJob> findDelayed(MessageIdentity identity) {
+    return delayed.stream()
+        .filter(job -> job.message().identity().equals(Optional.of(identity)))
+        .findFirst();
+  }
+
+  /** Whether a message or a delayed job has this identity. */
+  boolean uses(MessageIdentity identity) {
+    return find(identity).isPresent() || findDelayed(identity).isPresent();
+  }
+
+  ModelRetry retryOf(Position position) {
+    return retries.getOrDefault(position.sequence(), ModelRetry.NONE);
   }
 
   Optional<ModelMessage> find(Position position) {
@@ -97,7 +155,9 @@ final class ModelDestination {
         bytes(messages.values()),
         held.size(),
         bytes(held),
-        lastSequence);
+        lastSequence,
+        delayed.size(),
+        delayed.stream().mapToLong(ModelDelayedJob::countedBytes).sum());
   }
 
   private static long bytes(Collection<ModelMessage> some) {

@@ -47,7 +47,9 @@ final class ModelDiskUse {
   }
 
   private void add(ModelDestination place) {
-    add(Kind.DESTINATION, place.destination, null, null, null, sizes(place.messages.values()));
+    List<Long> sizes = new ArrayList<>(sizes(place.messages.values()));
+    place.delayed.forEach(job -> sizes.add(job.countedBytes()));
+    add(Kind.DESTINATION, place.destination, null, null, null, sizes);
     for (Bytes name : place.subscriptions.keySet()) {
       List<ModelMessage> alone =
           place.pending(name).filter(message -> waiting(place, message) == 1).toList();

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The leases and delays of an open model, which a reopened one does not inherit. Callers that need
- * several steps synchronize on it. The committing thread never does.
+ * The leases of an open model, which a reopened one does not inherit. Callers that need several
+ * steps synchronize on it. The committing thread never does.
  */
 final class ModelLeases {
 
@@ -34,8 +34,7 @@ final class ModelLeases {
   }
 
   synchronized void delay(Position position, long millis) {
-    long now = model.nowMillis();
-    availableAtMillis.put(position, now + Math.min(millis, Long.MAX_VALUE - now));
+    availableAtMillis.put(position, ModelCommit.after(model.nowMillis(), millis));
   }
 
   synchronized boolean isActive(ModelLease lease) {

@@ -56,12 +56,16 @@ final class ModelPrepare {
     return promises;
   }
 
+  long nowMillis() {
+    return preparedAtMillis;
+  }
+
   /** The next operation begins. */
   void next() {
     ordinal++;
   }
 
-  void enqueue(Destination name, Message message, OnDuplicate onDuplicate) {
+  void enqueue(Destination name, Message message, OnDuplicate onDuplicate, long dueAtMillis) {
     ModelDestination destination = checks.checkEnqueue(name, message);
     boolean first =
         message.identity().map(id -> identities.add(new Identified(name, id))).orElse(true);
@@ -71,7 +75,8 @@ final class ModelPrepare {
             .flatMap(destination::find)
             .filter(found -> promises.values().stream().noneMatch(p -> p.holds(found.position())))
             .isPresent();
-    if (stored || !first) {
+    boolean delayed = message.identity().flatMap(destination::findDelayed).isPresent();
+    if (stored || delayed || !first) {
       ModelCommit.refuseUnless(onDuplicate == OnDuplicate.KEEP_STORED, DUPLICATE_ID, message);
       checks.giveUp(message.body());
       return;
@@ -88,7 +93,7 @@ final class ModelPrepare {
             Optional.empty(),
             Optional.of(message.header()),
             message.header().size() + body.size()),
-        commit -> commit.enqueuePrepared(name, message, body));
+        commit -> commit.enqueuePrepared(name, message, body, dueAtMillis));
   }
 
   void checkTarget(Destination target) {

@@ -71,6 +71,7 @@ public final class ModelStore implements MessageStore {
   private final InstantSource clock;
   private final ExecutorService committer = Executors.newSingleThreadExecutor(ModelStore::thread);
   private final ModelLeases leases = new ModelLeases(this);
+  private final ModelIsolation isolation = new ModelIsolation();
   private volatile ModelState state;
   private volatile boolean closed;
 
@@ -93,10 +94,15 @@ public final class ModelStore implements MessageStore {
 
   /** An independent copy of the current state, without unclaimed streamed payloads. */
   public ModelStore reopened() {
+    return reopened(clock);
+  }
+
+  /** Like {@link #reopened()}, with another clock. */
+  public ModelStore reopened(InstantSource newClock) {
     ModelState copy = state.copy();
     copy.contents.clear();
     copy.makeDurable();
-    return new ModelStore(limits, clock, copy);
+    return new ModelStore(limits, newClock, copy);
   }
 
   @Override
@@ -153,7 +159,8 @@ public final class ModelStore implements MessageStore {
         next -> {
           ModelDestination purged = next.require(destination);
           next.requireNoBranch(destination);
-          long count = purged.messages.size();
+          long count = (long) purged.messages.size() + purged.delayed.size();
+          purged.delayed.clear();
           purged.messages.clear();
           return count;
         });
@@ -429,8 +436,14 @@ public final class ModelStore implements MessageStore {
     }
   }
 
-  /** What topics have from now on stays, whatever becomes of the work. */
+  /** Due messages and jobs are appended even if the work that follows is refused. */
   private void appendDue() {
+    long now = nowMillis();
+    if (state.destinations.values().stream().anyMatch(queue -> queue.isDueAt(now))) {
+      ModelState next = state.copy();
+      next.destinations.values().forEach(queue -> queue.appendDue(now));
+      state = next;
+    }
     if (state.topics.values().stream().anyMatch(topic -> topic.isDueAt(nowMillis()))) {
       ModelState next = state.copy();
       next.topics.values().forEach(topic -> topic.appendDue(nowMillis()));
@@ -478,6 +491,10 @@ public final class ModelStore implements MessageStore {
 
   ModelLeases leases() {
     return leases;
+  }
+
+  ModelIsolation isolation() {
+    return isolation;
   }
 
   boolean isClosed() {

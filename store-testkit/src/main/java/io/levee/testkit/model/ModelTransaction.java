@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 
 /** The operations of one transaction of the model, kept until its commit. Not thread-safe. */
 final class ModelTransaction implements StoreTransaction {
@@ -62,8 +63,68 @@ final class ModelTransaction implements StoreTransaction {
     Objects.requireNonNull(onDuplicate, "onDuplicate");
     count(message.header().size() + message.body().size());
     add(
-        commit -> commit.enqueue(destination, message, onDuplicate),
-        prepare -> prepare.enqueue(destination, message, onDuplicate));
+        commit -> commit.enqueue(destination, message, onDuplicate, Long.MIN_VALUE),
+        prepare -> prepare.enqueue(destination, message, onDuplicate, Long.MIN_VALUE));
+  }
+
+  @Override
+  public void enqueueAt(Destination queue, Message message, long dueAtMillis) {
+    requireNotNegative("dueAtMillis", dueAtMillis);
+    delay(queue, message, now -> dueAtMillis);
+  }
+
+  @Override
+  public void enqueueAfter(Destination queue, Message message, long delayMillis) {
+    requireNotNegative("delayMillis", delayMillis);
+    delay(queue, message, now -> ModelCommit.after(now, delayMillis));
+  }
+
+  /** {@code due} maps the time of the commit or prepare to the due time. */
+  private void delay(Destination queue, Message message, LongUnaryOperator due) {
+    boolean isQueue = queue.kind() == Destination.Kind.QUEUE;
+    count(message.header().size() + message.body().size());
+    add(
+        commit -> {
+          ModelCommit.refuseUnless(isQueue, StoreException.Code.WRONG_KIND, queue);
+          return commit.enqueue(
+              queue, message, OnDuplicate.REFUSE, due.applyAsLong(commit.nowMillis()));
+        },
+        prepare -> {
+          ModelCommit.refuseUnless(isQueue, StoreException.Code.WRONG_KIND, queue);
+          prepare.enqueue(queue, message, OnDuplicate.REFUSE, due.applyAsLong(prepare.nowMillis()));
+        });
+  }
+
+  private static void requireNotNegative(String name, long millis) {
+    if (millis < 0) {
+      throw new IllegalArgumentException(name + " must be 0 or more, not " + millis);
+    }
+  }
+
+  @Override
+  public void cancelDelayed(Destination queue, MessageIdentity identity) {
+    Objects.requireNonNull(queue, "queue");
+    Objects.requireNonNull(identity, "identity");
+    add(
+        commit -> commit.cancelDelayed(queue, identity),
+        prepare -> prepare.refuse("cancelDelayed"));
+  }
+
+  /** Stores when a message is available again, and how many of its runs have not finished. */
+  void setRetry(Position position, long delayMillis, int unfinishedRuns) {
+    add(
+        commit -> commit.setRetry(position, delayMillis, unfinishedRuns),
+        prepare -> prepare.refuse("setRetry"));
+  }
+
+  /** Stores that a handler starts with a delivery, which must be valid. */
+  void recordStart(ModelLease lease) {
+    add(
+        commit -> {
+          commit.requireLeased(lease.position(), lease.isValidIn(model));
+          return commit.setRetry(lease.position(), 0, lease.retry.unfinishedRuns() + 1);
+        },
+        prepare -> prepare.refuse("recordStart"));
   }
 
   @Override

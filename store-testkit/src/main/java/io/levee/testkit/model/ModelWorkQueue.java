@@ -5,7 +5,6 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Position;
 import io.levee.store.QueueDelivery;
-import io.levee.store.Receipt;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
@@ -13,7 +12,6 @@ import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -24,6 +22,7 @@ record ModelWorkQueue(ModelStore model, Destination destination, WorkQueueOption
 
   private static final int MAX_REASON_CHARACTERS = 1024;
   private static final long POLL_NANOS = 1_000_000;
+  private static final String CRASHED = "the process ended while this was the only running job";
 
   static WorkQueue open(ModelStore model, Destination queue, WorkQueueOptions options) {
     ModelState state = model.state();
@@ -58,18 +57,28 @@ record ModelWorkQueue(ModelStore model, Destination destination, WorkQueueOption
   }
 
   private Optional<QueueDelivery> receiveNow() {
+    if (model.state().require(destination).isDueAt(model.nowMillis())) {
+      commit(model.begin(), CommitDurability.BUFFERED); // every commit first appends due jobs
+    }
     ModelLeases leases = model.leases();
     synchronized (leases) {
       for (Optional<ModelMessage> next = first(); next.isPresent(); next = first()) {
         StoredMessage message = next.get().stored(model.limits());
         Optional<ModelLease> expired = leases.find(message.position());
-        ModelLease lease = new ModelLease(model, destination, options, message);
+        ModelRetry retry = model.state().require(destination).retryOf(message.position());
+        ModelLease lease = new ModelLease(model, destination, options, message, retry);
         if (expired.isPresent()) {
           ModelLease old = expired.get();
-          fail(old, old.attempt(), channelAfter(old.attempt(), old.options), old.takeoverReason, 0);
+          Optional<String> channel = channelAfter(old.attempt(), old.options);
+          fail(old, old.attempt(), channel, old.takeoverReason, 0, old.retry.unfinishedRuns());
+        } else if (retry.crashedAlone()) {
+          int attempt = lease.attempt();
+          long backoff = options.backoffMillis(attempt);
+          int uncounted = retry.unfinishedRuns() - 1;
+          fail(lease, attempt, channelAfter(attempt, options), CRASHED, backoff, uncounted);
         } else if (channelAfter(message.redeliveries(), options).isPresent()) {
           String reason = message.redeliveries() + " attempts failed or did not finish";
-          fail(lease, message.redeliveries(), options.deadLetterChannel(), reason, 0);
+          fail(lease, message.redeliveries(), options.deadLetterChannel(), reason, 0, 0);
         } else {
           leases.grant(lease);
           return Optional.of(lease);
@@ -82,11 +91,13 @@ record ModelWorkQueue(ModelStore model, Destination destination, WorkQueueOption
   private Optional<ModelMessage> first() {
     ModelState state = model.state();
     ModelDestination queue = state.require(destination);
+    long now = model.nowMillis();
     boolean keepsExpired = queue.options.expiry() == DestinationOptions.Expiry.KEEP;
     return queue.messages.values().stream()
-        .filter(message -> keepsExpired || !message.isExpired(model.nowMillis()))
+        .filter(message -> keepsExpired || !message.isExpired(now))
         .filter(message -> !state.isHeld(message.position()))
         .filter(message -> model.leases().isAvailable(message.position()))
+        .filter(message -> queue.retryOf(message.position()).availableAtMillis() <= now)
         .min(Comparator.comparing(ModelMessage::position));
   }
 
@@ -114,7 +125,10 @@ record ModelWorkQueue(ModelStore model, Destination destination, WorkQueueOption
         delivery,
         lease -> {
           lease.revoked = true;
-          model.leases().delay(lease.position(), delayMillis);
+          ModelTransaction transaction = new ModelTransaction(model);
+          transaction.setRetry(lease.position(), delayMillis, lease.retry.unfinishedRuns());
+          commit(transaction, CommitDurability.BUFFERED);
+          model.leases().delay(lease.position(), 0);
         });
   }
 
@@ -122,7 +136,8 @@ record ModelWorkQueue(ModelStore model, Destination destination, WorkQueueOption
   public boolean retry(QueueDelivery delivery, String reason, long delayMillis) {
     requireNotNegative(delayMillis);
     Optional<String> channel = channelAfter(delivery.attempt(), options);
-    return ifActive(delivery, lease -> fail(lease, lease.attempt(), channel, reason, delayMillis));
+    return ifActive(
+        delivery, lease -> fail(lease, lease.attempt(), channel, reason, delayMillis, 0));
   }
 
   @Override
@@ -130,7 +145,7 @@ record ModelWorkQueue(ModelStore model, Destination destination, WorkQueueOption
     long delay = options.backoffMillis(Integer.MAX_VALUE);
     return ifActive(
         delivery,
-        lease -> fail(lease, lease.attempt(), options.deadLetterChannel(), reason, delay));
+        lease -> fail(lease, lease.attempt(), options.deadLetterChannel(), reason, delay, 0));
   }
 
   private boolean ifActive(QueueDelivery delivery, Consumer<ModelLease> action) {
@@ -148,21 +163,29 @@ record ModelWorkQueue(ModelStore model, Destination destination, WorkQueueOption
   }
 
   private void fail(
-      ModelLease lease, int attempts, Optional<String> channel, String reason, long delayMillis) {
+      ModelLease lease,
+      int attempts,
+      Optional<String> channel,
+      String reason,
+      long delayMillis,
+      int unfinishedRuns) {
     Position position = lease.position();
     lease.revoked = true;
     channel.ifPresent(this::declare);
-    StoreTransaction transaction = model.begin();
+    ModelTransaction transaction = new ModelTransaction(model);
+    transaction.setRetry(position, delayMillis, unfinishedRuns);
     if (model.read(position).filter(message -> message.redeliveries() < attempts).isPresent()) {
       transaction.recordRedelivery(position);
     }
     String cut = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARACTERS));
     channel.ifPresent(name -> transaction.deadLetter(position, name, cut));
-    CompletableFuture<Receipt> commit =
-        transaction.commitAsync(
-            channel.isPresent() ? CommitDurability.SYNC : CommitDurability.BUFFERED);
-    commit.join(); // an interrupt must not leave the attempt half recorded
-    model.leases().delay(position, delayMillis);
+    commit(transaction, channel.isPresent() ? CommitDurability.SYNC : CommitDurability.BUFFERED);
+    model.leases().delay(position, 0);
+  }
+
+  /** Waits through interrupts, which must not leave an attempt half recorded. */
+  private static void commit(StoreTransaction transaction, CommitDurability durability) {
+    transaction.commitAsync(durability).join();
   }
 
   private static Optional<String> channelAfter(int attempt, WorkQueueOptions options) {

@@ -180,15 +180,17 @@ public abstract class LeaseContract extends WorkQueueContractCase {
   }
 
   @Test
-  void aRestartKeepsTheAttemptsAndEndsLeasesAndDelays() {
+  void aRestartKeepsAttemptsAndBackoffsAndEndsLeases() {
     putAll(ORDERS, "failed", "leased");
     queue.retry(receive(), "failed");
     QueueDelivery before = receive();
 
     reopen();
 
-    assertThat(receive().attempt()).isEqualTo(2);
-    assertThat(receive().attempt()).isOne();
+    assertThat(receive()).returns("leased", LeaseContract::text).returns(1, QueueDelivery::attempt);
+    assertThat(receiveAfter(100))
+        .returns("failed", LeaseContract::text)
+        .returns(2, QueueDelivery::attempt);
     assertThat(queue.acknowledge(before)).isFalse();
     assertThat(refusalOf(tx -> tx.acknowledge(before))).isEqualTo(Code.DELIVERY_LAPSED);
   }

@@ -39,6 +39,12 @@ abstract class WorkQueueContractCase extends StoreContractCase {
     queue = store.workQueue(ORDERS, queue.options());
   }
 
+  @Override
+  public void reopenWithSystemClock() {
+    super.reopenWithSystemClock();
+    queue = store.workQueue(ORDERS, queue.options());
+  }
+
   QueueDelivery receive() {
     return queue.receive(0).orElseThrow();
   }
