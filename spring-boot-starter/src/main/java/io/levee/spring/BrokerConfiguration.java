@@ -4,9 +4,9 @@ import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import java.io.File;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.apache.activemq.broker.BrokerService;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.activemq.autoconfigure.ActiveMQConnectionDetails;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -14,33 +14,42 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.core.env.Environment;
+import org.springframework.core.env.ConfigurableEnvironment;
 
-/** The store, the broker and the connection to it. */
+/** The store and the broker. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean({BrokerService.class, BrokerSupervisor.class})
 @EnableConfigurationProperties(BrokerProperties.class)
 final class BrokerConfiguration {
 
   private static final int HEAP_PERCENT = 25;
-  private static final String BROKER_URL = "spring.activemq.broker-url";
 
   /** The broker starts and stops it. */
   @Bean(destroyMethod = "")
   @ConditionalOnMissingBean
   @ConfigurationProperties("levee")
-  LeveePersistenceAdapter leveePersistenceAdapter(Environment environment) {
+  LeveePersistenceAdapter leveePersistenceAdapter(ConfigurableEnvironment environment) {
     String directory = environment.getProperty("levee.directory");
     if (directory == null || directory.isBlank()) {
       // Spring Boot would otherwise start a broker that keeps messages only in memory.
       throw new InvalidConfigurationPropertyValueException(
           "levee.directory",
           directory,
-          "Set levee.directory to the directory for the messages, or set levee.enabled=false.");
+          "Set levee.directory to the directory for the messages, or set levee.enabled=false."
+              + UnknownProperties.in(environment).stream()
+                  .map(report -> " " + report)
+                  .collect(Collectors.joining()));
     }
-    return new LeveePersistenceAdapter();
+    LeveePersistenceAdapter store = new LeveePersistenceAdapter();
+    store.setOtherBroker("refuse"); // levee.other-broker is bound afterwards
+    return store;
+  }
+
+  /** The broker depends on it, so Spring closes it after the broker has stopped. */
+  @Bean
+  BrokerSlot leveeBrokerSlot() {
+    return new BrokerSlot();
   }
 
   @Bean(initMethod = "start", destroyMethod = "stop")
@@ -48,10 +57,11 @@ final class BrokerConfiguration {
   @Conditional(OnReplication.Absent.class)
   BrokerService leveeBroker(
       LeveePersistenceAdapter store,
+      BrokerSlot slot,
       BrokerProperties properties,
       ObjectProvider<BrokerCustomizer> customizers)
       throws Exception {
-    return newBroker(store, properties, customizers.orderedStream().toList());
+    return newBroker(store, slot, properties, customizers.orderedStream().toList());
   }
 
   /** Each step-down replaces the broker, so that cannot be a bean. A standby does not block. */
@@ -60,20 +70,22 @@ final class BrokerConfiguration {
   @Conditional(OnReplication.class)
   BrokerSupervisor leveeBrokerSupervisor(
       LeveePersistenceAdapter store,
+      BrokerSlot slot,
       BrokerProperties properties,
       ObjectProvider<BrokerCustomizer> customizers)
       throws Exception {
     // Resolved here: the supervisor's thread must not create beans while this one waits for it.
     List<BrokerCustomizer> all = customizers.orderedStream().toList();
-    return BrokerSupervisor.start(() -> newBroker(store, properties, all));
+    return BrokerSupervisor.start(() -> newBroker(store, slot, properties, all));
   }
 
   private static BrokerService newBroker(
       LeveePersistenceAdapter store,
+      BrokerSlot slot,
       BrokerProperties properties,
       List<BrokerCustomizer> customizers)
       throws Exception {
-    BrokerService broker = new BrokerService();
+    BrokerService broker = new EmbeddedBroker(slot.vmHost());
     broker.setBrokerName(properties.name());
     if (store.getDirectory() != null) {
       broker.setDataDirectoryFile(new File(store.getDirectory(), "broker-data"));
@@ -89,69 +101,7 @@ final class BrokerConfiguration {
     for (BrokerCustomizer customizer : customizers) {
       customizer.customize(broker);
     }
+    slot.reserveFor(broker); // last, because a customizer can change the name or the directory
     return broker;
-  }
-
-  /** Depends on the broker, so Spring starts the broker before its clients and stops it last. */
-  @Bean
-  @ConditionalOnMissingBean
-  @Conditional(OnReplication.Absent.class)
-  ActiveMQConnectionDetails leveeConnectionDetails(BrokerService broker, Environment environment) {
-    return connection(
-        environment.getProperty(BROKER_URL, "vm://" + broker.getBrokerName() + "?create=false"),
-        environment);
-  }
-
-  /** The active broker may be in another process, so there is no default. */
-  @Bean
-  @ConditionalOnMissingBean
-  @Conditional(OnReplication.class)
-  @DependsOn("leveeBrokerSupervisor")
-  ActiveMQConnectionDetails leveeClusterConnectionDetails(Environment environment) {
-    String url = environment.getProperty(BROKER_URL, "");
-    if (url.isBlank() || url.contains("vm:")) {
-      throw new InvalidConfigurationPropertyValueException(
-          BROKER_URL,
-          url,
-          "With replication, only the leader runs a broker. Set spring.activemq.broker-url to the"
-              + " connectors of all nodes, such as"
-              + " failover:(tcp://mq1:61616,tcp://mq2:61616,tcp://mq3:61616)?maxReconnectDelay=100.");
-    }
-    return connection(url, environment);
-  }
-
-  private static Connection connection(String url, Environment environment) {
-    return new Connection(
-        url,
-        environment.getProperty("spring.activemq.user"),
-        environment.getProperty("spring.activemq.password"));
-  }
-
-  private static final class Connection implements ActiveMQConnectionDetails {
-
-    private final String brokerUrl;
-    private final String user;
-    private final String password;
-
-    Connection(String brokerUrl, String user, String password) {
-      this.brokerUrl = brokerUrl;
-      this.user = user;
-      this.password = password;
-    }
-
-    @Override
-    public String getBrokerUrl() {
-      return brokerUrl;
-    }
-
-    @Override
-    public String getUser() {
-      return user;
-    }
-
-    @Override
-    public String getPassword() {
-      return password;
-    }
   }
 }

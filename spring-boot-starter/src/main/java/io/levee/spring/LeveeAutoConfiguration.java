@@ -1,19 +1,44 @@
 package io.levee.spring;
 
 import org.apache.activemq.broker.BrokerService;
-import org.springframework.boot.activemq.autoconfigure.ActiveMQAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.annotation.Import;
 
 /**
- * Starts an ActiveMQ broker on a Levee store in {@code levee.directory}, and connects Spring's JMS
- * support to it. An application with its own {@link BrokerService} or {@code BrokerSupervisor} bean
- * gets only the health indicator and the meters. {@code levee.enabled=false} turns all of it off.
+ * Starts an ActiveMQ broker on the Levee store in {@code levee.directory}, connects Spring's JMS
+ * support to it, and registers a health indicator and meters. Spring Boot applies this class
+ * automatically, unless {@code levee.enabled} is {@code false}.
+ *
+ * <p>Each application context has its own broker, which stops when the context closes. The context
+ * fails to start if:
+ *
+ * <ul>
+ *   <li>{@code levee.directory} is not set;
+ *   <li>another open context in this JVM uses that directory;
+ *   <li>the store records a name other than {@code levee.broker.name}, and {@code
+ *       levee.other-broker} is not {@code adopt}.
+ * </ul>
+ *
+ * <p>If another process has the directory open, the start blocks until that process stops. An
+ * unknown {@code levee.*} property is logged as a warning.
+ *
+ * <p>If the application declares its own {@link BrokerService} or {@link
+ * io.levee.activemq.BrokerSupervisor} bean, no broker is started. The health indicator and the
+ * meters then report on the application's {@link io.levee.activemq.LeveePersistenceAdapter} bean.
  */
-@AutoConfiguration(before = ActiveMQAutoConfiguration.class)
+@AutoConfiguration(
+    beforeName = {
+      "org.springframework.boot.activemq.autoconfigure.ActiveMQAutoConfiguration",
+      "org.springframework.boot.autoconfigure.jms.activemq.ActiveMQAutoConfiguration" // Boot 3
+    })
 @ConditionalOnBooleanProperty(name = "levee.enabled", matchIfMissing = true)
-@Import({BrokerConfiguration.class, MonitoringConfiguration.class})
+@Import({
+  PropertyWarnings.class,
+  BrokerConfiguration.class,
+  ConnectionConfiguration.class,
+  MonitoringConfiguration.class
+})
 public final class LeveeAutoConfiguration {
 
   LeveeAutoConfiguration() {}

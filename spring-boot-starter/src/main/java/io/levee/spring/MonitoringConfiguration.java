@@ -5,15 +5,16 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.micrometer.core.instrument.Tags;
-import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
 /** The health indicator and the meters, unless the application has excluded their libraries. */
 @Configuration(proxyBeanMethods = false)
@@ -28,11 +29,20 @@ final class MonitoringConfiguration {
     @ConditionalOnMissingBean(name = "leveeHealthIndicator")
     HealthIndicator leveeHealthIndicator(
         LeveePersistenceAdapter store, ObjectProvider<BrokerSupervisor> supervisor) {
-      return new ReplicaHealthIndicator(
-          store,
-          () -> Optional.ofNullable(supervisor.getIfUnique()).flatMap(BrokerSupervisor::failure));
+      HealthCheck check = new HealthCheck(store, supervisor);
+      return () -> {
+        HealthReport report = check.report();
+        return Health.status(report.status()).withDetails(report.details()).build();
+      };
     }
   }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = Boot3Beans.HEALTH_INDICATOR)
+  @ConditionalOnBean(LeveePersistenceAdapter.class)
+  @ConditionalOnMissingBean(name = "leveeHealthIndicator")
+  @Import(Boot3Beans.HealthRegistrar.class)
+  static final class Boot3StoreHealth {}
 
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnClass(Tags.class)

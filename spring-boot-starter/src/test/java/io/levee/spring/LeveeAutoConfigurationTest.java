@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.health.contributor.Health;
@@ -18,6 +19,8 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.jms.core.JmsTemplate;
@@ -108,6 +111,46 @@ final class LeveeAutoConfigurationTest {
                 .getFailure()
                 .rootCause()
                 .hasMessageContaining("Set levee.directory"));
+  }
+
+  @Test
+  void aMistypedDirectoryIsNamedInTheFailure() {
+    bare.withPropertyValues("levee.directroy=" + directory)
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .rootCause()
+                    .hasMessageContainingAll("'levee.directroy'", "mean 'levee.directory'?"));
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void aMistypedPropertyIsLoggedAndTheApplicationStarts(CapturedOutput log) {
+    application("levee.disk-reserv=1gb")
+        .run(context -> assertThat(health(context).getStatus()).isEqualTo(Status.UP));
+
+    assertThat(log).containsOnlyOnce("Did you mean 'levee.disk-reserve'?");
+  }
+
+  @Test
+  void theStoreOfAnotherBrokerIsRefusedUnlessAdopted() {
+    application("levee.broker.name=shop")
+        .run(context -> context.getBean(JmsTemplate.class).convertAndSend("orders", "3 apples"));
+
+    application()
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .rootCause()
+                    .hasMessageContaining("belongs to broker 'shop', not to 'levee'"));
+    application("levee.other-broker=adopt").run(context -> assertThat(context).hasNotFailed());
+    application()
+        .run(
+            context ->
+                assertThat(context.getBean(JmsTemplate.class).receiveAndConvert("orders"))
+                    .isEqualTo("3 apples"));
   }
 
   @Test

@@ -1,0 +1,119 @@
+package io.levee.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+final class UnknownPropertiesTest {
+
+  private static List<String> reports(PropertySource<?> source) {
+    ConfigurableEnvironment environment = new AbstractEnvironment() {};
+    environment.getPropertySources().addFirst(source);
+    return UnknownProperties.in(environment);
+  }
+
+  private static List<String> inFile(String key) {
+    return reports(new MapPropertySource("a file", Map.of(key, "secret")));
+  }
+
+  private static List<String> asVariable(String key) {
+    return reports(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(key, "secret")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "levee.disk-reserv, levee.disk-reserve",
+    "levee.dsikReserve, levee.disk-reserve",
+    "levee.disk.reserve, levee.disk-reserve",
+    "LEVEE_DISK_RESERVE, levee.disk-reserve",
+    "levee.dir, levee.directory",
+    "levee.broker.directory, levee.directory",
+    "levee.enable, levee.enabled",
+    "levee.broker-name, levee.broker.name",
+    "levee.connectors, levee.broker.connectors",
+    "levee.broker.connector[0], levee.broker.connectors",
+    "levee.election-timeout, levee.election-timeout-millis",
+    "levee.keystore-pasword, levee.key-store-password",
+    "levee.locker.fail-if-lockd, levee.locker.fail-if-locked"
+  })
+  void aMistypedPropertyIsReportedWithTheLikelyName(String typed, String meant) {
+    assertThat(inFile(typed))
+        .containsExactly(
+            "Levee ignores the unknown property '%s' in a file. Did you mean '%s'?"
+                .formatted(typed, meant));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LEVEE_DISK_RESERV, LEVEE_DISK_RESERVE",
+    "LEVEE_DIRECTROY, LEVEE_DIRECTORY",
+    "LEVEE_BROKERNAME, LEVEE_BROKER_NAME",
+    "LEVEE_ELECTION_TIMEOUT, LEVEE_ELECTION_TIMEOUT_MILLIS"
+  })
+  void aMistypedVariableIsReportedWithTheLikelyVariable(String typed, String meant) {
+    assertThat(asVariable(typed)).singleElement().asString().endsWith("mean '" + meant + "'?");
+    assertThat(asVariable(meant)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "levee.diskReserve",
+        "levee.disk_reserve",
+        "levee.broker.connectors[1]",
+        "levee.use-lock",
+        "levee.locker.lock-acquire-sleep-interval",
+        "levee.purge-recovered-xa-transaction-strategy",
+        "leveeing.depth",
+        "levee-shop.port"
+      })
+  void relaxedNamesAndOtherPrefixesAreNotReported(String key) {
+    assertThat(inFile(key)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "LEVEE_DISKRESERVE",
+        "LEVEE_BROKER_CONNECTORS_0",
+        "LEVEE_BROKER_CONNECTORS_0_",
+        "LEVEE_JAVA_OPTS",
+        "LEVEE_STORE",
+        "LEVEE_SERVICE_HOST",
+        "LEVEE_PORT",
+        "LEVEE_PORT_61616_TCP_ADDR"
+      })
+  void relaxedAndUnrelatedVariablesAreNotReported(String key) {
+    assertThat(asVariable(key)).isEmpty();
+  }
+
+  @Test
+  void aPropertyWithoutALikelyNameIsStillReported() {
+    assertThat(inFile("levee.colour")).singleElement().asString().contains("Remove it");
+    assertThat(inFile("levee.$%[")).hasSize(1);
+  }
+
+  @Test
+  void everyPropertyInTheMetadataIsKnown() throws IOException {
+    String metadata =
+        Files.readString(Path.of("src/main/resources/META-INF/spring-configuration-metadata.json"));
+
+    assertThat(Pattern.compile("\"name\": \"(.+)\"").matcher(metadata).results())
+        .isNotEmpty()
+        .allSatisfy(name -> assertThat(inFile(name.group(1))).isEmpty());
+  }
+}
