@@ -49,7 +49,7 @@ final class BlockFinder {
       int current = following & 0xFF;
       following = following >>> 8 | file.get(type + Integer.BYTES) << 24;
       crc.update(current);
-      if (current <= 1 && LogRecords.mask((int) crc.getValue()) == following) {
+      if (current <= 1 && MaskedCrc.mask((int) crc.getValue()) == following) {
         return Optional.of(new Handle(start, type - start));
       }
     }

@@ -53,7 +53,7 @@ final class FormerFiles {
   static void replace(Path door, Manifest manifest, SortedMap<Long, LogPrefix> logs)
       throws IOException {
     Path manifestFile = door.resolve(manifest.file().getFileName());
-    LogRecords.write(door.resolve(COPY), manifest.edits());
+    LogWriter.write(door.resolve(COPY), manifest.edits());
     install(door.resolve(COPY), manifestFile);
 
     TreeMap<Long, Path> onDisk = new TreeMap<>(NumberedFiles.in(door, NumberedFiles.LOG));

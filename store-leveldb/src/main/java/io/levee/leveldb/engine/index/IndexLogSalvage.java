@@ -1,10 +1,9 @@
 package io.levee.leveldb.engine.index;
 
-import static io.levee.leveldb.engine.index.LogRecords.BLOCK_BYTES;
-import static io.levee.leveldb.engine.index.LogRecords.FIRST;
-import static io.levee.leveldb.engine.index.LogRecords.FULL;
-import static io.levee.leveldb.engine.index.LogRecords.HEADER_BYTES;
-import static io.levee.leveldb.engine.index.LogRecords.LAST;
+import static io.levee.leveldb.engine.index.BatchHeader.DELETE;
+import static io.levee.leveldb.engine.index.BatchHeader.PUT;
+import static io.levee.leveldb.engine.index.LogFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.LogFormat.HEADER_BYTES;
 
 import io.levee.leveldb.engine.resync.BatchScavenger;
 import io.levee.leveldb.engine.resync.BatchScavenger.Operation;
@@ -21,7 +20,7 @@ import java.util.function.Consumer;
 
 /**
  * Reads every readable operation of one of LevelDB's logs. The payload from a damaged batch up to
- * the next intact one is scavenged. {@link LogRecords} and {@link LogRun} describe the format.
+ * the next intact one is scavenged. {@link LogFormat} and {@link LogRun} describe the format.
  */
 public final class IndexLogSalvage {
 
@@ -46,9 +45,6 @@ public final class IndexLogSalvage {
 
   /** The {@link Result#firstLost} of an intact log. */
   public static final long NO_LOSS = Long.MAX_VALUE;
-
-  private static final int DELETE = 0;
-  private static final int PUT = 1;
 
   private final Path path;
   private final Verdict.Judge judge;
@@ -104,15 +100,15 @@ public final class IndexLogSalvage {
   private void readBlock(byte[] block, long blockOffset) {
     int at = 0;
     while (at < block.length && BLOCK_BYTES - at >= HEADER_BYTES) {
-      if (isIntact(block, at)) {
+      if (LogFormat.isIntact(block, at, block.length)) {
         fragment(block, at, blockOffset);
-        at += HEADER_BYTES + length(block, at);
+        at += HEADER_BYTES + LogFormat.payloadLength(block, at);
       } else {
         damage(blockOffset + at);
         int start = Math.min(at + HEADER_BYTES, block.length);
         do {
           at++;
-        } while (at < block.length && !isIntact(block, at));
+        } while (at < block.length && !LogFormat.isIntact(block, at, block.length));
         int length = Math.max(0, at - start);
         unverified.set(payload.size(), payload.size() + length);
         payload.write(block, start, length);
@@ -121,8 +117,8 @@ public final class IndexLogSalvage {
   }
 
   private void fragment(byte[] block, int at, long blockOffset) {
-    int kind = block[at + 6];
-    boolean begins = kind == FULL || kind == FIRST;
+    int type = LogFormat.type(block, at);
+    boolean begins = LogFormat.beginsRecord(type);
     if (begins == inRecord) {
       damage(blockOffset + at); // a first part without its last, or the reverse
     }
@@ -130,8 +126,8 @@ public final class IndexLogSalvage {
       endDamage();
     }
     intactAfterDamage = damagedAt != LogRecords.NONE;
-    payload.write(block, at + HEADER_BYTES, length(block, at));
-    inRecord = kind != FULL && kind != LAST;
+    payload.write(block, at + HEADER_BYTES, LogFormat.payloadLength(block, at));
+    inRecord = !LogFormat.endsRecord(type);
     if (!inRecord && damagedAt == LogRecords.NONE) {
       if (readBatch(payload.toByteArray())) {
         payload.reset();
@@ -252,23 +248,6 @@ public final class IndexLogSalvage {
 
   private static byte[] value(Bytes bytes, Operation put) {
     return bytes.read(put.valueOffset(), put.valueLength());
-  }
-
-  private static boolean isIntact(byte[] block, int at) {
-    return fits(block, at)
-        && block[at + 6] >= FULL
-        && block[at + 6] <= LAST
-        && LogRecords.crc(block, at + 6, 1 + length(block, at))
-            == (int) ByteReader.littleEndian(block, at, Integer.BYTES);
-  }
-
-  private static boolean fits(byte[] block, int at) {
-    return block.length - at >= HEADER_BYTES
-        && length(block, at) <= block.length - at - HEADER_BYTES;
-  }
-
-  private static int length(byte[] block, int at) {
-    return (int) ByteReader.littleEndian(block, at + 4, 2);
   }
 
   private static boolean isZeros(byte[] bytes) {

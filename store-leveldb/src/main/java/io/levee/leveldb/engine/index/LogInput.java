@@ -1,11 +1,11 @@
 package io.levee.leveldb.engine.index;
 
-import static io.levee.leveldb.engine.index.LogRecords.BLOCK_BYTES;
-import static io.levee.leveldb.engine.index.LogRecords.FIRST;
-import static io.levee.leveldb.engine.index.LogRecords.FULL;
-import static io.levee.leveldb.engine.index.LogRecords.HEADER_BYTES;
-import static io.levee.leveldb.engine.index.LogRecords.LAST;
-import static io.levee.leveldb.engine.index.LogRecords.MIDDLE;
+import static io.levee.leveldb.engine.index.LogFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.LogFormat.FIRST;
+import static io.levee.leveldb.engine.index.LogFormat.FULL;
+import static io.levee.leveldb.engine.index.LogFormat.HEADER_BYTES;
+import static io.levee.leveldb.engine.index.LogFormat.LAST;
+import static io.levee.leveldb.engine.index.LogFormat.MIDDLE;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.directory.PositionalFile;
@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Streams the records of a validated log, without buffering a whole record or checking checksums
- * again. {@link LogRecords} describes the format. Reading from a record that extends past the log's
+ * again. {@link LogFormat} describes the format. Reading from a record that extends past the log's
  * end throws {@link EOFException}.
  */
 final class LogInput {
@@ -147,8 +147,8 @@ final class LogInput {
       int length = (int) Math.min(BLOCK_BYTES, log.end() - blockOffset);
       fill(log, file, ByteBuffer.wrap(block, 0, length), blockOffset);
     }
-    int type = block[at + 6];
-    fragmentEnd = at + HEADER_BYTES + (int) ByteReader.littleEndian(block, at + 4, 2);
+    int type = LogFormat.type(block, at);
+    fragmentEnd = at + HEADER_BYTES + LogFormat.payloadLength(block, at);
     lastFragment = type == finalType;
     // readAt relies on a continued fragment filling its block.
     if (lastFragment

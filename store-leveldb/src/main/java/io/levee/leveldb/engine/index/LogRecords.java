@@ -1,32 +1,21 @@
 package io.levee.leveldb.engine.index;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import static java.nio.file.StandardOpenOption.WRITE;
+import static io.levee.leveldb.engine.index.LogFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.LogFormat.HEADER_BYTES;
 
-import io.levee.leveldb.engine.directory.PositionalFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
- * Reads the records of one of LevelDB's logs, which its manifests are as well, and tells a log that
- * ends in the middle of a record from one that is damaged in its middle. Writes a log anew.
+ * Reads the intact records of a LevelDB log or manifest, and distinguishes a torn tail from damage
+ * that intact records follow. {@link LogFormat} describes the framing.
  *
- * <pre>
- *   log      = block*                  a block is 32 KiB, the last may be shorter
- *   block    = fragment*, unused       less than 7 bytes, zero
- *   fragment = crc u32, length u16, kind u8, payload       all little-endian
- *   crc      = CRC-32C of kind and payload, rotated right by 15 bits, plus 0xA282EAD8
- *   kind     = 1 a whole record, 2 its first part, 3 a middle part, 4 its last part
- * </pre>
- *
- * <p>LevelDB maps its log ahead of what it writes, so that a log whose writer was killed ends in
- * zeros. Whatever is no fragment, zeros or not, is a gap; behind a gap the search goes on at every
- * byte, because LevelDB itself would silently go on at the next block.
+ * <p>Bytes that are not an intact fragment are a <i>gap</i>. That includes the zeros at the end of
+ * a log whose writer was killed, because LevelDB extends the file before it writes. After a gap
+ * this reader tries every offset, whereas LevelDB would silently skip to the next block.
  */
 public final class LogRecords {
 
@@ -53,15 +42,6 @@ public final class LogRecords {
 
   /** The offset of a gap that does not exist. */
   public static final long NONE = -1;
-
-  static final int BLOCK_BYTES = 32 << 10;
-  static final int HEADER_BYTES = 7;
-  static final int FULL = 1;
-  static final int FIRST = 2;
-  static final int MIDDLE = 3;
-  static final int LAST = 4;
-
-  private static final int CRC_DELTA = 0xA282EAD8;
 
   private final Visitor visitor;
   private final int keptBytes;
@@ -102,29 +82,6 @@ public final class LogRecords {
         : new End(records.gap, Math.max(0, records.writtenEnd - records.gap), records.gap);
   }
 
-  /** Makes {@code log} a log of these records. */
-  static void write(Path log, List<byte[]> records) throws IOException {
-    Files.deleteIfExists(log);
-    try (PositionalFile file = PositionalFile.open(log, CREATE_NEW, WRITE)) {
-      LogWriter writer = new LogWriter(file::write);
-      for (byte[] record : records) {
-        writer.append(payload -> payload.put(record));
-      }
-    }
-  }
-
-  /** The checksum of a fragment whose kind and payload stand there. */
-  static int crc(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return mask((int) crc.getValue());
-  }
-
-  /** The form in which LevelDB stores a CRC-32C. */
-  static int mask(int crc) {
-    return Integer.rotateRight(crc, 15) + CRC_DELTA;
-  }
-
   private boolean nextBlock(InputStream in, long end) throws IOException {
     blockOffset += blockLength;
     blockLength = in.readNBytes(block, 0, (int) Math.min(BLOCK_BYTES, end - blockOffset));
@@ -140,14 +97,14 @@ public final class LogRecords {
   private void readBlock() throws IOException {
     int at = 0;
     while (blockLength - at >= HEADER_BYTES) {
-      if (isFragment(at)) {
-        fragment(at, block[at + 6]);
-        at += HEADER_BYTES + length(at);
+      if (LogFormat.isIntact(block, at, blockLength)) {
+        fragment(at);
+        at += HEADER_BYTES + LogFormat.payloadLength(block, at);
       } else {
         interrupt(begunAt == NONE ? blockOffset + at : begunAt);
         do {
           at++;
-        } while (blockLength - at >= HEADER_BYTES && !isFragment(at));
+        } while (blockLength - at >= HEADER_BYTES && !LogFormat.isIntact(block, at, blockLength));
       }
     }
     if (at < blockLength && blockLength < BLOCK_BYTES) {
@@ -155,9 +112,10 @@ public final class LogRecords {
     }
   }
 
-  private void fragment(int at, int kind) throws IOException {
+  private void fragment(int at) throws IOException {
+    int type = LogFormat.type(block, at);
     long offset = blockOffset + at;
-    boolean begins = kind == FULL || kind == FIRST;
+    boolean begins = LogFormat.beginsRecord(type);
     if (begins == (begunAt != NONE)) {
       interrupt(begins ? begunAt : offset); // a first part without its last, or the reverse
     }
@@ -166,8 +124,11 @@ public final class LogRecords {
       head.reset();
     }
     if (begunAt != NONE) {
-      head.write(block, at + HEADER_BYTES, Math.min(length(at), keptBytes - head.size()));
-      if (kind == FULL || kind == LAST) {
+      head.write(
+          block,
+          at + HEADER_BYTES,
+          Math.min(LogFormat.payloadLength(block, at), keptBytes - head.size()));
+      if (LogFormat.endsRecord(type)) {
         long began = begunAt;
         begunAt = NONE;
         visitor.record(began, head.toByteArray(), gap);
@@ -180,25 +141,5 @@ public final class LogRecords {
     if (gap == NONE) {
       gap = at;
     }
-  }
-
-  private boolean isFragment(int at) {
-    int kind = block[at + 6];
-    int length = length(at);
-    if (kind < FULL || kind > LAST || length > blockLength - at - HEADER_BYTES) {
-      return false;
-    }
-    return crc(block, at + 6, 1 + length) == crc(at);
-  }
-
-  private int length(int at) {
-    return (block[at + 4] & 0xFF) | (block[at + 5] & 0xFF) << 8;
-  }
-
-  private int crc(int at) {
-    return (block[at] & 0xFF)
-        | (block[at + 1] & 0xFF) << 8
-        | (block[at + 2] & 0xFF) << 16
-        | (block[at + 3] & 0xFF) << 24;
   }
 }

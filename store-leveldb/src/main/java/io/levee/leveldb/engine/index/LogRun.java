@@ -1,5 +1,7 @@
 package io.levee.leveldb.engine.index;
 
+import static io.levee.leveldb.engine.index.BatchHeader.DELETE;
+import static io.levee.leveldb.engine.index.BatchHeader.PUT;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.levee.leveldb.engine.directory.PositionalFile;
@@ -20,8 +22,6 @@ import java.util.List;
  */
 final class LogRun implements AutoCloseable {
 
-  private static final int DELETE = 0;
-  private static final int PUT = 1;
   private static final int SEQUENCE_BITS = 56;
 
   private final List<Log> logs;

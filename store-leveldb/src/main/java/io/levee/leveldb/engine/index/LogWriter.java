@@ -1,16 +1,22 @@
 package io.levee.leveldb.engine.index;
 
-import static io.levee.leveldb.engine.index.LogRecords.BLOCK_BYTES;
-import static io.levee.leveldb.engine.index.LogRecords.HEADER_BYTES;
+import static io.levee.leveldb.engine.index.LogFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.LogFormat.HEADER_BYTES;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.levee.leveldb.engine.directory.PositionalFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 
 /**
- * Writes a log from its beginning, as {@link LogRecords} draws it. A record is given piece by
- * piece, so that a large one is never in memory twice. Used by one thread at a time, and not again
- * after it has failed.
+ * Writes a log from its beginning, as {@link LogFormat} draws it. A record is given piece by piece,
+ * so that a large one is never in memory twice. Used by one thread at a time, and not again after
+ * it has failed.
  */
 final class LogWriter {
 
@@ -36,12 +42,23 @@ final class LogWriter {
     this.sink = sink;
   }
 
+  /** Replaces {@code log} with a new file that holds {@code records}. Does not sync it. */
+  static void write(Path log, List<byte[]> records) throws IOException {
+    Files.deleteIfExists(log);
+    try (PositionalFile file = PositionalFile.open(log, CREATE_NEW, WRITE)) {
+      LogWriter writer = new LogWriter(file::write);
+      for (byte[] record : records) {
+        writer.append(payload -> payload.put(record));
+      }
+    }
+  }
+
   /** Writes one record; the sink has all of it when this returns. */
   void append(Payload payload) throws IOException {
     first = true;
     beginFragment();
     payload.writeTo(this);
-    endFragment(first ? LogRecords.FULL : LogRecords.LAST);
+    LogFormat.putHeader(buffer, fragmentAt, first ? LogFormat.FULL : LogFormat.LAST);
     flush();
   }
 
@@ -70,7 +87,7 @@ final class LogWriter {
 
   private void makeRoom() throws IOException {
     if (room == 0) {
-      endFragment(first ? LogRecords.FIRST : LogRecords.MIDDLE);
+      LogFormat.putHeader(buffer, fragmentAt, first ? LogFormat.FIRST : LogFormat.MIDDLE);
       first = false;
       beginFragment();
     }
@@ -88,12 +105,6 @@ final class LogWriter {
     fragmentAt = buffer.position();
     buffer.position(fragmentAt + HEADER_BYTES);
     room = left - HEADER_BYTES;
-  }
-
-  private void endFragment(int kind) {
-    int length = buffer.position() - fragmentAt - HEADER_BYTES;
-    buffer.putShort(fragmentAt + 4, (short) length).put(fragmentAt + 6, (byte) kind);
-    buffer.putInt(fragmentAt, LogRecords.crc(buffer.array(), fragmentAt + 6, 1 + length));
   }
 
   private void flush() throws IOException {

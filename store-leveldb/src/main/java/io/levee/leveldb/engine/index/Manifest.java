@@ -126,7 +126,7 @@ public final class Manifest {
     }
     edit.write((int) rest);
     apply(0, edit.toByteArray());
-    LogRecords.write(file, edits);
+    LogWriter.write(file, edits);
   }
 
   /**

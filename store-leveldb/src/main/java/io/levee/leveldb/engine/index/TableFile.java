@@ -144,7 +144,7 @@ final class TableFile implements AutoCloseable {
 
   private void verifyBlock(Handle handle, byte[] stored, int start) {
     int trailer = start + (int) handle.length();
-    int crc = LogRecords.crc(stored, start, trailer + 1 - start);
+    int crc = MaskedCrc.of(stored, start, trailer + 1 - start);
     if (crc != (int) ByteReader.littleEndian(stored, trailer + 1, 4)) {
       throw ReadErrors.corrupt(path, "block checksum mismatch", handle.offset());
     }

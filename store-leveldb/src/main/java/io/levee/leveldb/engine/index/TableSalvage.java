@@ -93,7 +93,7 @@ public final class TableSalvage implements EntryCursor {
     int length = (int) handle.length();
     byte[] stored = file.read(handle.offset(), length + TRAILER_BYTES);
     boolean intact =
-        LogRecords.crc(stored, 0, length + 1)
+        MaskedCrc.of(stored, 0, length + 1)
             == (int) ByteReader.littleEndian(stored, length + 1, Integer.BYTES);
     if (!intact || !accept(decode(stored))) {
       salvage(handle.offset(), handle.end());

@@ -151,7 +151,7 @@ public final class IndexFixture {
 
   /** Replaces {@code file} with a log of {@code records}. */
   public static void writeLog(Path file, List<byte[]> records) throws IOException {
-    LogRecords.write(file, records);
+    LogWriter.write(file, records);
   }
 
   /** Copies the regular files of {@code directory} to the new directory {@code target}. */

@@ -34,7 +34,7 @@ public final class LevelDbLogFuzzer {
 
   /** A batch with one put that leaves 16 bytes of payload in its block. */
   private static byte[] filler() {
-    ByteBuffer out = ByteBuffer.allocate(LogRecords.BLOCK_BYTES - 2 * LogRecords.HEADER_BYTES - 16);
+    ByteBuffer out = ByteBuffer.allocate(LogFormat.BLOCK_BYTES - 2 * LogFormat.HEADER_BYTES - 16);
     out.order(ByteOrder.LITTLE_ENDIAN).putLong(0).putInt(1).put((byte) 1).put((byte) 0);
     int length = out.remaining() - 3;
     out.put((byte) (length | 0x80)).put((byte) ((length >>> 7) | 0x80)).put((byte) (length >>> 14));

@@ -166,7 +166,7 @@ final class LogScanTest {
     ByteBuffer batch = ByteBuffer.allocate(100).order(ByteOrder.LITTLE_ENDIAN);
     Arrays.fill(batch.array(), (byte) 1); // zeros at the end would count as space that is reserved
     batch.putLong(1_000_000).putInt(1);
-    LogRecords.write(other, List.of(batch.array()));
+    LogWriter.write(other, List.of(batch.array()));
     byte[] later = Files.readAllBytes(other);
     Files.delete(other);
     assertIsAValue(later);
@@ -249,7 +249,7 @@ final class LogScanTest {
     Path file = store.resolve("log");
     for (int left = 0; left < 20; left++) {
       int first = (32 << 10) - 7 - left;
-      LogRecords.write(file, List.of(new byte[first], new byte[100], new byte[9]));
+      LogWriter.write(file, List.of(new byte[first], new byte[100], new byte[9]));
       List<Integer> read = new ArrayList<>();
       LogRecords.End end =
           LogRecords.read(
@@ -266,7 +266,7 @@ final class LogScanTest {
     List<byte[]> edits = edits();
     int last = edits.size() - 1;
     edits.add(last, flushOfAnotherTable(edits.get(last), 77));
-    LogRecords.write(newest(NumberedFiles.MANIFEST), edits);
+    LogWriter.write(newest(NumberedFiles.MANIFEST), edits);
 
     reopenExpecting(30 + RECORDS);
   }
@@ -280,7 +280,7 @@ final class LogScanTest {
     merge.write(edit(6, 0, table));
     merge.write(flush);
     edits.add(merge.toByteArray());
-    LogRecords.write(newest(NumberedFiles.MANIFEST), edits);
+    LogWriter.write(newest(NumberedFiles.MANIFEST), edits);
 
     reopenExpecting(30 + RECORDS);
   }
@@ -330,7 +330,7 @@ final class LogScanTest {
     Path manifest = newest(NumberedFiles.MANIFEST);
     List<byte[]> edits = edits();
     edits.add(flushOfAnotherTable(edits.get(edits.size() - 1), 77));
-    LogRecords.write(manifest, edits);
+    LogWriter.write(manifest, edits);
     resize(manifest, Files.size(manifest) - 5);
 
     reopenExpecting(30 + RECORDS);
@@ -387,7 +387,7 @@ final class LogScanTest {
       throws IOException {
     List<byte[]> edits = edits();
     edits.add(edits.size() - 1, flushOfAnotherTable(edits.get(edits.size() - 1), 77));
-    LogRecords.write(newest(NumberedFiles.MANIFEST), edits);
+    LogWriter.write(newest(NumberedFiles.MANIFEST), edits);
     resize(log, Files.size(log) + 100);
     assertThat(closed && IndexFiles.markClosed(store)).isEqualTo(closed);
     IndexFiles files = scan();

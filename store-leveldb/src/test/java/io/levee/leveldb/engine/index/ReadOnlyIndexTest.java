@@ -184,7 +184,7 @@ final class ReadOnlyIndexTest {
       byte[] bytes = mutate(original, start, length);
       ByteBuffer.wrap(bytes)
           .order(ByteOrder.LITTLE_ENDIAN)
-          .putInt(start + length, LogRecords.crc(bytes, start, length));
+          .putInt(start + length, MaskedCrc.of(bytes, start, length));
       overwrite(table.path(), bytes);
       assertReadableOrCorrupt(List.of(table), List.of());
     }
