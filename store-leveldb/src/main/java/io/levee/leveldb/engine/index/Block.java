@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.index;
 import io.levee.engine.EngineException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.zip.DataFormatException;
 
 /**
  * An uncompressed data or index block of a table. Immutable.
@@ -20,7 +21,14 @@ final class Block {
   /** The largest array that every JVM allocates. */
   static final int MAX_BYTES = Integer.MAX_VALUE - 16;
 
-  private static final int KEY_TRAILER_BYTES = 8;
+  /** The compression type and checksum that follow a block in its file. */
+  static final int TRAILER_BYTES = 5;
+
+  /** The entry type and sequence number that follow a user key. */
+  static final int KEY_TRAILER_BYTES = 8;
+
+  private static final int UNCOMPRESSED = 0;
+  private static final int SNAPPY = 1;
 
   private final Path table;
   private final long offset;
@@ -39,6 +47,35 @@ final class Block {
     }
     this.restarts = (int) count;
     this.entriesEnd = length - 4 - 4 * restarts;
+  }
+
+  /**
+   * Whether the {@code length} stored bytes at {@code start} match the checksum in their trailer.
+   */
+  static boolean checksumMatches(byte[] stored, int start, int length) {
+    return MaskedCrc.matches(stored, start, length + 1, start + length + 1);
+  }
+
+  static boolean isCompressionType(int type) {
+    return type == UNCOMPRESSED || type == SNAPPY;
+  }
+
+  /**
+   * Decodes a block as it is stored, with its trailer. Does not verify the trailer.
+   *
+   * @throws EngineException {@code CORRUPT} if the contents are malformed
+   */
+  static Block decode(Path table, long offset, byte[] stored) {
+    int length = stored.length - TRAILER_BYTES;
+    if (stored[length] == UNCOMPRESSED) {
+      return new Block(table, offset, stored, length);
+    }
+    try {
+      byte[] contents = Snappy.decompress(stored, length);
+      return new Block(table, offset, contents, contents.length);
+    } catch (DataFormatException e) {
+      throw ReadErrors.corrupt(table, e.getMessage(), offset);
+    }
   }
 
   int heapBytes() {

@@ -1,5 +1,8 @@
 package io.levee.leveldb.engine.index;
 
+import static io.levee.leveldb.engine.index.Block.KEY_TRAILER_BYTES;
+import static io.levee.leveldb.engine.index.Block.TRAILER_BYTES;
+
 import io.levee.leveldb.engine.index.TableFile.Handle;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import java.util.Optional;
@@ -10,9 +13,6 @@ final class BlockFinder {
 
   /** After damage every likely start is tried, so the search from each must be short. */
   private static final int MAX_RESYNC_BYTES = 2 << 20;
-
-  private static final int TRAILER_BYTES = 5;
-  private static final int KEY_TRAILER_BYTES = 8;
 
   private final TolerantFile file;
 
@@ -49,7 +49,7 @@ final class BlockFinder {
       int current = following & 0xFF;
       following = following >>> 8 | file.get(type + Integer.BYTES) << 24;
       crc.update(current);
-      if (current <= 1 && MaskedCrc.mask((int) crc.getValue()) == following) {
+      if (Block.isCompressionType(current) && MaskedCrc.mask((int) crc.getValue()) == following) {
         return Optional.of(new Handle(start, type - start));
       }
     }

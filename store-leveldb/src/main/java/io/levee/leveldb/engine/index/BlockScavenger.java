@@ -1,5 +1,7 @@
 package io.levee.leveldb.engine.index;
 
+import static io.levee.leveldb.engine.index.Block.KEY_TRAILER_BYTES;
+
 import io.levee.leveldb.engine.resync.Verdict;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,7 +17,6 @@ import java.util.TreeMap;
  * number, so the entries count as the oldest versions of their keys.
  */
 final class BlockScavenger {
-  private static final int KEY_TRAILER_BYTES = 8;
   private static final int MAX_KEY_BYTES = 64 << 10;
 
   private final byte[] first;

@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine.index;
 
+import static io.levee.leveldb.engine.index.Block.TRAILER_BYTES;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.levee.leveldb.engine.directory.PositionalFile;
@@ -8,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.zip.DataFormatException;
 
 /**
  * Reads the blocks of a table and verifies their checksums. Thread-safe.
@@ -46,10 +46,6 @@ final class TableFile implements AutoCloseable {
       return offset + length + TRAILER_BYTES;
     }
   }
-
-  private static final int TRAILER_BYTES = 5;
-  private static final int UNCOMPRESSED = 0;
-  private static final int SNAPPY = 1;
 
   private final Path path;
   private final long bytes;
@@ -110,17 +106,7 @@ final class TableFile implements AutoCloseable {
   }
 
   Block block(Handle handle) throws IOException {
-    byte[] stored = readVerified(handle);
-    int length = (int) handle.length();
-    if (stored[length] == UNCOMPRESSED) {
-      return new Block(path, handle.offset(), stored, length);
-    }
-    try {
-      byte[] contents = Snappy.decompress(stored, length);
-      return new Block(path, handle.offset(), contents, contents.length);
-    } catch (DataFormatException e) {
-      throw ReadErrors.corrupt(path, e.getMessage(), handle.offset());
-    }
+    return Block.decode(path, handle.offset(), readVerified(handle));
   }
 
   @Override
@@ -143,12 +129,11 @@ final class TableFile implements AutoCloseable {
   }
 
   private void verifyBlock(Handle handle, byte[] stored, int start) {
-    int trailer = start + (int) handle.length();
-    int crc = MaskedCrc.of(stored, start, trailer + 1 - start);
-    if (crc != (int) ByteReader.littleEndian(stored, trailer + 1, 4)) {
+    int length = (int) handle.length();
+    if (!Block.checksumMatches(stored, start, length)) {
       throw ReadErrors.corrupt(path, "block checksum mismatch", handle.offset());
     }
-    if (stored[trailer] != UNCOMPRESSED && stored[trailer] != SNAPPY) {
+    if (!Block.isCompressionType(stored[start + length])) {
       throw ReadErrors.corrupt(path, "bad block type", handle.offset());
     }
   }

@@ -1,5 +1,7 @@
 package io.levee.leveldb.engine.index;
 
+import static io.levee.leveldb.engine.index.Block.TRAILER_BYTES;
+
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.index.IndexInventory.Table;
@@ -14,12 +16,9 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.DataFormatException;
 
 /** Reads every readable entry of a table in order, whatever is damaged. */
 public final class TableSalvage implements EntryCursor {
-
-  private static final int TRAILER_BYTES = 5;
 
   /** How much of a damaged block is searched for intact entries. */
   private static final int MAX_SCAVENGED_BYTES = 4 << 20;
@@ -92,10 +91,7 @@ public final class TableSalvage implements EntryCursor {
     }
     int length = (int) handle.length();
     byte[] stored = file.read(handle.offset(), length + TRAILER_BYTES);
-    boolean intact =
-        MaskedCrc.of(stored, 0, length + 1)
-            == (int) ByteReader.littleEndian(stored, length + 1, Integer.BYTES);
-    if (!intact || !accept(decode(stored))) {
+    if (!Block.checksumMatches(stored, 0, length) || !accept(decode(stored))) {
       salvage(handle.offset(), handle.end());
     }
     return true;
@@ -184,31 +180,18 @@ public final class TableSalvage implements EntryCursor {
 
   /** The entries of a block with its trailer; none if it is malformed. */
   private List<IndexEntry> decode(byte[] stored) {
-    int length = stored.length - TRAILER_BYTES;
     List<IndexEntry> entries = new ArrayList<>();
     try {
-      byte[] contents = stored[length] == 0 ? stored : Snappy.decompress(stored, length);
-      return parse(contents, stored[length] == 0 ? length : contents.length, entries)
-          ? entries
-          : List.of();
-    } catch (DataFormatException malformed) {
-      return List.of();
-    }
-  }
-
-  /** Adds entries up to the first malformed one, and returns whether there was none. */
-  private boolean parse(byte[] contents, int length, List<IndexEntry> entries) {
-    try {
-      for (Block.Entries in = new Block(table.path(), 0, contents, length).entries(); in.next(); ) {
+      for (Block.Entries in = Block.decode(table.path(), 0, stored).entries(); in.next(); ) {
         byte[] value = in.value();
         if (in.isTombstone() && value.length > 0) {
-          return false; // an index block, with the key of a tombstone
+          return List.of(); // an index block, with the key of a tombstone
         }
         entries.add(new IndexEntry(in.key(), in.sequence(), in.isTombstone() ? null : value));
       }
-      return true;
+      return entries;
     } catch (EngineException malformed) {
-      return false;
+      return List.of();
     }
   }
 
