@@ -1,5 +1,7 @@
 package io.levee.leveldb.engine.index;
 
+import java.util.Arrays;
+
 /** Reads LevelDB's integer encodings from a part of an array. */
 final class ByteReader {
 
@@ -33,6 +35,16 @@ final class ByteReader {
       }
     }
     return -1;
+  }
+
+  /** Reads a varint length and that many bytes. Returns null if they are truncated. */
+  byte[] lengthPrefixed() {
+    long length = varint();
+    if (length < 0 || length > remaining()) {
+      return null;
+    }
+    position += (int) length;
+    return Arrays.copyOfRange(bytes, position - (int) length, position);
   }
 
   int position() {

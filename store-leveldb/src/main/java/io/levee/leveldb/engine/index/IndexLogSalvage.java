@@ -167,8 +167,8 @@ public final class IndexLogSalvage {
     ByteReader in = new ByteReader(batch, BatchHeader.OPERATIONS_OFFSET, batch.length);
     for (long i = 0; i < header.operations(); i++) {
       long tag = in.varint();
-      byte[] key = tag == PUT || tag == DELETE ? sized(batch, in) : null;
-      byte[] stored = tag == PUT && key != null ? sized(batch, in) : null;
+      byte[] key = tag == PUT || tag == DELETE ? in.lengthPrefixed() : null;
+      byte[] stored = tag == PUT && key != null ? in.lengthPrefixed() : null;
       if (key == null || (tag == PUT && stored == null)) {
         return false;
       }
@@ -183,15 +183,6 @@ public final class IndexLogSalvage {
   private void lose() {
     firstLost = Math.min(firstLost, lastSequence + 1);
     lastLost = Long.MAX_VALUE;
-  }
-
-  private static byte[] sized(byte[] batch, ByteReader in) {
-    long length = in.varint();
-    if (length < 0 || length > in.remaining()) {
-      return null;
-    }
-    in.position(in.position() + (int) length);
-    return Arrays.copyOfRange(batch, in.position() - (int) length, in.position());
   }
 
   /**

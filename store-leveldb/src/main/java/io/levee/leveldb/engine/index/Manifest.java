@@ -6,10 +6,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.engine.KeyRange;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,30 +21,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * What the manifest says belongs to a database. A manifest is a log whose records are edits; an
- * edit is a sequence of fields, each a tag and its values:
- *
- * <pre>
- *   1 comparator      text          5 compaction pointer  level, key
- *   2 log number      varint        6 table removed       level, number
- *   3 next file       varint        7 table added         level, number, bytes, key, key
- *   4 last sequence   varint        9 previous log        varint
- *
- *   text, key = length varint, bytes
- * </pre>
- *
- * <p>RocksDB adds the {@link RocksDbFields}. The file {@code CURRENT} holds the name of the
- * manifest and a line feed.
+ * The state of an index according to its manifest: the live tables and the logs to replay. A
+ * manifest is a {@linkplain LogFormat log} whose records are {@link VersionEdit}s. The file {@code
+ * CURRENT} holds the manifest's name and a line feed.
  */
 public final class Manifest {
 
   private static final Pattern CURRENT = Pattern.compile("(MANIFEST-\\d+)\n");
-
-  /** LevelDB's own part of a key in a table: sequence number and kind. */
-  private static final int KEY_TRAILER_BYTES = 8;
-
-  /** LevelDB's {@code kNumLevels}. */
-  private static final int LEVELS = 7;
 
   private static final String COMPARATOR = "leveldb.BytewiseComparator";
 
@@ -118,14 +98,7 @@ public final class Manifest {
 
   /** Rewrites the file so that the closed database numbers new files from {@code number} on. */
   void raiseNextFile(long number) throws IOException {
-    ByteArrayOutputStream edit = new ByteArrayOutputStream();
-    edit.write(3);
-    long rest = Math.max(number, nextFile);
-    for (; rest > 0x7F; rest >>>= 7) {
-      edit.write((int) (rest & 0x7F) | 0x80);
-    }
-    edit.write((int) rest);
-    apply(0, edit.toByteArray());
+    apply(0, VersionEdit.ofNextFile(Math.max(number, nextFile)));
     LogWriter.write(file, edits);
   }
 
@@ -258,13 +231,10 @@ public final class Manifest {
 
   private void apply(long offset, byte[] record) {
     edits.add(record);
-    ByteBuffer edit = ByteBuffer.wrap(record);
     long logBefore = logNumber;
     try {
-      while (edit.hasRemaining()) {
-        applyField(offset, edit);
-      }
-    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      VersionEdit.parse(record, new EditApplier());
+    } catch (IllegalArgumentException e) {
       throw damaged(offset);
     }
     if (logNumber != logBefore) {
@@ -275,88 +245,62 @@ public final class Manifest {
     }
   }
 
-  private void applyField(long offset, ByteBuffer edit) {
-    int tag = (int) varint(edit);
-    switch (tag) {
-      case 1 -> requireComparator(text(edit));
-      case 2 -> logNumber = varint(edit);
-      case 3 -> nextFile = varint(edit);
-      case 4 -> lastSequence = varint(edit);
-      case 5 -> {
-        varint(edit);
-        text(edit);
-      }
-      case 6 -> remove(varint(edit), varint(edit));
-      case 7 -> add(offset, edit);
-      case 9 -> previousLogNumber = varint(edit);
-      case RocksDbFields.TABLE_ADDED -> {
-        type = IndexType.ROCKSDB;
-        add(offset, edit);
-        RocksDbFields.skipTableAttributes(edit);
-      }
-      default -> {
-        RocksDbFields.skip(tag, edit);
-        type = IndexType.ROCKSDB;
-      }
-    }
-  }
-
-  private void add(long offset, ByteBuffer edit) {
-    long level = varint(edit);
-    if (level >= LEVELS) {
-      throw damaged(offset);
-    }
-    long table = varint(edit);
-    tables.put(table, new TableSpan(varint(edit), KeyRange.closed(key(edit), key(edit))));
-    levels.put(table, level);
-  }
-
-  /** A table that sinks a level is removed and added in one edit, in this order. */
-  private void remove(long level, long table) {
-    if (levels.remove(table, level)) {
-      tables.remove(table);
-    }
-  }
-
-  private void requireComparator(String comparator) {
-    if (!comparator.equals(COMPARATOR)) {
-      throw new EngineException(
-          Code.DIRECTORY,
-          file
-              + " belongs to a database with the comparator "
-              + comparator
-              + ", not to a Levee store");
-    }
-  }
-
   private EngineException damaged(long offset) {
     return new EngineException(Code.CORRUPT, file + " is damaged at byte " + offset);
   }
 
-  static String text(ByteBuffer in) {
-    return new String(bytes(in), ISO_8859_1);
+  private static byte[] userKey(byte[] key) {
+    return Arrays.copyOf(key, Math.max(0, key.length - Block.KEY_TRAILER_BYTES));
   }
 
-  private static byte[] key(ByteBuffer in) {
-    byte[] key = bytes(in);
-    return Arrays.copyOf(key, Math.max(0, key.length - KEY_TRAILER_BYTES));
-  }
+  private final class EditApplier implements VersionEdit.Visitor {
 
-  private static byte[] bytes(ByteBuffer in) {
-    byte[] bytes = new byte[Math.toIntExact(Math.min(varint(in), in.remaining() + 1L))];
-    in.get(bytes);
-    return bytes;
-  }
-
-  static long varint(ByteBuffer in) {
-    long value = 0;
-    for (int shift = 0; shift < 63; shift += 7) {
-      byte part = in.get();
-      value |= (part & 0x7FL) << shift;
-      if (part >= 0) {
-        return value;
+    @Override
+    public void comparator(String name) {
+      if (!name.equals(COMPARATOR)) {
+        throw new EngineException(
+            Code.DIRECTORY,
+            file + " belongs to a database with the comparator " + name + ", not to a Levee store");
       }
     }
-    throw new IllegalArgumentException("a number of more than 63 bits");
+
+    @Override
+    public void logNumber(long number) {
+      logNumber = number;
+    }
+
+    @Override
+    public void previousLogNumber(long number) {
+      previousLogNumber = number;
+    }
+
+    @Override
+    public void nextFile(long number) {
+      nextFile = number;
+    }
+
+    @Override
+    public void lastSequence(long sequence) {
+      lastSequence = sequence;
+    }
+
+    @Override
+    public void rocksDbField() {
+      type = IndexType.ROCKSDB;
+    }
+
+    /** A table that moves to another level is removed and then added in one edit. */
+    @Override
+    public void tableRemoved(long level, long table) {
+      if (levels.remove(table, level)) {
+        tables.remove(table);
+      }
+    }
+
+    @Override
+    public void tableAdded(long level, long table, long bytes, byte[] firstKey, byte[] lastKey) {
+      tables.put(table, new TableSpan(bytes, KeyRange.closed(userKey(firstKey), userKey(lastKey))));
+      levels.put(table, level);
+    }
   }
 }

@@ -149,11 +149,6 @@ final class PackedEntries {
   }
 
   private void putVarint(long value) {
-    byte[] bytes = chunks[chunk];
-    long rest = value;
-    for (; rest > 0x7F; rest >>>= 7) {
-      bytes[used++] = (byte) (rest | 0x80);
-    }
-    bytes[used++] = (byte) rest;
+    used = Varint.put(chunks[chunk], used, value);
   }
 }

@@ -1,6 +1,7 @@
 package io.levee.leveldb.engine.index;
 
-import java.nio.ByteBuffer;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,33 +24,27 @@ final class UnwrittenEdits {
   private record Place(long level, long table) {}
 
   /** An edit, the tables that it adds with what they hold, and those that it removes. */
-  private static final class Edit {
+  private static final class Edit implements VersionEdit.Visitor {
     private final byte[] bytes;
     private final Map<Place, String> added = new HashMap<>();
     private final Set<Place> removed = new HashSet<>();
 
     Edit(byte[] bytes) {
       this.bytes = bytes;
-      for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
-        readField(in);
-      }
+      VersionEdit.parse(bytes, this);
     }
 
-    private void readField(ByteBuffer in) {
-      switch ((int) Manifest.varint(in)) {
-        case 1 -> Manifest.text(in);
-        case 5 -> {
-          Manifest.varint(in);
-          Manifest.text(in);
-        }
-        case 6 -> removed.add(new Place(Manifest.varint(in), Manifest.varint(in)));
-        case 7 -> {
-          Place table = new Place(Manifest.varint(in), Manifest.varint(in));
-          // Its keys have the numbers of their operations, so that no other table is the same.
-          added.put(table, Manifest.varint(in) + Manifest.text(in) + Manifest.text(in));
-        }
-        default -> Manifest.varint(in);
-      }
+    @Override
+    public void tableRemoved(long level, long table) {
+      removed.add(new Place(level, table));
+    }
+
+    @Override
+    public void tableAdded(long level, long table, long size, byte[] firstKey, byte[] lastKey) {
+      // The keys include sequence numbers, so they identify the table's contents.
+      added.put(
+          new Place(level, table),
+          size + new String(firstKey, ISO_8859_1) + new String(lastKey, ISO_8859_1));
     }
   }
 
