@@ -1,6 +1,5 @@
 package io.levee.leveldb.engine.index;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
@@ -149,7 +148,7 @@ public final class IndexVerifier {
     Path current = directory.resolve("CURRENT");
     Optional<Path> named;
     try {
-      named = readCurrent();
+      named = Manifest.namedInCurrent(directory);
     } catch (IOException e) {
       return Optional.of(FileDamage.unreadable(current, 0, e));
     }
@@ -264,17 +263,10 @@ public final class IndexVerifier {
 
   private Optional<Path> currentManifest() throws IOException {
     try {
-      return readCurrent();
+      return Manifest.namedInCurrent(directory);
     } catch (IOException e) {
       FileDamage.requireCausedByFile(directory.resolve("CURRENT"), e);
       return Optional.empty(); // verifyMetadata reports it
     }
-  }
-
-  private Optional<Path> readCurrent() throws IOException {
-    String text = Files.readString(directory.resolve("CURRENT"), ISO_8859_1);
-    return Optional.of(text.strip())
-        .filter(name -> text.equals(name + "\n") && NumberedFiles.MANIFEST.matcher(name).matches())
-        .map(directory::resolve);
   }
 }

@@ -159,15 +159,21 @@ public final class Manifest {
     return firstLogNumber;
   }
 
-  /** The file that {@code CURRENT} names in {@code directory}; it is there. */
+  /** The file that {@code CURRENT} names, which may be missing; empty if it is malformed. */
+  static Optional<Path> namedInCurrent(Path directory) throws IOException {
+    var name = CURRENT.matcher(Files.readString(directory.resolve("CURRENT"), ISO_8859_1));
+    return name.matches() ? Optional.of(directory.resolve(name.group(1))) : Optional.empty();
+  }
+
+  /** As {@link #namedInCurrent}, but throws {@code CORRUPT} unless the manifest exists. */
   private static Path current(Path directory) throws IOException {
-    Path current = directory.resolve("CURRENT");
-    var name = CURRENT.matcher(Files.readString(current, ISO_8859_1));
-    if (!name.matches()) {
+    Optional<Path> named = namedInCurrent(directory);
+    if (named.isEmpty()) {
       throw new EngineException(
-          Code.CORRUPT, current + " does not hold the name of a MANIFEST and a line feed");
+          Code.CORRUPT,
+          directory.resolve("CURRENT") + " does not hold the name of a MANIFEST and a line feed");
     }
-    Path manifest = directory.resolve(name.group(1));
+    Path manifest = named.get();
     if (!Files.exists(manifest)) {
       throw new EngineException(
           Code.CORRUPT, manifest + ", named in CURRENT, is missing; put it back if you can");
