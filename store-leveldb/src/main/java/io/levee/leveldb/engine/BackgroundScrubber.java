@@ -264,7 +264,7 @@ final class BackgroundScrubber implements Scrubber {
             .filter(each -> each.getKey() >= pass.nextTable() && each.getKey() <= pass.lastTable())
             .mapToLong(each -> each.getValue().bytes())
             .sum()
-        + NumberedFiles.in(location.door(), NumberedFiles.SEGMENT).entrySet().stream()
+        + NumberedFiles.in(location.fencedPath(), NumberedFiles.SEGMENT).entrySet().stream()
             .filter(each -> each.getKey() >= pass.nextSegment())
             .filter(each -> each.getKey() <= pass.lastSegment())
             .mapToLong(each -> each.getValue().toFile().length())

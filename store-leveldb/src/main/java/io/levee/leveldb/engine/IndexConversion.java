@@ -102,7 +102,7 @@ public final class IndexConversion {
       boolean migrated = format1 && from != target;
       if (migrated || !format1) {
         // Also completes a conversion that was interrupted after the switch.
-        StoreDirectory.markFormat(epoch.door(), target);
+        StoreDirectory.markFormat(epoch.fencedPath(), target);
       }
       return new Result(from, entries, migrated, warnings);
     }
@@ -117,7 +117,7 @@ public final class IndexConversion {
 
   private long stage(IndexReader source, StagedIndex staged, IndexFiles files) throws IOException {
     IndexLibraries.load(target, settings.nativeDirectory());
-    StagedIndex.discard(epoch.door());
+    StagedIndex.discard(epoch.fencedPath());
     DiskSpace space = new DiskSpace(store.path(), 0);
     // LevelDB writes through memory maps, so it must never run out of space.
     long margin = 4 * settings.writeBufferBytes() + 4L * IndexCopy.BATCH_BYTES;
@@ -144,8 +144,8 @@ public final class IndexConversion {
   /** Older releases are locked out before they could meet an index that they cannot read. */
   private void install(StoreValidation validation, StagedIndex staged) throws IOException {
     validation.prepare(epoch);
-    StoreDirectory.markFormat(epoch.door(), IndexType.ROCKSDB);
+    StoreDirectory.markFormat(epoch.fencedPath(), IndexType.ROCKSDB);
     staged.install();
-    IndexFiles.markClosed(epoch.door());
+    IndexFiles.markClosed(epoch.fencedPath());
   }
 }

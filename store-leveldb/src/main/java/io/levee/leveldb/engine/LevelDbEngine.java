@@ -85,7 +85,7 @@ public final class LevelDbEngine implements RawEngine {
     Path directory = location.directory();
     ReadViews views = new ReadViews(state.overlay());
     views.retire(state.deadSegments());
-    segments = new SegmentFiles(location.door(), checkpoint.storeId());
+    segments = new SegmentFiles(location.fencedPath(), checkpoint.storeId());
     watched = new WatchedIndex(index, directory, stallTime);
     reads = new MergedReads(location, views, index, segments);
     appender = new LogAppender(location, commitLog, views, state);
@@ -115,7 +115,7 @@ public final class LevelDbEngine implements RawEngine {
             () -> approximateSizeBytes(EngineOptions.ALL_KEYS),
             space::usableBytes,
             options.floorBytes());
-    backups = new SnapshotServer(directory, location.door(), snapshot);
+    backups = new SnapshotServer(directory, location.fencedPath(), snapshot);
     created = state.log().segments().isEmpty();
     scrubber =
         new BackgroundScrubber(
@@ -178,13 +178,13 @@ public final class LevelDbEngine implements RawEngine {
 
   /** Moves the values of format 1 value files into the log. Returns warnings about what stays. */
   List<String> moveFormat1Values() throws IOException {
-    if (NumberedFiles.in(location.door(), NumberedFiles.VALUES).isEmpty()) {
+    if (NumberedFiles.in(location.fencedPath(), NumberedFiles.VALUES).isEmpty()) {
       return List.of();
     }
     try {
       checkpointer.checkpoint();
       return Format1Values.moveAll(
-          location.door(),
+          location.fencedPath(),
           index,
           new Format1Values.Target() {
             @Override
@@ -293,7 +293,7 @@ public final class LevelDbEngine implements RawEngine {
   @Override
   public void checkpointTo(Path directory) {
     checkpointer.checkpoint();
-    IndexType type = StoreDirectory.recordedIndex(location.door());
+    IndexType type = StoreDirectory.recordedIndex(location.fencedPath());
     StoreCopier.write(directory, options.withIndex(type), snapshot::forEachEntry);
   }
 
@@ -333,7 +333,7 @@ public final class LevelDbEngine implements RawEngine {
         clean = isOwned() && !appender.hasFailed() && finish();
       }
       if (clean && lock.isOn(location.directory())) {
-        IndexFiles.markClosed(location.door());
+        IndexFiles.markClosed(location.fencedPath());
       }
     } catch (IOException e) {
       throw location.failure(Code.DIRECTORY, "the store's files cannot be closed: ", e);
@@ -342,7 +342,7 @@ public final class LevelDbEngine implements RawEngine {
 
   /** False if the store was taken over, or its directory was deleted or replaced. */
   private boolean isOwned() throws IOException {
-    return Files.isDirectory(location.door()) && held.lock().isOn(location.directory());
+    return Files.isDirectory(location.fencedPath()) && held.lock().isOn(location.directory());
   }
 
   /** Returns whether the index is at rest. Only a log that cannot be synced fails the close. */

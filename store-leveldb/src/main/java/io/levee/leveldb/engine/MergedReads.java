@@ -123,7 +123,7 @@ final class MergedReads {
         return reader.read(key, StoredValues.pointer(stored));
       }
       return Format1Values.isPlace(stored)
-          ? Format1Values.read(location.door(), stored)
+          ? Format1Values.read(location.fencedPath(), stored)
           : StoredValues.value(stored);
     } catch (DamagedSegmentException | Format1Values.Damaged e) {
       String message = "a value cannot be read: " + location.plain(e);

@@ -12,7 +12,7 @@ import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.StoreDirectory;
-import io.levee.leveldb.engine.directory.Uninterrupted;
+import io.levee.leveldb.engine.directory.UninterruptibleIo;
 import io.levee.leveldb.engine.index.Index;
 import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.index.IndexLibraries;
@@ -67,9 +67,9 @@ record Opening(
     return uninterrupted(this::openReadOnly);
   }
 
-  private OpenedEngine uninterrupted(Uninterrupted.Operation<OpenedEngine> opening) {
+  private OpenedEngine uninterrupted(UninterruptibleIo.Operation<OpenedEngine> opening) {
     try {
-      return Uninterrupted.call(opening);
+      return UninterruptibleIo.call(opening);
     } catch (IOException e) {
       throw unusable(e);
     }
@@ -143,7 +143,7 @@ record Opening(
     IndexType type = IndexLibraries.choose(options.index(), settings.nativeDirectory());
     ballast(store, held.space()).refill();
     store.beginCreation();
-    StoreDirectory.markFormat(epoch.door(), type);
+    StoreDirectory.markFormat(epoch.fencedPath(), type);
     Index index = NativeIndex.open(type, store.path(), epoch, settings, true);
     try {
       store.endCreation();
@@ -169,7 +169,7 @@ record Opening(
         check.accept(view);
       }
     }
-    StagedIndex.discard(epoch.door());
+    StagedIndex.discard(epoch.fencedPath());
     held.space().requireToOpen(validation.files().openBytes() + OPEN_MARGIN_BYTES);
     DatabaseSettings settings = options.indexSettings(store.path());
     IndexType type = validation.files().type();
@@ -179,11 +179,12 @@ record Opening(
     // Files are changed by this epoch's names only, so an opening that was overtaken reaches none.
     List<String> damage =
         new ArrayList<>(
-            validation.keepOriginals(store.path(), epoch.door(), state, options.toleratesDamage()));
+            validation.keepOriginals(
+                store.path(), epoch.fencedPath(), state, options.toleratesDamage()));
     LastStop lastStop = validation.files().wasClosed() ? LastStop.CLEAN : LastStop.UNCLEAN;
     ballast(store, held.space()).refill();
     validation.prepare(epoch);
-    StoreDirectory.markFormat(epoch.door(), type);
+    StoreDirectory.markFormat(epoch.fencedPath(), type);
     Index index = NativeIndex.open(type, store.path(), epoch, settings, false);
     LevelDbEngine engine = start(held, index, state, new StartState(type, lastStop));
     try {
@@ -210,7 +211,7 @@ record Opening(
     Index index = indexDecorator.apply(opened);
     CommitLog commitLog;
     try {
-      commitLog = CommitLog.open(held.location().door(), state.log(), options.logSettings());
+      commitLog = CommitLog.open(held.location().fencedPath(), state.log(), options.logSettings());
     } catch (IOException | RuntimeException | Error e) {
       index.close();
       throw e;

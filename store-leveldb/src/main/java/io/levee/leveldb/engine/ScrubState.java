@@ -78,7 +78,7 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
    * @throws IOException if the file is damaged
    */
   static ScrubState read(StoreLocation location, long storeId) throws IOException {
-    Path file = location.door().resolve(FILE);
+    Path file = location.fencedPath().resolve(FILE);
     if (Files.notExists(file)) {
       return EMPTY;
     }
@@ -149,8 +149,9 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
       out.writeLong(finding.foundAt().toEpochMilli());
     }
     out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
-    Path unfinished = Files.write(location.door().resolve(FILE + ".new"), bytes.toByteArray());
-    Files.move(unfinished, location.door().resolve(FILE), ATOMIC_MOVE);
+    Path unfinished =
+        Files.write(location.fencedPath().resolve(FILE + ".new"), bytes.toByteArray());
+    Files.move(unfinished, location.fencedPath().resolve(FILE), ATOMIC_MOVE);
   }
 
   private static int checksum(byte[] bytes, int length) {

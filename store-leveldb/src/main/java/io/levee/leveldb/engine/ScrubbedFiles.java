@@ -95,7 +95,7 @@ final class ScrubbedFiles {
     this.throttle = throttle;
     this.indexFiles =
         new IndexVerifier(
-            location.door(),
+            location.fencedPath(),
             new IndexVerifier.Waits() {
               @Override
               public void throttle(long bytes) {
@@ -173,7 +173,7 @@ final class ScrubbedFiles {
 
   /** Whether the file of a finding has left the store. */
   boolean isGone(String name) throws IOException {
-    if (!Files.notExists(location.door().resolve(name))) {
+    if (!Files.notExists(location.fencedPath().resolve(name))) {
       return false;
     }
     location.requireOwned();
@@ -265,7 +265,7 @@ final class ScrubbedFiles {
   }
 
   private SegmentVerifier verifier(long segment) {
-    return new SegmentVerifier(location.door(), sources.storeId(), segment, throttle::read);
+    return new SegmentVerifier(location.fencedPath(), sources.storeId(), segment, throttle::read);
   }
 
   private ScrubFinding finding(
@@ -388,13 +388,14 @@ final class ScrubbedFiles {
 
     /** Opens the file anew, because the engine's handle would still read a deleted one. */
     private boolean isReadable(byte[] key, ValuePointer pointer) throws IOException {
-      try (SegmentFiles files = new SegmentFiles(location.door(), sources.storeId())) {
+      try (SegmentFiles files = new SegmentFiles(location.fencedPath(), sources.storeId())) {
         files.newReader().read(key, pointer);
         return true;
       } catch (DamagedSegmentException e) {
         return false;
       } catch (IOException e) {
-        FileDamage.requireCausedByFile(SegmentFiles.path(location.door(), pointer.segment()), e);
+        FileDamage.requireCausedByFile(
+            SegmentFiles.path(location.fencedPath(), pointer.segment()), e);
         return false;
       }
     }

@@ -17,8 +17,8 @@ import java.util.Optional;
 record StoreLocation(Path directory, Optional<Epoch> epoch) {
 
   /** The name to reach files by. It stops working when another process takes the store over. */
-  Path door() {
-    return epoch.map(Epoch::door).orElse(directory);
+  Path fencedPath() {
+    return epoch.map(Epoch::fencedPath).orElse(directory);
   }
 
   /** Refuses with {@code TAKEN_OVER} if another process has opened the store since. */
@@ -30,7 +30,7 @@ record StoreLocation(Path directory, Optional<Epoch> epoch) {
   String plain(Exception e) {
     boolean onlyAFileName = e instanceof FileSystemException failed && failed.getReason() == null;
     String message = onlyAFileName || e.getMessage() == null ? e.toString() : e.getMessage();
-    return message.replace(door().toString(), directory.toString());
+    return message.replace(fencedPath().toString(), directory.toString());
   }
 
   /** {@code TAKEN_OVER} if that is the cause of {@code failure}; otherwise {@code failure}. */

@@ -34,10 +34,11 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
    * Returns a warning for each reason.
    */
   List<String> keepOriginals(
-      Path directory, Path door, RecoveredState state, boolean toleratesDamage) throws IOException {
+      Path directory, Path fencedPath, RecoveredState state, boolean toleratesDamage)
+      throws IOException {
     DiskSpace space = new DiskSpace(directory, 0);
     long openBytes = files.openBytes() + Opening.OPEN_MARGIN_BYTES;
-    KeptFiles kept = new KeptFiles(door, bytes -> space.requireFree(bytes + openBytes));
+    KeptFiles kept = new KeptFiles(fencedPath, bytes -> space.requireFree(bytes + openBytes));
     Path place = directory.resolve(KeptFiles.DIRECTORY);
     List<String> warnings = new ArrayList<>();
     Optional<String> damage =
@@ -46,7 +47,7 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
       // Files that are newer than the damage have no copy of what it cost.
       if (!kept.isKeptFor(damage.get())) {
         kept.addCommitLog();
-        files.obsoleteFiles(door).forEach(kept::add);
+        files.obsoleteFiles(fencedPath).forEach(kept::add);
         kept.keep();
         kept.noteKeptFor(damage.get());
       }
@@ -56,13 +57,13 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
               .formatted(damage.get(), place));
     }
     OptionalLong segment = state.log().segmentWithDroppedCommits();
-    segment.ifPresent(number -> kept.addDropped(SegmentFiles.path(door, number)));
+    segment.ifPresent(number -> kept.addDropped(SegmentFiles.path(fencedPath, number)));
     boolean cutsFormat1 =
         format1.isPresent()
             && (files.droppedTailBytes() > 0 || !format1.get().warnings().isEmpty());
     if (cutsFormat1) {
-      NumberedFiles.in(door, NumberedFiles.LOG).values().forEach(kept::addDropped);
-      NumberedFiles.in(door, NumberedFiles.MIRROR).values().forEach(kept::addDropped);
+      NumberedFiles.in(fencedPath, NumberedFiles.LOG).values().forEach(kept::addDropped);
+      NumberedFiles.in(fencedPath, NumberedFiles.MIRROR).values().forEach(kept::addDropped);
     }
     if (segment.isPresent() || cutsFormat1) {
       warnings.add(

@@ -10,8 +10,8 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.index.EpochSymlink;
 import io.levee.leveldb.engine.index.IndexFiles;
-import io.levee.leveldb.engine.index.NativeNames;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
@@ -229,14 +229,14 @@ final class EpochTest {
   void aFormerOwnerThatIsClosedAtTheSameMomentIsInNobodysWay() throws IOException {
     Files.createDirectories(store);
     for (int round = 0; round < 200; round++) {
-      NativeNames former = NativeNames.of(Epoch.raise(store));
+      EpochSymlink former = EpochSymlink.of(Epoch.raise(store));
       Epoch.raise(store);
       CompletableFuture<Void> closing = CompletableFuture.runAsync(former::release);
-      NativeNames.leadAside(store);
+      EpochSymlink.redirectFormerLinks(store);
       closing.join();
     }
-    NativeNames.leadAside(store);
-    NativeNames.leadAside(store);
+    EpochSymlink.redirectFormerLinks(store);
+    EpochSymlink.redirectFormerLinks(store);
 
     assertThat(files()).allMatch(file -> file.startsWith("levee.epoch."));
   }

@@ -20,7 +20,7 @@ public final class SnapshotServer {
   private static final long TICK_NANOS = 250_000_000;
 
   private final Path directory;
-  private final Path door;
+  private final Path fencedPath;
   private final LocalSnapshot snapshot;
   private final Duration timeout;
   private final Thread thread = new Thread(this::run, "levee-backup");
@@ -32,16 +32,16 @@ public final class SnapshotServer {
   /**
    * A server that is not started yet.
    *
-   * @param door the name of {@code directory} that stops working when another process takes the
-   *     store over, so that a former owner never answers
+   * @param fencedPath the name of {@code directory} that stops working when another process takes
+   *     the store over, so that a former owner never answers
    */
-  public SnapshotServer(Path directory, Path door, LocalSnapshot snapshot) {
-    this(directory, door, snapshot, Spool.TIMEOUT);
+  public SnapshotServer(Path directory, Path fencedPath, LocalSnapshot snapshot) {
+    this(directory, fencedPath, snapshot, Spool.TIMEOUT);
   }
 
-  SnapshotServer(Path directory, Path door, LocalSnapshot snapshot, Duration timeout) {
+  SnapshotServer(Path directory, Path fencedPath, LocalSnapshot snapshot, Duration timeout) {
     this.directory = directory;
-    this.door = door;
+    this.fencedPath = fencedPath;
     this.snapshot = snapshot;
     this.timeout = timeout;
     thread.setDaemon(true);
@@ -50,7 +50,7 @@ public final class SnapshotServer {
   /** Deletes what an earlier opening left, and begins to answer. */
   public void start() {
     try {
-      for (Path file : Spool.list(door, Spool.BELL + "*")) {
+      for (Path file : Spool.list(fencedPath, Spool.BELL + "*")) {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
@@ -91,16 +91,16 @@ public final class SnapshotServer {
   }
 
   private void answerBell() throws IOException {
-    Path bell = door.resolve(Spool.BELL);
+    Path bell = fencedPath.resolve(Spool.BELL);
     if (!Spool.exists(bell)) {
       return;
     }
     Files.deleteIfExists(bell);
     senders.values().removeIf(CompletableFuture::isDone);
-    for (Path file : Spool.list(door, Spool.BELL + ".*")) {
+    for (Path file : Spool.list(fencedPath, Spool.BELL + ".*")) {
       Matcher request = Spool.REQUEST.matcher(file.getFileName().toString());
       if (request.matches() && !senders.containsKey(request.group(1))) {
-        send(new Spool(door, request.group(1)));
+        send(new Spool(fencedPath, request.group(1)));
       }
     }
   }

@@ -64,7 +64,7 @@ public final class DirectoryLock implements AutoCloseable {
     try {
       boolean noFile = shared && !Files.exists(directory.resolve(FILE));
       return new DirectoryLock(
-          entry, noFile ? () -> {} : Uninterrupted.call(() -> lock(directory, shared)));
+          entry, noFile ? () -> {} : UninterruptibleIo.call(() -> lock(directory, shared)));
     } catch (IOException | RuntimeException e) {
       System.getProperties().remove(entry);
       throw e;

@@ -70,7 +70,7 @@ public final class Epoch {
   }
 
   /** The directory of the store under the name that is this epoch's alone. */
-  public Path door() {
+  public Path fencedPath() {
     return mark.resolve("..");
   }
 

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *   levee.creating                               a store is being made here
  *   levee.closed                                 the store was closed, with files of this length
  *   levee.lock  levee.ballast  levee.native/     ours, without data
- *   levee.epoch.n  levee.names.n  levee.former.n who may change the others, see Epoch, NativeNames
+ *   levee.epoch.n  levee.names.n  levee.former.n who may change the others, see Epoch, EpochSymlink
  *   lost+found  .*                               the file system's
  * </pre>
  *
@@ -202,19 +202,23 @@ public final class StoreDirectory {
     return !Files.exists(path.resolve(FORMAT)) && names(NumberedFiles.SEGMENT).isEmpty();
   }
 
-  /** Durably marks the store behind {@code door} as format 2 with an index of {@code type}. */
-  public static void markFormat(Path door, IndexType type) throws IOException {
+  /**
+   * Durably marks the store behind {@code fencedPath} as format 2 with an index of {@code type}.
+   */
+  public static void markFormat(Path fencedPath, IndexType type) throws IOException {
     if (type == IndexType.ROCKSDB) {
-      mark(door.resolve(ROCKSDB), "This Levee store has a RocksDB index. Keep this file.\n");
+      mark(fencedPath.resolve(ROCKSDB), "This Levee store has a RocksDB index. Keep this file.\n");
     } else {
-      for (String name : new StoreDirectory(door).names(ROCKSDB_NOTES)) {
-        Files.delete(door.resolve(name));
+      for (String name : new StoreDirectory(fencedPath).names(ROCKSDB_NOTES)) {
+        Files.delete(fencedPath.resolve(name));
       }
-      if (Files.deleteIfExists(door.resolve(ROCKSDB))) {
-        DurableFiles.force(door);
+      if (Files.deleteIfExists(fencedPath.resolve(ROCKSDB))) {
+        DurableFiles.force(fencedPath);
       }
     }
-    mark(door.resolve(FORMAT), "Levee storage format 2. Older releases cannot open this store.\n");
+    mark(
+        fencedPath.resolve(FORMAT),
+        "Levee storage format 2. Older releases cannot open this store.\n");
   }
 
   private static void mark(Path marker, String text) throws IOException {

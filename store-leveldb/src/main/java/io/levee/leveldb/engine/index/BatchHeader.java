@@ -11,12 +11,12 @@ import java.util.OptionalLong;
  * @param offset where its record begins
  * @param sequence the sequence number of its first operation
  * @param operations the number of puts and deletes, which may be 0
- * @param mark its {@link ForcedMark}, if it has one
+ * @param mark its {@link SyncMark}, if it has one
  */
 public record BatchHeader(long offset, long sequence, long operations, OptionalLong mark) {
 
   /** How much of a record {@link #parse} needs. */
-  public static final int BYTES = ForcedMark.HEAD_BYTES;
+  public static final int BYTES = SyncMark.HEAD_BYTES;
 
   /** The offset of the first operation within a record. */
   public static final int OPERATIONS_OFFSET = Long.BYTES + Integer.BYTES;
@@ -36,7 +36,7 @@ public record BatchHeader(long offset, long sequence, long operations, OptionalL
     ByteBuffer fields = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
     long sequence = fields.getLong();
     long operations = Integer.toUnsignedLong(fields.getInt());
-    return Optional.of(new BatchHeader(offset, sequence, operations, ForcedMark.of(head)));
+    return Optional.of(new BatchHeader(offset, sequence, operations, SyncMark.of(head)));
   }
 
   /** The sequence number of its last operation. */

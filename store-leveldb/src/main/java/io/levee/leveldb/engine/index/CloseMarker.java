@@ -5,7 +5,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DurableFiles;
-import io.levee.leveldb.engine.directory.Uninterrupted;
+import io.levee.leveldb.engine.directory.UninterruptibleIo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ import java.util.Optional;
  * while {@code CURRENT} names the manifest that it names. LevelDB begins a manifest at every open,
  * so that a note which somebody else's open has left behind says nothing of the files of today.
  *
- * <p>{@link CloseNote} draws the format.
+ * <p>{@link CloseMarkerContents} draws the format.
  */
 final class CloseMarker {
 
@@ -33,10 +33,11 @@ final class CloseMarker {
   private static final String UNFINISHED_FILE = "levee.closed.new";
 
   private final Path directory;
-  private final Optional<CloseNote> note;
+  private final Optional<CloseMarkerContents> note;
   private final Optional<String> distrust;
 
-  private CloseMarker(Path directory, Optional<CloseNote> note, Optional<String> distrust) {
+  private CloseMarker(
+      Path directory, Optional<CloseMarkerContents> note, Optional<String> distrust) {
     this.directory = directory;
     this.note = note;
     this.distrust = distrust;
@@ -48,11 +49,11 @@ final class CloseMarker {
     if (!Files.exists(file)) {
       return new CloseMarker(directory, Optional.empty(), Optional.empty());
     }
-    Optional<CloseNote> note = parse(file);
+    Optional<CloseMarkerContents> note = parse(file);
     if (note.isEmpty()) {
       return distrusted(directory, file + " is damaged");
     }
-    String current = CloseNote.current(directory);
+    String current = CloseMarkerContents.current(directory);
     if (!current.isEmpty() && !current.equals(note.get().manifest())) {
       return distrusted(
           directory,
@@ -61,9 +62,9 @@ final class CloseMarker {
     return new CloseMarker(directory, note, Optional.empty());
   }
 
-  private static Optional<CloseNote> parse(Path file) {
+  private static Optional<CloseMarkerContents> parse(Path file) {
     try {
-      return CloseNote.parse(Files.readAllBytes(file));
+      return CloseMarkerContents.parse(Files.readAllBytes(file));
     } catch (IOException e) {
       return Optional.empty(); // a bad block there is no reason to refuse the data beside it
     }
@@ -79,7 +80,7 @@ final class CloseMarker {
   }
 
   /** Whether the files are those of a store that was closed, and that nobody has open. */
-  boolean isBelieved() {
+  boolean isValid() {
     return note.isPresent();
   }
 
@@ -146,7 +147,7 @@ final class CloseMarker {
   }
 
   private Map<String, Long> lengths() {
-    return note.map(CloseNote::lengths).orElse(Collections.emptySortedMap());
+    return note.map(CloseMarkerContents::lengths).orElse(Collections.emptySortedMap());
   }
 
   private EngineException damaged(Path path, String what) {
@@ -170,7 +171,7 @@ final class CloseMarker {
    */
   static boolean writeIfPossible(Path directory) {
     try {
-      return Uninterrupted.call(() -> write(directory));
+      return UninterruptibleIo.call(() -> write(directory));
     } catch (IOException | UncheckedIOException | EngineException e) {
       return false;
     }
@@ -178,7 +179,7 @@ final class CloseMarker {
 
   private static boolean write(Path directory) throws IOException {
     Path unfinished = directory.resolve(UNFINISHED_FILE);
-    byte[] note = CloseNote.of(directory).toBytes();
+    byte[] note = CloseMarkerContents.of(directory).toBytes();
     try {
       Files.write(unfinished, note);
       DurableFiles.force(unfinished);

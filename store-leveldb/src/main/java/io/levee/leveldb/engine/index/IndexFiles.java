@@ -79,22 +79,22 @@ public final class IndexFiles {
     // Lengths first, or a truncated manifest would be reported as a missing log or table.
     marker.requireLengths();
     Optional<Manifest> fallback =
-        marker.isBelieved() ? Optional.empty() : RetainedFiles.fallback(directory);
+        marker.isValid() ? Optional.empty() : RetainedFiles.fallback(directory);
     if (fallback.isPresent()) {
       return validateRetained(directory, marker, fallback.get());
     }
     Manifest written = Manifest.read(directory);
-    if (marker.isBelieved()) {
+    if (marker.isValid()) {
       written.requireWhole();
     }
     Map<Long, Path> onDisk = NumberedFiles.in(directory, NumberedFiles.TABLE);
-    Manifest manifest = written.withoutUnwrittenEdits(onDisk.keySet());
+    Manifest manifest = written.withoutAbandonedEdits(onDisk.keySet());
     boolean repaired = manifest.edits().size() < written.edits().size();
     try {
       return validate(directory, marker, manifest, repaired, onDisk, afterCrash);
     } catch (EngineException e) {
       if (e.code() != Code.CORRUPT
-          || marker.isBelieved()
+          || marker.isValid()
           || !manifest.hasLostEdits(
               onDisk.keySet(), NumberedFiles.in(directory, NumberedFiles.LOG).keySet())) {
         throw e;
@@ -119,7 +119,7 @@ public final class IndexFiles {
     List<ReadOnlyIndex.Table> tables = verifyTables(directory, manifest, onDisk);
 
     SortedMap<Long, LogPrefix> logs =
-        marker.isBelieved() ? logsOrEmpty(directory, manifest) : afterCrash.select(manifest);
+        marker.isValid() ? logsOrEmpty(directory, manifest) : afterCrash.select(manifest);
     if (manifest.logNumber() != 0 && !logs.containsKey(manifest.logNumber())) {
       throw missing(directory.resolve(NumberedFiles.logName(manifest.logNumber())));
     }
@@ -199,7 +199,7 @@ public final class IndexFiles {
 
   /** Whether the store has a valid close marker. */
   public boolean wasClosed() {
-    return marker.isBelieved();
+    return marker.isValid();
   }
 
   /** Why a close marker was ignored; empty if it is valid or there is none. */
@@ -308,25 +308,25 @@ public final class IndexFiles {
    * #openReader} sees. After an interruption at any point, validation finds the same contents.
    */
   public void prepare(Epoch epoch) throws IOException {
-    Path door = epoch.door();
+    Path fencedPath = epoch.fencedPath();
     if (retained) {
-      RetainedFiles.restore(door, neededFiles(), manifest.file());
+      RetainedFiles.restore(fencedPath, neededFiles(), manifest.file());
     }
     if (!wasClosed() || manifestRepaired || scan.hasTails()) {
-      requireStillPresent(door);
-      CloseMarker.delete(door); // it records lengths that are about to change
-      FormerFiles.replace(door, manifest, scan.logs());
+      requireStillPresent(fencedPath);
+      CloseMarker.delete(fencedPath); // it records lengths that are about to change
+      OpenFileFencing.replace(fencedPath, manifest, scan.logs());
     }
     // Not earlier: a former owner could add a table that is stored aside to the live manifest.
-    NativeNames.leadAside(door);
-    CloseMarker.delete(door);
-    RetainedFiles.startOver(door);
+    EpochSymlink.redirectFormerLinks(fencedPath);
+    CloseMarker.delete(fencedPath);
+    RetainedFiles.startOver(fencedPath);
   }
 
   /** A former owner that ran on until the epoch was raised may have made the validation stale. */
-  private void requireStillPresent(Path door) throws IOException {
+  private void requireStillPresent(Path fencedPath) throws IOException {
     for (Path file : neededFiles()) {
-      if (!Files.exists(door.resolve(file.getFileName()))) {
+      if (!Files.exists(fencedPath.resolve(file.getFileName()))) {
         throw new NoSuchFileException(
             file.toString(), null, "deleted while the store was being opened");
       }
@@ -354,7 +354,7 @@ public final class IndexFiles {
    *
    * @return false if that failed; the next open then treats the store as crashed
    */
-  public static boolean markClosed(Path door) {
-    return !RetainedFiles.exist(door) && CloseMarker.writeIfPossible(door);
+  public static boolean markClosed(Path fencedPath) {
+    return !RetainedFiles.exist(fencedPath) && CloseMarker.writeIfPossible(fencedPath);
   }
 }

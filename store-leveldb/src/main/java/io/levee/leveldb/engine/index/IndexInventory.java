@@ -111,8 +111,10 @@ public final class IndexInventory {
 
   private void readCloseMarker() throws IOException {
     Path marker = directory.resolve(CloseMarker.FILE);
-    Optional<CloseNote> note =
-        Files.exists(marker) ? CloseNote.parse(Files.readAllBytes(marker)) : Optional.empty();
+    Optional<CloseMarkerContents> note =
+        Files.exists(marker)
+            ? CloseMarkerContents.parse(Files.readAllBytes(marker))
+            : Optional.empty();
     closed = note.filter(found -> Files.exists(directory.resolve(found.manifest()))).isPresent();
     if (!closed) {
       return;
@@ -184,7 +186,7 @@ public final class IndexInventory {
     logFiles.putAll(NumberedFiles.in(directory, NumberedFiles.LOG));
     logs.addAll(logFiles.keySet());
     logs.addAll(NumberedFiles.in(directory, NumberedFiles.MIRROR).keySet());
-    Optional<Manifest> written = found.map(all -> all.withoutUnwrittenEdits(onDisk.keySet()));
+    Optional<Manifest> written = found.map(all -> all.withoutAbandonedEdits(onDisk.keySet()));
     if (written.isPresent() && !closed && written.get().hasLostEdits(onDisk.keySet(), logs)) {
       notes.add(written.get().file(), "has lost its last edits, so all tables and logs were read");
       written = Optional.empty();

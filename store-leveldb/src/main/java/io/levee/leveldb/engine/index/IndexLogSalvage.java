@@ -60,7 +60,7 @@ public final class IndexLogSalvage {
   private long firstLost = NO_LOSS;
   private long lastLost;
   private boolean inRecord;
-  private long damagedAt = LogRecords.NONE;
+  private long damagedAt = LogReader.NONE;
   private boolean intactAfterDamage;
 
   /** A reader for one pass over {@code path}. */
@@ -89,7 +89,7 @@ public final class IndexLogSalvage {
         damage(file.size());
       }
     }
-    if (intactAfterDamage || (tail == Tail.DAMAGE && damagedAt != LogRecords.NONE)) {
+    if (intactAfterDamage || (tail == Tail.DAMAGE && damagedAt != LogReader.NONE)) {
       endDamage();
     } else if (tail == Tail.SCAVENGE && !isZeros(payload.toByteArray())) {
       scavenge();
@@ -122,13 +122,13 @@ public final class IndexLogSalvage {
     if (begins == inRecord) {
       damage(blockOffset + at); // a first part without its last, or the reverse
     }
-    if (begins && damagedAt != LogRecords.NONE) {
+    if (begins && damagedAt != LogReader.NONE) {
       endDamage();
     }
-    intactAfterDamage = damagedAt != LogRecords.NONE;
+    intactAfterDamage = damagedAt != LogReader.NONE;
     payload.write(block, at + HEADER_BYTES, LogFormat.payloadLength(block, at));
     inRecord = !LogFormat.endsRecord(type);
-    if (!inRecord && damagedAt == LogRecords.NONE) {
+    if (!inRecord && damagedAt == LogReader.NONE) {
       if (readBatch(payload.toByteArray())) {
         payload.reset();
       } else {
@@ -138,7 +138,7 @@ public final class IndexLogSalvage {
   }
 
   private void damage(long offset) {
-    if (damagedAt == LogRecords.NONE) {
+    if (damagedAt == LogReader.NONE) {
       damagedAt = offset;
     }
   }
@@ -148,7 +148,7 @@ public final class IndexLogSalvage {
     scavenge();
     payload.reset();
     unverified.clear();
-    damagedAt = LogRecords.NONE;
+    damagedAt = LogReader.NONE;
   }
 
   /** Returns false if the batch is malformed. */

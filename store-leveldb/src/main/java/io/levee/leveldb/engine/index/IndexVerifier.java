@@ -1,6 +1,5 @@
 package io.levee.leveldb.engine.index;
 
-
 import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.FileDamage;
@@ -185,11 +184,11 @@ public final class IndexVerifier {
   /** A parse that an append has overlapped proves nothing. */
   private Optional<FileDamage> verifyEdits(Path file) throws IOException {
     try {
-      LogRecords.End before = LogRecords.read(file, 0, (offset, head, gap) -> {});
+      LogReader.End before = LogReader.read(file, 0, (offset, head, gap) -> {});
       boolean invalid =
           parse(file).isEmpty()
               && before.droppedBytes() == 0
-              && before.equals(LogRecords.read(file, 0, (offset, head, gap) -> {}));
+              && before.equals(LogReader.read(file, 0, (offset, head, gap) -> {}));
       return invalid
           ? Optional.of(FileDamage.at(file, 0, "its edits are incomplete or invalid"))
           : Optional.empty();
@@ -211,9 +210,9 @@ public final class IndexVerifier {
   /** Zeros at the end are no gap: LevelDB maps its files ahead of what it writes. */
   private Optional<Gap> findGap(Path file) throws IOException {
     AtomicBoolean followed = new AtomicBoolean();
-    LogRecords.End end;
+    LogReader.End end;
     try {
-      end = LogRecords.read(file, 0, (offset, head, gap) -> followed.set(gap != LogRecords.NONE));
+      end = LogReader.read(file, 0, (offset, head, gap) -> followed.set(gap != LogReader.NONE));
     } catch (IOException e) {
       return Optional.of(new Gap(FileDamage.unreadable(file, 0, e), true));
     }

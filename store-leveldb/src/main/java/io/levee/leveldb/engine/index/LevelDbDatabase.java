@@ -36,8 +36,8 @@ final class LevelDbDatabase implements Database {
   // leveldbjni looks up the fields of each option class at its first use, without a lock and
   // through
   // a local reference in a global variable. Two first uses at once can crash the JVM.
-  private static final FirstCall FIRST_OPEN = new FirstCall();
-  private static final FirstCall FIRST_WRITE = new FirstCall();
+  private static final FirstCallLock FIRST_OPEN = new FirstCallLock();
+  private static final FirstCallLock FIRST_WRITE = new FirstCallLock();
 
   private final NativeReadOptions reads = new NativeReadOptions().verifyChecksums(true);
   private final NativeCache cache;

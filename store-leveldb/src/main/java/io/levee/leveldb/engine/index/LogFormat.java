@@ -14,8 +14,8 @@ import java.nio.ByteBuffer;
  *   type     = 1 a whole record, 2 its first part, 3 a middle part, 4 its last part
  * </pre>
  *
- * <p>Three readers share this framing and differ in how they treat damage: {@link LogRecords}
- * reports where it begins, {@link LogInput} streams a validated log and throws, and {@link
+ * <p>Three readers share this framing and differ in how they treat damage: {@link LogReader}
+ * reports where it begins, {@link LogRecordStream} streams a validated log and throws, and {@link
  * IndexLogSalvage} keeps damaged bytes to search them for operations.
  */
 final class LogFormat {

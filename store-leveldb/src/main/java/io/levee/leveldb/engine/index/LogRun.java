@@ -60,7 +60,7 @@ final class LogRun implements AutoCloseable {
 
   private void readLog(int log) throws IOException {
     files.add(PositionalFile.open(logs.get(log).path(), READ));
-    LogInput in = new LogInput(logs.get(log), files.get(log));
+    LogRecordStream in = new LogRecordStream(logs.get(log), files.get(log));
     int complete = entries.size();
     try {
       while (in.nextRecord()) {
@@ -72,7 +72,7 @@ final class LogRun implements AutoCloseable {
     }
   }
 
-  private void readBatch(LogInput in, int log) throws IOException {
+  private void readBatch(LogRecordStream in, int log) throws IOException {
     long sequence = in.readLittleEndian(8);
     long count = in.readLittleEndian(4);
     if (sequence >>> SEQUENCE_BITS != 0) {
@@ -86,7 +86,7 @@ final class LogRun implements AutoCloseable {
     }
   }
 
-  private void readOperation(LogInput in, int log, long sequence) throws IOException {
+  private void readOperation(LogRecordStream in, int log, long sequence) throws IOException {
     int type = in.readByte();
     if (type != PUT && type != DELETE) {
       throw in.corrupt("unknown operation in write batch");
@@ -109,7 +109,7 @@ final class LogRun implements AutoCloseable {
     int log = (int) (entry.location() % logs.size());
     long position = entry.location() / logs.size();
     try {
-      return LogInput.readAt(logs.get(log), files.get(log), position, entry.valueLength());
+      return LogRecordStream.readAt(logs.get(log), files.get(log), position, entry.valueLength());
     } catch (IOException e) {
       throw ReadErrors.of(logs.get(log).path(), e);
     }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * <ul>
  *   <li><b>whole</b>: the batches follow each other, up to the zeros that LevelDB has reserved;
  *   <li><b>a torn tail</b>: no batch lies behind what cannot be read, or only such as were written
- *       before that was forced, as their {@link ForcedMark}s say. It was being written when the
+ *       before that was forced, as their {@link SyncMark}s say. It was being written when the
  *       process or the machine stopped; it is left out and its bytes are reported;
  *   <li><b>damaged</b>: another batch lies behind what cannot be read, or is missing between two
  *       others. This is refused, and the place is named.
@@ -61,14 +61,14 @@ final class LogScan {
     boolean hasTails = false;
     for (Map.Entry<Long, LogPrefix> log : logs.entrySet()) {
       Path file = log.getValue().file();
-      LogRecords.End end =
-          LogRecords.read(
+      LogReader.End end =
+          LogReader.read(
               log.getValue(),
               BatchHeader.BYTES,
               (offset, head, gap) -> scan.batch(file, offset, head, gap));
       valid.put(log.getKey(), new LogPrefix(file, end.validBytes()));
       droppedBytes += end.droppedBytes();
-      hasTails |= end.gap() != LogRecords.NONE;
+      hasTails |= end.gap() != LogReader.NONE;
     }
     long missing = Math.max(0, manifest.lastSequence() - scan.lastSequence);
     return new Result(droppedBytes, missing, valid, hasTails);
@@ -78,7 +78,7 @@ final class LogScan {
     BatchHeader batch =
         BatchHeader.parse(offset, head)
             .orElseThrow(() -> damaged(log, offset, "holds a record that is not a write batch"));
-    if (gap == LogRecords.NONE) {
+    if (gap == LogReader.NONE) {
       requireDense(log, offset, batch.sequence());
       lastSequence = batch.lastSequence();
       anyBatch = true;

@@ -35,7 +35,7 @@ public final class Manifest {
   private final NavigableMap<Long, TableSpan> tables = new TreeMap<>();
   private final Map<Long, Long> levels = new HashMap<>();
   private final List<byte[]> edits = new ArrayList<>();
-  private LogRecords.End end;
+  private LogReader.End end;
   private IndexType type = IndexType.LEVELDB;
   private long nextFile;
   private long firstLogNumber;
@@ -60,12 +60,12 @@ public final class Manifest {
     return manifest;
   }
 
-  /** This manifest without its {@link UnwrittenEdits}; itself if it has none. */
-  Manifest withoutUnwrittenEdits(Set<Long> tablesOnDisk) {
+  /** This manifest without its {@link AbandonedEdits}; itself if it has none. */
+  Manifest withoutAbandonedEdits(Set<Long> tablesOnDisk) {
     if (type != IndexType.LEVELDB || tablesOnDisk.containsAll(tables.keySet())) {
       return this;
     }
-    List<byte[]> kept = UnwrittenEdits.leaveOut(edits, tablesOnDisk);
+    List<byte[]> kept = AbandonedEdits.leaveOut(edits, tablesOnDisk);
     if (kept.size() == edits.size()) {
       return this;
     }
@@ -220,11 +220,11 @@ public final class Manifest {
 
   private void read() throws IOException {
     end =
-        LogRecords.read(
+        LogReader.read(
             file,
             Integer.MAX_VALUE,
             (offset, edit, gap) -> {
-              if (gap != LogRecords.NONE) {
+              if (gap != LogReader.NONE) {
                 throw damaged(gap);
               }
               apply(offset, edit);

@@ -39,7 +39,7 @@ final class ManifestGuard {
   /** Retains the files of a database that is about to be opened, which also writes a manifest. */
   ManifestGuard(Epoch epoch) throws IOException {
     this.epoch = epoch;
-    this.retained = RetainedFiles.startOver(epoch.door());
+    this.retained = RetainedFiles.startOver(epoch.fencedPath());
     thread.setDaemon(true);
     try {
       retained.retain(retained.listIndexFiles());
@@ -50,7 +50,7 @@ final class ManifestGuard {
 
   /** Starts to watch the database, which is open now. */
   synchronized void start() throws IOException {
-    infoLog = new InfoLog(epoch.door());
+    infoLog = new InfoLog(epoch.fencedPath());
     check();
     thread.start();
   }

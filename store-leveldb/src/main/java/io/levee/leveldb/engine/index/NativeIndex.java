@@ -34,7 +34,7 @@ public final class NativeIndex implements Index {
 
   private final Path directory;
   private final Epoch epoch;
-  private final NativeNames names;
+  private final EpochSymlink names;
   private final Database db;
   private final ManifestGuard guard; // null for RocksDB
   private final CompactionProgress progress;
@@ -42,13 +42,13 @@ public final class NativeIndex implements Index {
   private boolean closed;
 
   private NativeIndex(
-      Path directory, Epoch epoch, NativeNames names, Database db, ManifestGuard guard) {
+      Path directory, Epoch epoch, EpochSymlink names, Database db, ManifestGuard guard) {
     this.directory = directory;
     this.epoch = epoch;
     this.names = names;
     this.db = db;
     this.guard = guard;
-    this.progress = new CompactionProgress(epoch.door());
+    this.progress = new CompactionProgress(epoch.fencedPath());
   }
 
   /**
@@ -62,14 +62,14 @@ public final class NativeIndex implements Index {
       IndexType type, Path directory, Epoch epoch, DatabaseSettings settings, boolean create)
       throws IOException {
     DatabaseProvider provider = IndexLibraries.load(type, settings.nativeDirectory());
-    NativeNames names = NativeNames.of(epoch);
+    EpochSymlink names = EpochSymlink.of(epoch);
     Database db = null;
     ManifestGuard guard = null;
     NativeIndex index = null;
     try {
       guard = type == IndexType.LEVELDB ? new ManifestGuard(epoch) : null;
       db = provider.open(names.file(), settings, create);
-      DurableFiles.forceRoots(epoch.door());
+      DurableFiles.forceRoots(epoch.fencedPath());
       if (guard != null) {
         guard.start();
       }
@@ -111,7 +111,7 @@ public final class NativeIndex implements Index {
     try {
       db.write(batch);
       // LevelDB does not sync the name of a new log. This also fails after a takeover.
-      DurableFiles.force(epoch.door());
+      DurableFiles.force(epoch.fencedPath());
       checkManifest();
     } catch (IOException e) {
       throw epoch.explain(writeFailure(e));
@@ -176,7 +176,7 @@ public final class NativeIndex implements Index {
         && Files.exists(directory.resolve(error.group(1)));
   }
 
-  private static void release(Database db, ManifestGuard guard, NativeNames names) {
+  private static void release(Database db, ManifestGuard guard, EpochSymlink names) {
     if (db != null) {
       db.close();
     }
@@ -188,7 +188,7 @@ public final class NativeIndex implements Index {
 
   private boolean deleteLockFile() {
     try {
-      return Files.deleteIfExists(epoch.door().resolve("LOCK"));
+      return Files.deleteIfExists(epoch.fencedPath().resolve("LOCK"));
     } catch (IOException e) {
       return false; // the next opening reports that the store is locked
     }

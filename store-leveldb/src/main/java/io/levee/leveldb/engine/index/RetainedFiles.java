@@ -190,7 +190,7 @@ final class RetainedFiles {
     Set<Long> ownTables = NumberedFiles.in(store, NumberedFiles.TABLE).keySet();
     Set<Long> ownLogs = NumberedFiles.in(store, NumberedFiles.LOG).keySet();
     if (!candidates.isEmpty()
-        && candidates.get(0).withoutUnwrittenEdits(ownTables).hasFiles(ownTables, ownLogs)) {
+        && candidates.get(0).withoutAbandonedEdits(ownTables).hasFiles(ownTables, ownLogs)) {
       return Optional.empty();
     }
     for (Path file : NumberedFiles.in(store.resolve(DIRECTORY), NumberedFiles.MANIFEST).values()) {

@@ -32,22 +32,22 @@ public final class StagedIndex implements Closeable {
   private static final List<Pattern> NUMBERED =
       List.of(NumberedFiles.TABLE, NumberedFiles.LOG, NumberedFiles.MANIFEST);
 
-  private final Path door;
+  private final Path fencedPath;
   private final Path staging;
   private final IndexType type;
   private final DatabaseSettings settings;
 
   /** An index of {@code type} for the store that {@code epoch} owns. Nothing is written yet. */
   public StagedIndex(Epoch epoch, IndexType type, DatabaseSettings settings) {
-    this.door = epoch.door();
-    this.staging = door.resolve(DIRECTORY);
+    this.fencedPath = epoch.fencedPath();
+    this.staging = fencedPath.resolve(DIRECTORY);
     this.type = type;
     this.settings = settings;
   }
 
   /** Deletes the subdirectory, which an interrupted conversion leaves behind. */
-  public static void discard(Path door) throws IOException {
-    Path staging = door.resolve(DIRECTORY);
+  public static void discard(Path fencedPath) throws IOException {
+    Path staging = fencedPath.resolve(DIRECTORY);
     if (Files.exists(staging, NOFOLLOW_LINKS)) {
       try (Stream<Path> files = Files.walk(staging)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -59,7 +59,7 @@ public final class StagedIndex implements Closeable {
 
   /** Creates the empty index. The caller fills and closes it, and then calls {@link #seal}. */
   public Index create() throws IOException {
-    discard(door);
+    discard(fencedPath);
     Files.createDirectory(staging);
     open(true).close();
     Manifest.read(staging).raiseNextFile(highestOldNumber() + 1);
@@ -85,7 +85,7 @@ public final class StagedIndex implements Closeable {
   public void install() throws IOException {
     List<Path> old = new ArrayList<>();
     for (Pattern kind : NUMBERED) {
-      old.addAll(NumberedFiles.in(door, kind).values());
+      old.addAll(NumberedFiles.in(fencedPath, kind).values());
     }
     Manifest manifest = Manifest.read(staging);
     var tables = NumberedFiles.in(staging, NumberedFiles.TABLE);
@@ -93,9 +93,9 @@ public final class StagedIndex implements Closeable {
       moveUp(tables.get(number));
     }
     moveUp(manifest.file());
-    DurableFiles.force(door);
+    DurableFiles.force(fencedPath);
     moveUp(staging.resolve(CURRENT));
-    DurableFiles.force(door);
+    DurableFiles.force(fencedPath);
     for (Path file : old) {
       Files.delete(file);
     }
@@ -103,7 +103,7 @@ public final class StagedIndex implements Closeable {
 
   @Override
   public void close() throws IOException {
-    discard(door);
+    discard(fencedPath);
   }
 
   private Index open(boolean create) throws IOException {
@@ -111,16 +111,16 @@ public final class StagedIndex implements Closeable {
   }
 
   private void moveUp(Path file) throws IOException {
-    Files.move(file, door.resolve(file.getFileName()), ATOMIC_MOVE);
+    Files.move(file, fencedPath.resolve(file.getFileName()), ATOMIC_MOVE);
   }
 
   /** Includes the manifest's log, which an opening creates if it is missing. */
   private long highestOldNumber() throws IOException {
-    long highest = Manifest.read(door).logNumber();
+    long highest = Manifest.read(fencedPath).logNumber();
     for (Pattern kind : NUMBERED) {
-      highest = NumberedFiles.in(door, kind).keySet().stream().reduce(highest, Math::max);
+      highest = NumberedFiles.in(fencedPath, kind).keySet().stream().reduce(highest, Math::max);
     }
-    return NumberedFiles.in(door, NumberedFiles.MIRROR).keySet().stream()
+    return NumberedFiles.in(fencedPath, NumberedFiles.MIRROR).keySet().stream()
         .reduce(highest, Math::max);
   }
 }

@@ -22,37 +22,37 @@ public final class KeptFiles {
   /** The subdirectory of the store. A repair reads the segments, tables and logs in it. */
   public static final String DIRECTORY = "levee.kept";
 
-  private final Path door;
+  private final Path fencedPath;
   private final LongConsumer requireRoom;
   private final Map<String, Path> byName = new TreeMap<>();
 
   /**
-   * For the store behind {@code door}. Changes nothing before {@link #keep}.
+   * For the store behind {@code fencedPath}. Changes nothing before {@link #keep}.
    *
    * @param requireRoom is told how much must be copied for lack of hard links, and may throw
    */
-  public KeptFiles(Path door, LongConsumer requireRoom) {
+  public KeptFiles(Path fencedPath, LongConsumer requireRoom) {
     this.requireRoom = requireRoom;
-    this.door = door;
+    this.fencedPath = fencedPath;
   }
 
-  /** Adds a file behind the door under its own name. */
+  /** Adds a file of the store under its own name. */
   public void add(Path file) {
     byName.put(file.getFileName().toString(), file);
   }
 
   /** Adds all segments, and the freed ones that are still spares. */
   public void addCommitLog() throws IOException {
-    for (Path spare : NumberedFiles.in(door, NumberedFiles.SPARE).values()) {
+    for (Path spare : NumberedFiles.in(fencedPath, NumberedFiles.SPARE).values()) {
       Optional<SegmentHeader> header = CommitLogSalvage.readHeader(spare);
       header.ifPresent(found -> byName.put(NumberedFiles.segmentName(found.number()), spare));
     }
-    NumberedFiles.in(door, NumberedFiles.SEGMENT).values().forEach(this::add);
+    NumberedFiles.in(fencedPath, NumberedFiles.SEGMENT).values().forEach(this::add);
   }
 
   /** Adds a log under a name that a repair ignores: its last record numbers are used again. */
   public void addDropped(Path log) {
-    byName.put("dropped-" + log.getFileName(), door.resolve(log.getFileName()));
+    byName.put("dropped-" + log.getFileName(), fencedPath.resolve(log.getFileName()));
   }
 
   /** Durably keeps the files. One that an earlier opening has kept is left as it is. */
@@ -60,7 +60,7 @@ public final class KeptFiles {
     if (byName.isEmpty()) {
       return;
     }
-    Path directory = Files.createDirectories(door.resolve(DIRECTORY));
+    Path directory = Files.createDirectories(fencedPath.resolve(DIRECTORY));
     Map<Path, Path> unlinked = new TreeMap<>();
     long copiedBytes = 0;
     for (Map.Entry<String, Path> file : byName.entrySet()) {
@@ -77,7 +77,7 @@ public final class KeptFiles {
       copy(file.getValue(), file.getKey());
     }
     DurableFiles.force(directory);
-    DurableFiles.force(door);
+    DurableFiles.force(fencedPath);
   }
 
   /** Whether an earlier opening has kept everything that a repair of {@code damage} can use. */
@@ -92,7 +92,7 @@ public final class KeptFiles {
 
   private Path note(String damage) {
     UUID id = UUID.nameUUIDFromBytes(damage.getBytes(StandardCharsets.UTF_8));
-    return door.resolve(DIRECTORY).resolve("reason-" + id + ".txt");
+    return fencedPath.resolve(DIRECTORY).resolve("reason-" + id + ".txt");
   }
 
   private static boolean link(Path file, Path kept) throws IOException {

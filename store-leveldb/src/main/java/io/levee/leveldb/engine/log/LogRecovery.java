@@ -210,11 +210,11 @@ public final class LogRecovery {
    * Writes the unsynced records again and syncs them. After a failed fsync the kernel keeps their
    * pages in its cache as clean, so a sync alone would not bring them to disk.
    */
-  void syncReplayed(Path door) throws IOException {
+  void syncReplayed(Path fencedPath) throws IOException {
     if (syncedOffset >= end.offset()) {
       return;
     }
-    Path path = SegmentFiles.path(door, end.segment());
+    Path path = SegmentFiles.path(fencedPath, end.segment());
     try (PositionalFile file = PositionalFile.open(path, READ, WRITE)) {
       ByteBuffer piece = ByteBuffer.allocate(REWRITE_BYTES);
       for (long at = syncedOffset; at < end.offset(); at += REWRITE_BYTES) {

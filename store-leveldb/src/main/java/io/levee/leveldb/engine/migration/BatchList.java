@@ -2,7 +2,7 @@ package io.levee.leveldb.engine.migration;
 
 import io.levee.leveldb.engine.index.BatchHeader;
 import io.levee.leveldb.engine.index.LogPrefix;
-import io.levee.leveldb.engine.index.LogRecords;
+import io.levee.leveldb.engine.index.LogReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,22 +18,21 @@ import java.util.stream.Stream;
  * @param end how the file ends
  */
 record BatchList(
-    Path file, List<BatchHeader> valid, List<BatchHeader> afterGap, LogRecords.End end) {
+    Path file, List<BatchHeader> valid, List<BatchHeader> afterGap, LogReader.End end) {
 
   /** Reads {@code file}; {@code before} is an upper bound for the sequence number before it. */
   static BatchList read(Path file, long before) throws IOException {
     List<BatchHeader> valid = new ArrayList<>();
     List<BatchHeader> afterGap = new ArrayList<>();
-    LogRecords.End end =
-        LogRecords.read(
+    LogReader.End end =
+        LogReader.read(
             file,
             BatchHeader.BYTES,
             (offset, head, gap) -> {
               long last = valid.isEmpty() ? before : valid.get(valid.size() - 1).lastSequence();
               BatchHeader.parse(offset, head)
-                  .filter(
-                      b -> gap == LogRecords.NONE || b.canFollowGap(gap, last, !valid.isEmpty()))
-                  .ifPresent(gap == LogRecords.NONE ? valid::add : afterGap::add);
+                  .filter(b -> gap == LogReader.NONE || b.canFollowGap(gap, last, !valid.isEmpty()))
+                  .ifPresent(gap == LogReader.NONE ? valid::add : afterGap::add);
             });
     return new BatchList(file, valid, afterGap, end);
   }

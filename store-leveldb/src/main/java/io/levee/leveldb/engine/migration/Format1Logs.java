@@ -60,19 +60,19 @@ public final class Format1Logs {
    */
   public void prepare(Epoch epoch) throws IOException {
     if (files.wasClosed()) {
-      deleteMirrors(epoch.door()); // without the close marker they would be replayed
+      deleteMirrors(epoch.fencedPath()); // without the close marker they would be replayed
       files.prepare(epoch);
     } else {
       files.prepare(epoch); // copies each chosen file to the name of its log
-      deleteMirrors(epoch.door());
+      deleteMirrors(epoch.fencedPath());
     }
   }
 
   /** Oldest first, each durably: format 1 empties every log that is newer than all mirrors. */
-  private static void deleteMirrors(Path door) throws IOException {
-    for (Path mirror : NumberedFiles.in(door, NumberedFiles.MIRROR).values()) {
+  private static void deleteMirrors(Path fencedPath) throws IOException {
+    for (Path mirror : NumberedFiles.in(fencedPath, NumberedFiles.MIRROR).values()) {
       Files.delete(mirror);
-      DurableFiles.force(door);
+      DurableFiles.force(fencedPath);
     }
   }
 }

@@ -63,8 +63,8 @@ public final class Format1Values {
    *
    * @return a warning for each file that is kept because part of it cannot be read
    */
-  public static List<String> moveAll(Path door, IndexReader index, Target target)
+  public static List<String> moveAll(Path fencedPath, IndexReader index, Target target)
       throws IOException {
-    return new ValueMover(door, index, target).moveAll();
+    return new ValueMover(fencedPath, index, target).moveAll();
   }
 }

@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.migration;
 
 import io.levee.leveldb.engine.index.BatchHeader;
-import io.levee.leveldb.engine.index.LogRecords;
+import io.levee.leveldb.engine.index.LogReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -116,7 +116,7 @@ final class MirrorCheck {
         .map(BatchHeader::offset)
         .filter(offset -> offset >= first.offset())
         .forEach(offsets::add);
-    LogRecords.read(
+    LogReader.read(
         log.file(),
         Integer.MAX_VALUE,
         (offset, record, gap) -> {

@@ -38,7 +38,7 @@ final class ValueMover {
     }
   }
 
-  private final Path door;
+  private final Path fencedPath;
   private final IndexReader index;
   private final Format1Values.Target target;
   private final SortedMap<Long, Path> files;
@@ -53,11 +53,11 @@ final class ValueMover {
   private Batch batch = new Batch();
   private long movedBytes; // since the last checkpoint
 
-  ValueMover(Path door, IndexReader index, Format1Values.Target target) throws IOException {
-    this.door = door;
+  ValueMover(Path fencedPath, IndexReader index, Format1Values.Target target) throws IOException {
+    this.fencedPath = fencedPath;
     this.index = index;
     this.target = target;
-    this.files = NumberedFiles.in(door, NumberedFiles.VALUES);
+    this.files = NumberedFiles.in(fencedPath, NumberedFiles.VALUES);
   }
 
   List<String> moveAll() throws IOException {
@@ -126,7 +126,7 @@ final class ValueMover {
   private void move(List<LiveValue> values) throws IOException {
     for (LiveValue value : values) {
       try {
-        batch.put(value.key, ValueFile.read(door, value.place));
+        batch.put(value.key, ValueFile.read(fencedPath, value.place));
         movedBytes += Batch.putBytes(value.key.length, value.place.length());
       } catch (Format1Values.Damaged e) {
         kept.put(value.place.file(), "the value at byte " + value.place.offset() + " is damaged");
@@ -160,7 +160,7 @@ final class ValueMover {
     for (Path file : emptied) {
       Files.delete(file);
     }
-    DurableFiles.force(door);
+    DurableFiles.force(fencedPath);
     emptied.clear();
     movedBytes = 0;
   }

@@ -68,7 +68,7 @@ final class SpoolTest {
   }
 
   private void serve(Duration timeout) {
-    server = new SnapshotServer(directory, epoch.door(), endless, timeout);
+    server = new SnapshotServer(directory, epoch.fencedPath(), endless, timeout);
     server.start();
   }
 

@@ -268,7 +268,7 @@ final class CloseMarkerTest {
 
   private static List<Long> recordEnds(Path file) throws IOException {
     List<Long> begins = new ArrayList<>();
-    LogRecords.read(file, 1, (offset, head, gap) -> begins.add(offset));
+    LogReader.read(file, 1, (offset, head, gap) -> begins.add(offset));
     return begins;
   }
 

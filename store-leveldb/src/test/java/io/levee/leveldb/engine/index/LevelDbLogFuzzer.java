@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Fuzzes {@link LogRecords}, {@link BatchHeader} and {@link LogRun}. The input is read as a log
+ * Fuzzes {@link LogReader}, {@link BatchHeader} and {@link LogRun}. The input is read as a log
  * file, and as one write batch in a log with valid checksums.
  */
 public final class LevelDbLogFuzzer {
@@ -43,8 +43,8 @@ public final class LevelDbLogFuzzer {
 
   private static void read(byte[] bytes) throws IOException {
     Path file = FuzzFiles.write("000003.log", bytes);
-    LogRecords.End end =
-        LogRecords.read(
+    LogReader.End end =
+        LogReader.read(
             file,
             BatchHeader.BYTES,
             (offset, head, gap) -> {

@@ -67,9 +67,9 @@ final class LogScanTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 6, 7, 8, 5_000})
   void aLogMayEndInAnyNumberOfZeros(int zeros) throws IOException {
-    LogRecords.End end = LogRecords.read(log, 1, (offset, head, gap) -> {});
+    LogReader.End end = LogReader.read(log, 1, (offset, head, gap) -> {});
     byte[] bytes = Files.readAllBytes(log);
-    int records = end.gap() == LogRecords.NONE ? bytes.length : (int) end.gap();
+    int records = end.gap() == LogReader.NONE ? bytes.length : (int) end.gap();
     Files.write(log, Arrays.copyOf(Arrays.copyOf(bytes, records), records + zeros));
 
     assertThat(reopenExpecting(30 + RECORDS).droppedTailBytes()).isZero();
@@ -224,7 +224,7 @@ final class LogScanTest {
 
   private List<byte[]> edits() throws IOException {
     List<byte[]> edits = new ArrayList<>();
-    LogRecords.read(
+    LogReader.read(
         newest(NumberedFiles.MANIFEST),
         Integer.MAX_VALUE,
         (offset, edit, gap) -> edits.add(edit.clone()));
@@ -251,10 +251,9 @@ final class LogScanTest {
       int first = (32 << 10) - 7 - left;
       LogWriter.write(file, List.of(new byte[first], new byte[100], new byte[9]));
       List<Integer> read = new ArrayList<>();
-      LogRecords.End end =
-          LogRecords.read(
-              file, Integer.MAX_VALUE, (offset, record, gap) -> read.add(record.length));
-      assertThat(end.gap()).as("with %d bytes left in a block", left).isEqualTo(LogRecords.NONE);
+      LogReader.End end =
+          LogReader.read(file, Integer.MAX_VALUE, (offset, record, gap) -> read.add(record.length));
+      assertThat(end.gap()).as("with %d bytes left in a block", left).isEqualTo(LogReader.NONE);
       assertThat(read).containsExactly(first, 100, 9);
     }
     Files.delete(file);
@@ -459,7 +458,7 @@ final class LogScanTest {
     for (Path file : NumberedFiles.in(store, NumberedFiles.LOG).values()) {
       Path target = copy.resolve(file.getFileName());
       if (copied(file, target)) {
-        LogRecords.End end = LogRecords.read(target, 12, (offset, head, gap) -> assertNoGap(gap));
+        LogReader.End end = LogReader.read(target, 12, (offset, head, gap) -> assertNoGap(gap));
         assertThat(end.droppedBytes()).isZero();
         Files.delete(target);
       }
@@ -477,7 +476,7 @@ final class LogScanTest {
   }
 
   private static void assertNoGap(long gap) {
-    assertThat(gap).isEqualTo(LogRecords.NONE);
+    assertThat(gap).isEqualTo(LogReader.NONE);
   }
 
   /** Checks that the reader and LevelDB agree, and that the highest key is {@code last}. */

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Fuzzes {@link Manifest} and {@link UnwrittenEdits}. The input lists edits, each preceded by a
+ * Fuzzes {@link Manifest} and {@link AbandonedEdits}. The input lists edits, each preceded by a
  * length byte; they are written as a log with valid checksums.
  */
 public final class ManifestFuzzer {
@@ -60,7 +60,7 @@ public final class ManifestFuzzer {
 
   private static void inspect(Manifest manifest) {
     manifest.requireWhole();
-    for (Manifest each : List.of(manifest, manifest.withoutUnwrittenEdits(Set.of(5L)))) {
+    for (Manifest each : List.of(manifest, manifest.withoutAbandonedEdits(Set.of(5L)))) {
       for (long table : each.tables().keySet()) {
         check(each.level(table) >= 0, "negative level");
       }

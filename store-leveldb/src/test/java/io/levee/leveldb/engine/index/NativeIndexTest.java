@@ -130,15 +130,15 @@ final class NativeIndexTest {
   @EnabledOnOs(OS.LINUX)
   void anAliasIsADescriptorAndIsFencedByTheNextEpoch() throws IOException {
     Path store = directoryOutsideBmp();
-    NativeNames names = NativeNames.of(Epoch.raise(store));
-    Path door = names.file().toPath();
-    assertThat(door.toString()).startsWith("/proc/self/fd/");
-    assertThat(Files.isSameFile(door, store)).isTrue();
+    EpochSymlink names = EpochSymlink.of(Epoch.raise(store));
+    Path fencedPath = names.file().toPath();
+    assertThat(fencedPath.toString()).startsWith("/proc/self/fd/");
+    assertThat(Files.isSameFile(fencedPath, store)).isTrue();
 
     Epoch.raise(store);
-    assertThat(Files.exists(door)).isFalse();
-    NativeNames.leadAside(store);
-    assertThat(Files.isSameFile(door, store.resolve("levee.former.1"))).isTrue();
+    assertThat(Files.exists(fencedPath)).isFalse();
+    EpochSymlink.redirectFormerLinks(store);
+    assertThat(Files.isSameFile(fencedPath, store.resolve("levee.former.1"))).isTrue();
     names.release();
   }
 

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * therefore redirects the old link to a scratch directory, where the flush succeeds harmlessly.
  * Writes are confirmed through the mark and not the link, so they stay fenced.
  */
-public final class NativeNames {
+public final class EpochSymlink {
 
   private static final Pattern LINK = Pattern.compile("levee\\.names\\.(\\d{1,18})");
   private static final Pattern ASIDE = Pattern.compile("levee\\.former\\.(\\d{1,18})");
@@ -42,23 +42,23 @@ public final class NativeNames {
   private final Path aside;
   private AsciiAlias alias; // null unless file() needed one
 
-  private NativeNames(Epoch epoch, Path name, Path aside) {
+  private EpochSymlink(Epoch epoch, Path name, Path aside) {
     this.epoch = epoch;
     this.name = name;
     this.aside = aside;
   }
 
   /** The name for {@code epoch}, which has just begun. */
-  public static NativeNames of(Epoch epoch) {
+  public static EpochSymlink of(Epoch epoch) {
     Path mark = epoch.mark();
     String number = mark.getFileName().toString().substring(Epoch.PREFIX.length());
     Path link = mark.resolveSibling(LINK_PREFIX + number);
     Path aside = mark.resolveSibling(ASIDE_PREFIX + number);
     try {
       Files.createSymbolicLink(link, mark.getFileName());
-      return new NativeNames(epoch, link, aside);
+      return new EpochSymlink(epoch, link, aside);
     } catch (UnsupportedOperationException | IOException e) {
-      return new NativeNames(epoch, mark, aside); // a file system without links
+      return new EpochSymlink(epoch, mark, aside); // a file system without links
     }
   }
 
@@ -66,12 +66,12 @@ public final class NativeNames {
    * Redirects the links of former epochs to scratch directories, and deletes those that were
    * redirected before. A former owner that is closing may delete the same files concurrently.
    */
-  public static void leadAside(Path directory) throws IOException {
+  public static void redirectFormerLinks(Path directory) throws IOException {
     for (Map.Entry<Long, Path> each : NumberedFiles.in(directory, LINK).entrySet()) {
       Path link = each.getValue();
       Path aside = directory.resolve(ASIDE_PREFIX + each.getKey());
       // A copy that follows links makes directories of them.
-      if (Files.exists(aside) || !Files.isSymbolicLink(link) || !lead(link, aside)) {
+      if (Files.exists(aside) || !Files.isSymbolicLink(link) || !redirect(link, aside)) {
         deleteAll(link);
       }
     }
@@ -83,7 +83,7 @@ public final class NativeNames {
   }
 
   /** Returns false if the owner of the link is deleting it concurrently. */
-  private static boolean lead(Path link, Path aside) throws IOException {
+  private static boolean redirect(Path link, Path aside) throws IOException {
     Path unfinished = link.resolveSibling(UNFINISHED);
     try {
       Path place = Files.createDirectories(aside.resolve("names"));
@@ -128,7 +128,7 @@ public final class NativeNames {
   }
 
   /** The store's directory by way of the link. */
-  public Path door() {
+  public Path fencedPath() {
     return name.resolve("..");
   }
 
@@ -137,19 +137,19 @@ public final class NativeNames {
     if (alias == null && AsciiAlias.isNeeded(name)) {
       alias = AsciiAlias.of(name.getParent());
     }
-    return new Door(nativeDoor());
+    return new UnresolvedFile(nativePath());
   }
 
   /** The message of {@code e}, with this epoch's indirect paths replaced by {@code directory}. */
   String plainMessage(Exception e, Path directory) {
     return String.valueOf(e.getMessage())
-        .replace(epoch.door().toString(), directory.toString())
-        .replace(nativeDoor().toString(), directory.toString());
+        .replace(epoch.fencedPath().toString(), directory.toString())
+        .replace(nativePath().toString(), directory.toString());
   }
 
   /** An alias replaces only the store's directory, so the path still passes through the link. */
-  private Path nativeDoor() {
-    return alias == null ? door() : alias.path().resolve(name.getFileName()).resolve("..");
+  private Path nativePath() {
+    return alias == null ? fencedPath() : alias.path().resolve(name.getFileName()).resolve("..");
   }
 
   /** Removes the link and the alias once LevelDB is closed. The next opening deletes leftovers. */
@@ -168,10 +168,10 @@ public final class NativeNames {
   }
 
   /** Keeps leveldbjni from canonicalising the path, which would bypass the link. */
-  private static final class Door extends File {
+  private static final class UnresolvedFile extends File {
     private static final long serialVersionUID = 1L;
 
-    Door(Path path) {
+    UnresolvedFile(Path path) {
       super(path.toString());
     }
 

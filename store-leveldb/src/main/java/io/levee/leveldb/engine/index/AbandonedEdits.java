@@ -18,16 +18,16 @@ import java.util.Set;
  * the next open would miss them. They hold nothing that is not in others: what was merged into them
  * is still there, or was merged again; and what came from memory is in another table, byte by byte.
  */
-final class UnwrittenEdits {
+final class AbandonedEdits {
 
   /** Where a table belongs to the database: one may move from level to level. */
-  private record Place(long level, long table) {}
+  private record TableAtLevel(long level, long table) {}
 
   /** An edit, the tables that it adds with what they hold, and those that it removes. */
   private static final class Edit implements VersionEdit.Visitor {
     private final byte[] bytes;
-    private final Map<Place, String> added = new HashMap<>();
-    private final Set<Place> removed = new HashSet<>();
+    private final Map<TableAtLevel, String> added = new HashMap<>();
+    private final Set<TableAtLevel> removed = new HashSet<>();
 
     Edit(byte[] bytes) {
       this.bytes = bytes;
@@ -36,14 +36,14 @@ final class UnwrittenEdits {
 
     @Override
     public void tableRemoved(long level, long table) {
-      removed.add(new Place(level, table));
+      removed.add(new TableAtLevel(level, table));
     }
 
     @Override
     public void tableAdded(long level, long table, long size, byte[] firstKey, byte[] lastKey) {
       // The keys include sequence numbers, so they identify the table's contents.
       added.put(
-          new Place(level, table),
+          new TableAtLevel(level, table),
           size + new String(firstKey, ISO_8859_1) + new String(lastKey, ISO_8859_1));
     }
   }
@@ -51,7 +51,7 @@ final class UnwrittenEdits {
   private final List<Edit> edits = new ArrayList<>();
   private final Set<Long> tables;
 
-  private UnwrittenEdits(Set<Long> tables) {
+  private AbandonedEdits(Set<Long> tables) {
     this.tables = tables;
   }
 
@@ -60,14 +60,14 @@ final class UnwrittenEdits {
    * another reason.
    */
   static List<byte[]> leaveOut(List<byte[]> edits, Set<Long> tablesOnDisk) {
-    UnwrittenEdits found = new UnwrittenEdits(tablesOnDisk);
+    AbandonedEdits found = new AbandonedEdits(tablesOnDisk);
     edits.forEach(edit -> found.edits.add(new Edit(edit)));
     return found.leaveOut() ? found.edits.stream().map(edit -> edit.bytes).toList() : edits;
   }
 
   private boolean leaveOut() {
     Optional<Edit> missing = ofMissingTable();
-    while (missing.isPresent() && isUnwritten(missing.get())) {
+    while (missing.isPresent() && isAbandoned(missing.get())) {
       edits.remove(missing.get());
       missing = ofMissingTable();
     }
@@ -76,7 +76,7 @@ final class UnwrittenEdits {
 
   /** An edit that has added a table which belongs to the database and is not there. */
   private Optional<Edit> ofMissingTable() {
-    Map<Place, Edit> addedBy = new HashMap<>();
+    Map<TableAtLevel, Edit> addedBy = new HashMap<>();
     for (Edit edit : edits) {
       edit.removed.forEach(addedBy::remove);
       edit.added.keySet().forEach(table -> addedBy.put(table, edit));
@@ -85,7 +85,7 @@ final class UnwrittenEdits {
     return addedBy.values().stream().findFirst();
   }
 
-  private boolean isUnwritten(Edit edit) {
+  private boolean isAbandoned(Edit edit) {
     List<Edit> later = edits.subList(edits.indexOf(edit) + 1, edits.size());
     if (edit.removed.isEmpty()) {
       return edit.added.values().stream()

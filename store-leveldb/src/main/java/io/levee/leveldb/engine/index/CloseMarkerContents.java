@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
  * @param manifest the name of the manifest
  * @param lengths the files by their names, the length of each in bytes
  */
-record CloseNote(String manifest, SortedMap<String, Long> lengths) {
+record CloseMarkerContents(String manifest, SortedMap<String, Long> lengths) {
 
   private static final String VERSION = "levee.closed 1";
   private static final Pattern FILE =
@@ -39,7 +39,7 @@ record CloseNote(String manifest, SortedMap<String, Long> lengths) {
   private static final int CHECKSUM_LINE_BYTES = "crc32c 00000000\n".length();
 
   /** The note of the files in {@code directory}, which nobody writes; it makes them durable. */
-  static CloseNote of(Path directory) throws IOException {
+  static CloseMarkerContents of(Path directory) throws IOException {
     Manifest manifest = Manifest.read(directory);
     manifest.requireWhole();
     String current = current(directory);
@@ -54,7 +54,7 @@ record CloseNote(String manifest, SortedMap<String, Long> lengths) {
       DurableFiles.force(file);
       lengths.put(file.getFileName().toString(), Files.size(file));
     }
-    return new CloseNote(current, lengths);
+    return new CloseMarkerContents(current, lengths);
   }
 
   /** The name of the manifest that belongs to {@code directory} now; empty when none is named. */
@@ -72,7 +72,7 @@ record CloseNote(String manifest, SortedMap<String, Long> lengths) {
   }
 
   /** The note in {@code bytes}; empty when they are not all of one, to the last bit. */
-  static Optional<CloseNote> parse(byte[] bytes) {
+  static Optional<CloseMarkerContents> parse(byte[] bytes) {
     byte[] content = Arrays.copyOf(bytes, Math.max(0, bytes.length - CHECKSUM_LINE_BYTES));
     String checksum = new String(bytes, content.length, bytes.length - content.length, ISO_8859_1);
     List<String> lines = new String(content, ISO_8859_1).lines().toList();
@@ -90,7 +90,7 @@ record CloseNote(String manifest, SortedMap<String, Long> lengths) {
       }
       lengths.put(file.group(1), Long.valueOf(file.group(2)));
     }
-    return Optional.of(new CloseNote(lines.get(1), lengths));
+    return Optional.of(new CloseMarkerContents(lines.get(1), lengths));
   }
 
   /** The newest log; the manifest when no log is needed. Names of equal length order as numbers. */

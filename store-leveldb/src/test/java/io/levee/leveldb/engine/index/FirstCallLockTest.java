@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-final class FirstCallTest {
+final class FirstCallLockTest {
 
-  private final FirstCall calls = new FirstCall();
+  private final FirstCallLock calls = new FirstCallLock();
 
   @Test
   void aSecondCallWaitsForTheFirst() throws Exception {

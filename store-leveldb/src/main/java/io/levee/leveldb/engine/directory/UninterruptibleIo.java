@@ -7,7 +7,7 @@ import java.nio.channels.ClosedByInterruptException;
  * Runs file operations on a thread that may be interrupted at any time: a Java file channel answers
  * an interrupt by closing itself, which must neither fail a write that is on disk nor drop a lock.
  */
-public final class Uninterrupted {
+public final class UninterruptibleIo {
 
   /** A file operation that opens the channels it uses, so that it can be run again. */
   @FunctionalInterface
@@ -15,7 +15,7 @@ public final class Uninterrupted {
     T run() throws IOException;
   }
 
-  private Uninterrupted() {}
+  private UninterruptibleIo() {}
 
   /** The result of {@code operation}; an interrupt is delivered after it. */
   public static <T> T call(Operation<T> operation) throws IOException {

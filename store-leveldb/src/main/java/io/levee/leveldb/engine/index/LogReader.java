@@ -17,7 +17,7 @@ import java.nio.file.Path;
  * a log whose writer was killed, because LevelDB extends the file before it writes. After a gap
  * this reader tries every offset, whereas LevelDB would silently skip to the next block.
  */
-public final class LogRecords {
+public final class LogReader {
 
   /** Receives the whole records of a log. */
   public interface Visitor {
@@ -53,7 +53,7 @@ public final class LogRecords {
   private long gap = NONE;
   private long writtenEnd;
 
-  private LogRecords(Visitor visitor, int keptBytes) {
+  private LogReader(Visitor visitor, int keptBytes) {
     this.visitor = visitor;
     this.keptBytes = keptBytes;
   }
@@ -68,7 +68,7 @@ public final class LogRecords {
     if (log.end() == 0) {
       return new End(NONE, 0, 0);
     }
-    LogRecords records = new LogRecords(visitor, keptBytes);
+    LogReader records = new LogReader(visitor, keptBytes);
     try (InputStream in = Files.newInputStream(log.file())) {
       while (records.nextBlock(in, log.end())) {
         records.readBlock();

@@ -19,7 +19,7 @@ import java.nio.ByteBuffer;
  * again. {@link LogFormat} describes the format. Reading from a record that extends past the log's
  * end throws {@link EOFException}.
  */
-final class LogInput {
+final class LogRecordStream {
 
   private final Log log;
   private final PositionalFile file;
@@ -29,7 +29,7 @@ final class LogInput {
   private int fragmentEnd = BLOCK_BYTES;
   private boolean lastFragment;
 
-  LogInput(Log log, PositionalFile file) {
+  LogRecordStream(Log log, PositionalFile file) {
     this.log = log;
     this.file = file;
   }

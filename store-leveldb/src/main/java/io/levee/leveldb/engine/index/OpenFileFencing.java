@@ -34,41 +34,42 @@ import java.util.regex.Pattern;
  *       written again.
  * </ul>
  */
-final class FormerFiles {
+final class OpenFileFencing {
 
   private static final Pattern UNFINISHED = Pattern.compile("(\\d+)\\.dbtmp");
   private static final String COPY = "levee.manifest";
   private static final String CUT = "levee.cut";
   private static final int COPY_BUFFER_BYTES = 128 << 10;
 
-  private FormerFiles() {}
+  private OpenFileFencing() {}
 
   /**
-   * Leaves exactly the validated state in {@code door}, in files that no former owner has open.
+   * Leaves exactly the validated state in {@code fencedPath}, in files that no former owner has
+   * open.
    *
    * <p>The order keeps every intermediate state valid. The manifest goes first, because edits added
    * since validation may name files that are deleted here. Logs go newest first, because shortening
    * an older one first would leave a hole in the sequence numbers.
    */
-  static void replace(Path door, Manifest manifest, SortedMap<Long, LogPrefix> logs)
+  static void replace(Path fencedPath, Manifest manifest, SortedMap<Long, LogPrefix> logs)
       throws IOException {
-    Path manifestFile = door.resolve(manifest.file().getFileName());
-    LogWriter.write(door.resolve(COPY), manifest.edits());
-    install(door.resolve(COPY), manifestFile);
+    Path manifestFile = fencedPath.resolve(manifest.file().getFileName());
+    LogWriter.write(fencedPath.resolve(COPY), manifest.edits());
+    install(fencedPath.resolve(COPY), manifestFile);
 
-    TreeMap<Long, Path> onDisk = new TreeMap<>(NumberedFiles.in(door, NumberedFiles.LOG));
+    TreeMap<Long, Path> onDisk = new TreeMap<>(NumberedFiles.in(fencedPath, NumberedFiles.LOG));
     for (Map.Entry<Long, Path> log : onDisk.descendingMap().entrySet()) {
       if (manifest.needsLog(log.getKey()) && !logs.containsKey(log.getKey())) {
         Files.delete(log.getValue());
-        DurableFiles.force(door);
+        DurableFiles.force(fencedPath);
       }
     }
     for (Map.Entry<Long, LogPrefix> log : new TreeMap<>(logs).descendingMap().entrySet()) {
       LogPrefix source = log.getValue();
-      copy(door.resolve(source.file().getFileName()), source.end(), door.resolve(CUT));
-      install(door.resolve(CUT), door.resolve(NumberedFiles.logName(log.getKey())));
+      copy(fencedPath.resolve(source.file().getFileName()), source.end(), fencedPath.resolve(CUT));
+      install(fencedPath.resolve(CUT), fencedPath.resolve(NumberedFiles.logName(log.getKey())));
     }
-    deleteUnnamed(door, manifest, manifestFile);
+    deleteUnnamed(fencedPath, manifest, manifestFile);
   }
 
   private static void copy(Path source, long bytes, Path target) throws IOException {
@@ -96,19 +97,20 @@ final class FormerFiles {
     DurableFiles.force(target.getParent());
   }
 
-  private static void deleteUnnamed(Path door, Manifest manifest, Path manifestFile)
+  private static void deleteUnnamed(Path fencedPath, Manifest manifest, Path manifestFile)
       throws IOException {
-    for (Map.Entry<Long, Path> table : NumberedFiles.in(door, NumberedFiles.TABLE).entrySet()) {
+    for (Map.Entry<Long, Path> table :
+        NumberedFiles.in(fencedPath, NumberedFiles.TABLE).entrySet()) {
       if (!manifest.tables().containsKey(table.getKey())) {
         Files.deleteIfExists(table.getValue());
       }
     }
-    for (Path other : NumberedFiles.in(door, NumberedFiles.MANIFEST).values()) {
+    for (Path other : NumberedFiles.in(fencedPath, NumberedFiles.MANIFEST).values()) {
       if (!other.equals(manifestFile)) {
         Files.deleteIfExists(other);
       }
     }
-    for (Path unfinished : NumberedFiles.in(door, UNFINISHED).values()) {
+    for (Path unfinished : NumberedFiles.in(fencedPath, UNFINISHED).values()) {
       Files.deleteIfExists(unfinished);
     }
   }

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  *   key   = 00 00, forced end u64                                           big-endian
  * </pre>
  */
-final class ForcedMark {
+final class SyncMark {
 
   private static final int KEY_BYTES = 2 + Long.BYTES;
   private static final int KEY_OFFSET = 8 + 4 + 1 + 1;
@@ -24,7 +24,7 @@ final class ForcedMark {
   /** How much of a batch tells whether it has one. */
   static final int HEAD_BYTES = KEY_OFFSET + KEY_BYTES;
 
-  private ForcedMark() {}
+  private SyncMark() {}
 
   /** What the batch that begins with {@code head} says; empty when it has no mark. */
   static OptionalLong of(byte[] head) {

@@ -3,7 +3,7 @@ package io.levee.leveldb.engine.index;
 import java.io.IOException;
 
 /** Runs calls one at a time until one has succeeded, and without a lock from then on. */
-final class FirstCall {
+final class FirstCallLock {
 
   interface Call<T> {
     /** {@code first} says that no call has succeeded yet, and that no other is running. */
