@@ -14,24 +14,24 @@ import java.util.SortedMap;
 import java.util.regex.Pattern;
 
 /**
- * The right of one opening to reach the files of a store by their names. Each opening raises the
- * epoch, which takes that right from whoever had it.
+ * Fences former owners of a store. Each open raises the epoch, which invalidates the paths that the
+ * previous owner uses.
  *
- * <p>A lock is not enough: a process that is paused does not notice that its lock on a shared file
- * system was given to another one, and goes on where it stopped. So the epoch is an empty directory
- * in the store's, and its owner names every file by way of it:
+ * <p>A lock is not enough: a paused process does not notice that its lock on a shared file system
+ * has passed to another process, and resumes writing. So the epoch is an empty subdirectory of the
+ * store, and its owner reaches every file through it:
  *
  * <pre>
  *   store/levee.epoch.7/../000012.log
  * </pre>
  *
- * <p>The system looks up each part of such a name. Raising the epoch renames the directory, in one
- * step, and from then on the names of the former owner lead nowhere: it creates, deletes and
- * renames nothing, and it misses the segment that it looks up after each write, before the write is
- * answered.
+ * <p>The operating system resolves every component of such a path. Raising the epoch renames the
+ * subdirectory atomically, so the former owner can no longer create, delete or rename files. It
+ * also looks up its segment after each write, so it fails before it acknowledges one.
  *
- * <p>What the former owner has open it can still write; the new owner leaves those files alone or
- * replaces them. Windows drops the {@code ..} before it looks, and so has the locks alone.
+ * <p>The former owner can still write to files that it has open; the new owner avoids or replaces
+ * those. Windows removes {@code ..} before it resolves a path, so only the locks protect a store
+ * there.
  */
 public final class Epoch {
 
@@ -47,7 +47,7 @@ public final class Epoch {
     this.mark = mark;
   }
 
-  /** Begins the next epoch of the store in {@code directory}, for good. */
+  /** Durably begins the next epoch of the store in {@code directory}. */
   public static Epoch raise(Path directory) throws IOException {
     SortedMap<Long, Path> marks = NumberedFiles.in(directory, NAME);
     long next = marks.isEmpty() ? 1 : marks.lastKey() + 1;
@@ -62,24 +62,24 @@ public final class Epoch {
       throw new EngineException(
           Code.LOCKED, directory + " is being opened by another process; stop one of them", e);
     }
-    for (Path older : marks.values()) { // of a copy that was laid over this store
+    for (Path older : marks.values()) { // left by a copy that was restored over this store
       Files.delete(older);
     }
     DurableFiles.force(directory);
     return new Epoch(directory, mark);
   }
 
-  /** The directory of the store under the name that is this epoch's alone. */
+  /** A path to the store's directory that stops resolving when the next epoch begins. */
   public Path fencedPath() {
     return mark.resolve("..");
   }
 
-  /** The empty directory that is there as long as this epoch lasts. */
+  /** The empty directory that exists until the next epoch begins. */
   public Path mark() {
     return mark;
   }
 
-  /** Refuses when somebody has begun a later epoch. */
+  /** Throws {@code TAKEN_OVER} if a later epoch has begun. */
   public void requireCurrent() {
     if (!isCurrent()) {
       throw takenOver(null);
@@ -90,7 +90,7 @@ public final class Epoch {
     return Files.isDirectory(mark, NOFOLLOW_LINKS);
   }
 
-  /** What {@code failure} is, if it comes of a later epoch; otherwise itself. */
+  /** Returns {@code TAKEN_OVER} if a later epoch has begun, and otherwise {@code failure}. */
   public EngineException explain(EngineException failure) {
     return isCurrent() || !Files.isDirectory(directory) ? failure : takenOver(failure);
   }

@@ -202,9 +202,7 @@ public final class StoreDirectory {
     return !Files.exists(path.resolve(FORMAT)) && names(NumberedFiles.SEGMENT).isEmpty();
   }
 
-  /**
-   * Durably marks the store behind {@code fencedPath} as format 2 with an index of {@code type}.
-   */
+  /** Durably marks the store in {@code fencedPath} as format 2 with an index of {@code type}. */
   public static void markFormat(Path fencedPath, IndexType type) throws IOException {
     if (type == IndexType.ROCKSDB) {
       mark(fencedPath.resolve(ROCKSDB), "This Levee store has a RocksDB index. Keep this file.\n");

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 
 /**
- * Runs file operations on a thread that may be interrupted at any time: a Java file channel answers
- * an interrupt by closing itself, which must neither fail a write that is on disk nor drop a lock.
+ * Runs file operations on a thread that may be interrupted at any time: a Java file channel closes
+ * itself on an interrupt, which must neither fail a write that is on disk nor drop a lock.
  */
 public final class UninterruptibleIo {
 

@@ -11,19 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Edits that are in a manifest though LevelDB took them for unwritten.
+ * Finds edits that reached the manifest although LevelDB treated their write as failed.
  *
- * <p>When it cannot force its manifest, as for want of a file descriptor, it goes on without the
- * edit, does the work once more under other numbers, and deletes the tables that the edit names. So
- * the next open would miss them. They hold nothing that is not in others: what was merged into them
- * is still there, or was merged again; and what came from memory is in another table, byte by byte.
+ * <p>If LevelDB cannot sync its manifest, for example for lack of a file descriptor, it abandons
+ * the edit, deletes the tables that the edit adds, and repeats the work under new file numbers. The
+ * next open would report those tables as missing, but no data is lost: a compaction's inputs still
+ * exist or were compacted again, and a flush was repeated into an identical table.
  */
 final class AbandonedEdits {
 
-  /** Where a table belongs to the database: one may move from level to level. */
+  /** Includes the level, because a table can move between levels. */
   private record TableAtLevel(long level, long table) {}
 
-  /** An edit, the tables that it adds with what they hold, and those that it removes. */
+  /** An edit, with the tables that it adds and removes. */
   private static final class Edit implements VersionEdit.Visitor {
     private final byte[] bytes;
     private final Map<TableAtLevel, String> added = new HashMap<>();
@@ -56,7 +56,7 @@ final class AbandonedEdits {
   }
 
   /**
-   * Returns {@code edits} without the unwritten ones, or all of them if a table is missing for
+   * Returns {@code edits} without the abandoned ones, or all of them if a table is missing for
    * another reason.
    */
   static List<byte[]> leaveOut(List<byte[]> edits, Set<Long> tablesOnDisk) {
@@ -74,7 +74,7 @@ final class AbandonedEdits {
     return missing.isEmpty();
   }
 
-  /** An edit that has added a table which belongs to the database and is not there. */
+  /** Returns an edit that added a live table whose file is missing. */
   private Optional<Edit> ofMissingTable() {
     Map<TableAtLevel, Edit> addedBy = new HashMap<>();
     for (Edit edit : edits) {

@@ -15,16 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The note {@value #FILE} that a close leaves beside the data, last of all: how long the manifest
- * and the logs are. A file of these that is cut off between two records looks whole to LevelDB and
- * to {@link LogScan}; only this note misses what is gone.
+ * The file {@value #FILE}, written as the last step of a clean close. It records the lengths of the
+ * manifest and the logs. Only this detects a file that was truncated between two records, which
+ * looks intact to LevelDB and to {@link LogScan}.
  *
- * <p>It is taken away, for good, before LevelDB may write again, so that it is there only between a
- * close and the next open: after a crash there is none, and nothing is claimed. It is believed only
- * while {@code CURRENT} names the manifest that it names. LevelDB begins a manifest at every open,
- * so that a note which somebody else's open has left behind says nothing of the files of today.
+ * <p>The marker is durably deleted before LevelDB may write again, so there is none after a crash.
+ * It is valid only while {@code CURRENT} names the same manifest. LevelDB starts a new manifest at
+ * every open, so the marker is ignored after another program has opened the files.
  *
- * <p>{@link CloseMarkerContents} draws the format.
+ * <p>{@link CloseMarkerContents} describes the format.
  */
 final class CloseMarker {
 
@@ -43,7 +42,7 @@ final class CloseMarker {
     this.distrust = distrust;
   }
 
-  /** The marker in {@code directory}, as it is now; there may be none. */
+  /** Reads the marker in {@code directory}, which need not exist. */
   static CloseMarker read(Path directory) throws IOException {
     Path file = directory.resolve(FILE);
     if (!Files.exists(file)) {
@@ -66,7 +65,7 @@ final class CloseMarker {
     try {
       return CloseMarkerContents.parse(Files.readAllBytes(file));
     } catch (IOException e) {
-      return Optional.empty(); // a bad block there is no reason to refuse the data beside it
+      return Optional.empty(); // an unreadable marker is no reason to refuse the store
     }
   }
 
@@ -74,17 +73,17 @@ final class CloseMarker {
     return new CloseMarker(directory, Optional.empty(), Optional.of(why));
   }
 
-  /** Why there is a marker that was not believed; empty when there is none, or a good one. */
+  /** Why the marker is ignored; empty if it is valid or there is none. */
   Optional<String> distrust() {
     return distrust;
   }
 
-  /** Whether the files are those of a store that was closed, and that nobody has open. */
+  /** Whether the store was closed cleanly and has not been opened since. */
   boolean isValid() {
     return note.isPresent();
   }
 
-  /** Refuses to make a store where one was closed, all of whose data is gone. */
+  /** Refuses to create a store where a closed one has lost all its data files. */
   void requireNone() {
     if (note.isPresent()) {
       throw new EngineException(
@@ -135,7 +134,7 @@ final class CloseMarker {
     }
   }
 
-  /** Refuses an end of the log that is torn: a log that was closed is whole. */
+  /** Throws {@code CORRUPT} for a torn log tail, which a closed store cannot have. */
   void requireWhole(LogScan.Result found) {
     if (note.isPresent() && found.droppedTailBytes() > 0) {
       throw damaged(
@@ -154,7 +153,7 @@ final class CloseMarker {
     return new EngineException(Code.CORRUPT, path + what);
   }
 
-  /** Takes the marker away, for good. Without one, nothing happens. */
+  /** Durably deletes the marker, if there is one. */
   static void delete(Path directory) throws IOException {
     Files.deleteIfExists(directory.resolve(UNFINISHED_FILE));
     if (Files.deleteIfExists(directory.resolve(FILE))) {
@@ -163,9 +162,9 @@ final class CloseMarker {
   }
 
   /**
-   * Notes the lengths of the files in {@code directory}, which LevelDB has released. They are made
-   * durable first: a power cut must not leave the note and shorten what it tells of. Where that
-   * fails there is no marker, as after a crash; the close itself has not failed.
+   * Records the lengths of the files in {@code directory}, which LevelDB has released. The files
+   * are synced first, so that a power cut cannot leave them shorter than recorded. If that fails,
+   * the close still succeeds, and the next open treats the store as crashed.
    *
    * @return whether the marker was written
    */

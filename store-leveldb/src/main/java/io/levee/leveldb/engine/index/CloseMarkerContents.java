@@ -18,18 +18,18 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * What the file of a {@link CloseMarker} says. It is text, for an operator to read:
+ * The contents of a {@link CloseMarker}. They are text, so that an operator can read them:
  *
  * <pre>
  *   note    = "levee.closed 1", LF            the version of this format
  *             manifest, LF                    what CURRENT named
- *             (name, " ", length, LF)+        that manifest, each log that is needed beside it,
- *                                             and each file of values
+ *             (name, " ", length, LF)+        that manifest, each log that it needs,
+ *                                             and each format 1 value file
  *             "crc32c ", 8 hex digits, LF     CRC-32C of everything before this line
  * </pre>
  *
  * @param manifest the name of the manifest
- * @param lengths the files by their names, the length of each in bytes
+ * @param lengths the length of each file in bytes, by name
  */
 record CloseMarkerContents(String manifest, SortedMap<String, Long> lengths) {
 
@@ -38,7 +38,7 @@ record CloseMarkerContents(String manifest, SortedMap<String, Long> lengths) {
       Pattern.compile("(MANIFEST-\\d+|\\d+\\.(?:log|values)) (\\d{1,18})");
   private static final int CHECKSUM_LINE_BYTES = "crc32c 00000000\n".length();
 
-  /** The note of the files in {@code directory}, which nobody writes; it makes them durable. */
+  /** Syncs the files of the closed index in {@code directory}, and returns their lengths. */
   static CloseMarkerContents of(Path directory) throws IOException {
     Manifest manifest = Manifest.read(directory);
     manifest.requireWhole();
@@ -57,7 +57,7 @@ record CloseMarkerContents(String manifest, SortedMap<String, Long> lengths) {
     return new CloseMarkerContents(current, lengths);
   }
 
-  /** The name of the manifest that belongs to {@code directory} now; empty when none is named. */
+  /** The text in {@code CURRENT}, not validated; empty if that file is missing. */
   static String current(Path directory) throws IOException {
     Path current = directory.resolve("CURRENT");
     return Files.exists(current) ? Files.readString(current, ISO_8859_1).strip() : "";
@@ -71,7 +71,7 @@ record CloseMarkerContents(String manifest, SortedMap<String, Long> lengths) {
         .getBytes(ISO_8859_1);
   }
 
-  /** The note in {@code bytes}; empty when they are not all of one, to the last bit. */
+  /** Parses a marker; empty if it is truncated or damaged. */
   static Optional<CloseMarkerContents> parse(byte[] bytes) {
     byte[] content = Arrays.copyOf(bytes, Math.max(0, bytes.length - CHECKSUM_LINE_BYTES));
     String checksum = new String(bytes, content.length, bytes.length - content.length, ISO_8859_1);

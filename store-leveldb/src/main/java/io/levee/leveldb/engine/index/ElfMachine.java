@@ -3,11 +3,11 @@ package io.levee.leveldb.engine.index;
 import java.util.Map;
 
 /**
- * The machine that a shared library of Linux was built for, from its ELF header: 0x7F {@code ELF},
- * and at byte 18 the machine as a little-endian u16.
+ * Checks the architecture of a Linux shared library by its ELF header: 0x7F {@code ELF}, and at
+ * byte 18 the machine as a little-endian u16.
  *
- * <p>A Java process on an ARM machine with 64 bits is offered the same {@code linux64} library as
- * one on x86; without a look into the file, the error is the linker's, and names neither.
+ * <p>leveldbjni picks the same {@code linux64} library on 64-bit ARM as on x86. Without this check,
+ * the user would get a linker error that names neither architecture.
  */
 final class ElfMachine {
 
@@ -18,7 +18,7 @@ final class ElfMachine {
 
   private ElfMachine() {}
 
-  /** Whether {@code library} can run on {@code architecture}; not decided for other formats. */
+  /** Whether {@code library} can run on {@code architecture}; true if it is not an ELF file. */
   static boolean suits(byte[] library, String architecture) {
     boolean elf =
         library.length > 20

@@ -34,8 +34,7 @@ final class LevelDbDatabase implements Database {
   private static final int LEVELS = 7;
 
   // leveldbjni looks up the fields of each option class at its first use, without a lock and
-  // through
-  // a local reference in a global variable. Two first uses at once can crash the JVM.
+  // through a local reference in a global variable. Two first uses at once can crash the JVM.
   private static final FirstCallLock FIRST_OPEN = new FirstCallLock();
   private static final FirstCallLock FIRST_WRITE = new FirstCallLock();
 

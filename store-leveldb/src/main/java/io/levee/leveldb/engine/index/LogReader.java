@@ -22,11 +22,11 @@ public final class LogReader {
   /** Receives the whole records of a log. */
   public interface Visitor {
     /**
-     * One record whose checksums are right.
+     * Called for each record whose checksums match.
      *
-     * @param offset where it begins
-     * @param head its first bytes, as many as the reader was asked to keep
-     * @param gap where the log was interrupted before it, or {@link #NONE}
+     * @param offset the record's offset in the file
+     * @param head its first {@code keptBytes} bytes
+     * @param gap the offset of the first gap before it, or {@link #NONE}
      */
     void record(long offset, byte[] head, long gap) throws IOException;
   }
@@ -34,8 +34,8 @@ public final class LogReader {
   /**
    * How a log ends.
    *
-   * @param gap where its records stop, or {@link #NONE} when they fill the file
-   * @param droppedBytes how much was written behind that, zeros at the end not counted
+   * @param gap the offset of the first gap, or {@link #NONE} if records fill the file
+   * @param droppedBytes the bytes from the gap on, without trailing zeros
    * @param validBytes the length of the part before the gap
    */
   public record End(long gap, long droppedBytes, long validBytes) {}
@@ -58,7 +58,7 @@ public final class LogReader {
     this.keptBytes = keptBytes;
   }
 
-  /** Hands the first {@code keptBytes} of every record of {@code log} to {@code visitor}. */
+  /** Passes the first {@code keptBytes} of every record of {@code log} to {@code visitor}. */
   public static End read(Path log, int keptBytes, Visitor visitor) throws IOException {
     return read(LogPrefix.whole(log), keptBytes, visitor);
   }

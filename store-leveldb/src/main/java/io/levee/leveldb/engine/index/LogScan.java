@@ -9,36 +9,35 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Checks the logs before LevelDB opens them, without changing them: LevelDB skips what it cannot
- * read, and keeps what lies behind.
+ * Validates the logs without changing them. This runs before LevelDB opens them, because LevelDB
+ * skips unreadable records and applies the later ones.
  *
- * <p>Each record of a log is a batch and begins with its sequence number (u64) and its number of
- * operations (u32, both little-endian). Numbers are dense over all logs, so a batch that is missing
- * shows. What is found is one of three:
+ * <p>Each record is a write batch with a {@link BatchHeader}. Sequence numbers are consecutive
+ * across all logs, so a missing batch is detected. There are three outcomes:
  *
  * <ul>
- *   <li><b>whole</b>: the batches follow each other, up to the zeros that LevelDB has reserved;
- *   <li><b>a torn tail</b>: no batch lies behind what cannot be read, or only such as were written
- *       before that was forced, as their {@link SyncMark}s say. It was being written when the
- *       process or the machine stopped; it is left out and its bytes are reported;
- *   <li><b>damaged</b>: another batch lies behind what cannot be read, or is missing between two
- *       others. This is refused, and the place is named.
+ *   <li><b>Intact</b>: the batches are consecutive, up to the zeros that LevelDB has preallocated.
+ *   <li><b>Torn tail</b>: no batch follows the unreadable bytes, or only batches whose {@link
+ *       SyncMark} shows that those bytes were not yet synced. A crash interrupted the write, so the
+ *       tail is dropped and its length is reported.
+ *   <li><b>Damaged</b>: any other batch follows unreadable bytes, or one is missing between two
+ *       others. The scan throws {@code CORRUPT} with the file and offset.
  * </ul>
  *
- * <p>A newest log that was cut off between two batches looks whole. After a close the {@link
- * CloseMarker} tells; after a crash, where the manifest was written after the lost batches, they
- * are counted as {@link Result#missingOperations}.
+ * <p>If the newest log was truncated between two batches, it looks intact. After a clean close, the
+ * {@link CloseMarker} detects that. After a crash, the lost operations are counted in {@link
+ * Result#missingOperations} if the manifest was written after them.
  */
 final class LogScan {
 
   /**
-   * What a scan has found.
+   * The result of a scan.
    *
    * @param droppedTailBytes the bytes of the torn tail
-   * @param missingOperations operations that were given a number and are in no log
+   * @param missingOperations operations that the manifest has counted but no log holds
    * @param logs the valid part of each log, by log number
-   * @param hasTails whether a file goes on after its last batch, if only with zeros. LevelDB
-   *     refuses some of these tails and reads past others
+   * @param hasTails whether a log has bytes after its last batch, even zeros. LevelDB refuses some
+   *     of these tails and reads past others
    */
   record Result(
       long droppedTailBytes,

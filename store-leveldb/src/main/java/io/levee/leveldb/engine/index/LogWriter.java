@@ -14,18 +14,17 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Writes a log from its beginning, as {@link LogFormat} draws it. A record is given piece by piece,
- * so that a large one is never in memory twice. Used by one thread at a time, and not again after
- * it has failed.
+ * Writes a new log in {@link LogFormat}. A record is passed in parts, so a large one is never
+ * copied whole. Not thread-safe, and unusable after a failure.
  */
 final class LogWriter {
 
-  /** Takes the bytes of the log in their order. */
+  /** Receives the bytes of the log in order. */
   interface Sink {
     void write(ByteBuffer bytes, long offset) throws IOException;
   }
 
-  /** What puts the bytes of a record. */
+  /** Supplies the bytes of a record through {@link #put}. */
   interface Payload {
     void writeTo(LogWriter out) throws IOException;
   }
@@ -33,7 +32,7 @@ final class LogWriter {
   private final Sink sink;
   private final ByteBuffer buffer =
       ByteBuffer.allocate(8 * BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-  private long endOffset; // of what the sink has
+  private long endOffset; // of the bytes passed to the sink
   private int fragmentAt; // in the buffer
   private int room; // for more payload in this fragment
   private boolean first; // whether this fragment begins its record

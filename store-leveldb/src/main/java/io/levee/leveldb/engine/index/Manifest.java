@@ -81,8 +81,8 @@ public final class Manifest {
   }
 
   /**
-   * The fewest first edits that need only these files. Later ones may rest on a failed sync, and
-   * the logs hold what they added.
+   * Returns the earliest state that needs only these files. Later edits may depend on a failed
+   * sync, and the logs hold what they added.
    */
   Optional<Manifest> oldestStateWith(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
     Manifest older = new Manifest(file);
@@ -186,7 +186,7 @@ public final class Manifest {
     return tables;
   }
 
-  /** What the two levels take that LevelDB merges first: an open may begin to rewrite them. */
+  /** The size of levels 0 and 1, which an open may start to compact. */
   long firstLevelsBytes() {
     return tables.entrySet().stream()
         .filter(table -> levels.get(table.getKey()) <= 1)
@@ -194,7 +194,7 @@ public final class Manifest {
         .sum();
   }
 
-  /** The oldest log that holds what is in no table; 0 for none. */
+  /** The oldest log with writes that are not yet in a table; 0 for none. */
   public long logNumber() {
     return logNumber;
   }
@@ -204,12 +204,12 @@ public final class Manifest {
     return number >= logNumber || (number == previousLogNumber && number != 0);
   }
 
-  /** The sequence number that was given last when the manifest was written last. */
+  /** The highest sequence number that was assigned when the last edit was written. */
   long lastSequence() {
     return lastSequence;
   }
 
-  /** An upper bound for what was given before the first record of {@link #logNumber}. */
+  /** An upper bound for the sequence numbers before the first record of {@link #logNumber}. */
   public long lastSequenceBeforeLog() {
     return lastSequenceBeforeLog;
   }

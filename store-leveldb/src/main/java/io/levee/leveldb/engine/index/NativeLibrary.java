@@ -14,13 +14,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Unpacks the native library once into a directory of ours, and loads it from there.
+ * Unpacks LevelDB's native library once into a given directory, and loads it from there.
  *
- * <p>The library's own loader writes a new copy into the temporary directory at every start, leaves
- * it there when the process is killed, and fails where that directory is missing or forbids to
- * execute. It looks first at the directory that the system property {@value #PATH_PROPERTY} names.
- * A user who sets the property is obeyed; else it is set for the time of loading only, so that a
- * second class loader with a library of its own finds it as this one did.
+ * <p>leveldbjni's own loader writes a new copy to the temporary directory at every start, which a
+ * killed process leaves behind, and fails if that directory is missing or mounted noexec. It first
+ * tries the directory in the system property {@value #PATH_PROPERTY}. If the user has set that
+ * property, nothing is unpacked. Otherwise it is set only during loading, so that another class
+ * loader does not mistake it for the user's setting.
  */
 final class NativeLibrary {
 

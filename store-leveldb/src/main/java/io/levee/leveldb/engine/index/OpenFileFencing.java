@@ -20,18 +20,17 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * Parts the files of a store that was not closed from an owner that may still live. {@link Epoch}
- * has taken the names from it; it still writes, through memory maps, to what it has open:
+ * Protects a store that was not closed from a former owner that may still be running. {@link Epoch}
+ * stops that process from opening files, but it can still write to those it has mapped:
  *
  * <ul>
- *   <li><b>its log</b>. LevelDB reads it once, at this open, and then begins another. A batch that
- *       comes after the epoch was raised is not answered. So a copy takes its place, without what
- *       lies behind its batches.
- *   <li><b>its manifest</b>. It is read twice, here and by LevelDB, and must not change in between.
- *       So a copy takes its place.
- *   <li><b>a table that it has not finished</b>. No manifest names it, and LevelDB may give its
- *       number, and so its file, to another table. So it is deleted. What a manifest names is never
- *       written again.
+ *   <li><b>Its log</b> is replaced by a copy of the validated part. LevelDB reads it once, at this
+ *       open, and then starts a new one. A batch written after the epoch was raised is never
+ *       acknowledged.
+ *   <li><b>Its manifest</b> is replaced by a copy, because it must not change between validation
+ *       and LevelDB's own read.
+ *   <li><b>An unfinished table</b> is deleted. No manifest lists it, so LevelDB could reuse its
+ *       number and thus its file. Listed tables are never written again.
  * </ul>
  */
 final class OpenFileFencing {

@@ -4,16 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 
 /**
- * Says in a batch how much of its log had been forced when it was written, while there was more: so
- * after a power cut the disk may lack what lies between, and have the batch. One without a mark was
- * written when all before it was forced, and what is missing before that is damage.
+ * Records in a batch how much of its log had been synced when the batch was written. After a power
+ * cut, the batch may be on disk while earlier unsynced bytes are not, which is no damage. A batch
+ * without a mark was written when everything before it was synced, so a gap before it is damage.
  *
- * <p>Only format 1 wrote marks. The mark is the first operation of the batch, and deletes a key
- * that nobody has:
+ * <p>Only format 1 wrote marks. The mark is the batch's first operation, a delete of an unused key:
  *
  * <pre>
  *   batch = sequence u64, operations u32, 0 u8, key length u8, key, ...     little-endian
- *   key   = 00 00, forced end u64                                           big-endian
+ *   key   = 00 00, synced end u64                                           big-endian
  * </pre>
  */
 final class SyncMark {
@@ -21,12 +20,14 @@ final class SyncMark {
   private static final int KEY_BYTES = 2 + Long.BYTES;
   private static final int KEY_OFFSET = 8 + 4 + 1 + 1;
 
-  /** How much of a batch tells whether it has one. */
+  /** The bytes at the start of a batch that {@link #of} needs. */
   static final int HEAD_BYTES = KEY_OFFSET + KEY_BYTES;
 
   private SyncMark() {}
 
-  /** What the batch that begins with {@code head} says; empty when it has no mark. */
+  /**
+   * Returns the synced length in the batch that begins with {@code head}; empty if it has no mark.
+   */
   static OptionalLong of(byte[] head) {
     boolean marked =
         head.length >= HEAD_BYTES

@@ -27,7 +27,7 @@ public final class KeptFiles {
   private final Map<String, Path> byName = new TreeMap<>();
 
   /**
-   * For the store behind {@code fencedPath}. Changes nothing before {@link #keep}.
+   * For the store in {@code fencedPath}. Changes nothing before {@link #keep}.
    *
    * @param requireRoom is told how much must be copied for lack of hard links, and may throw
    */
