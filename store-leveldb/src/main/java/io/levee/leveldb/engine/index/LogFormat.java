@@ -72,6 +72,7 @@ final class LogFormat {
   static void putHeader(ByteBuffer buffer, int at, int type) {
     int length = buffer.position() - at - HEADER_BYTES;
     buffer.putShort(at + LENGTH_OFFSET, (short) length).put(at + TYPE_OFFSET, (byte) type);
-    buffer.putInt(at, MaskedCrc.of(buffer.array(), at + TYPE_OFFSET, 1 + length));
+    int checked = buffer.arrayOffset() + at + TYPE_OFFSET;
+    buffer.putInt(at, MaskedCrc.of(buffer.array(), checked, 1 + length));
   }
 }
