@@ -1,9 +1,13 @@
 package io.levee.dtx;
 
 import io.levee.store.BranchId;
+import io.levee.store.CommitDurability;
+import io.levee.store.Receipt;
+import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import javax.transaction.xa.XAException;
 
 /**
@@ -20,19 +24,19 @@ final class ActiveBranch {
   private final StoreTransaction work;
   private final BranchWork shared;
   private final long deadlineMillis;
-  private final boolean keepsLeases;
+  private final boolean ofConsumer;
   private final Set<XaSession> working = new HashSet<>();
   private final Set<XaSession> suspended = new HashSet<>();
   private int rollbackCode; // 0 while it can be committed
   private String rollbackReason = "";
 
   /** A branch that is rolled back when it is not prepared before {@code deadlineMillis}. */
-  ActiveBranch(BranchId id, StoreTransaction work, long deadlineMillis, boolean keepsLeases) {
+  ActiveBranch(BranchId id, StoreTransaction work, long deadlineMillis, boolean ofConsumer) {
     this.id = id;
     this.work = work;
     this.shared = new BranchWork(work);
     this.deadlineMillis = deadlineMillis;
-    this.keepsLeases = keepsLeases;
+    this.ofConsumer = ofConsumer;
   }
 
   BranchId id() {
@@ -88,10 +92,22 @@ final class ActiveBranch {
 
   /** A transaction holds nothing of the store, so dropping it is a rollback that spares leases. */
   void discardWork() {
-    if (!keepsLeases) {
+    if (!ofConsumer) {
       synchronized (shared) { // a session may be asking for more
         work.rollback();
       }
+    }
+  }
+
+  /** Commits in one phase. An interrupt would leave a consumer unsure whether its job is done. */
+  Receipt commit() {
+    if (!ofConsumer) {
+      return work.commit();
+    }
+    try {
+      return work.commitAsync(CommitDurability.SYNC).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof StoreException refusal ? refusal.thrownHere() : e;
     }
   }
 

@@ -89,7 +89,8 @@ public final class XaResourceManager {
 
   /**
    * Not API. Opens a session for a queue consumer, which settles its deliveries itself. A rollback
-   * before the prepare leaves their leases as they are.
+   * before the prepare leaves their leases as they are, and a one-phase commit waits through
+   * interrupts.
    */
   @Internal
   public XaSession openConsumerSession() {
@@ -110,7 +111,7 @@ public final class XaResourceManager {
     }
     long deadlineMillis =
         timeoutSeconds == 0 ? Long.MAX_VALUE : clock.millis() + timeoutSeconds * 1000L;
-    ActiveBranch branch = new ActiveBranch(id, beginWork(), deadlineMillis, session.keepsLeases());
+    ActiveBranch branch = new ActiveBranch(id, beginWork(), deadlineMillis, session.ofConsumer());
     branch.join(session);
     active.put(id, branch);
     return branch;
@@ -233,7 +234,7 @@ public final class XaResourceManager {
   private Receipt commitOnePhaseInTurn(BranchId id) throws XAException {
     ActiveBranch branch = takeEnded(id, "committed in one phase");
     try {
-      return branch.work().commit();
+      return branch.commit();
     } catch (StoreException e) {
       throw refusal(e);
     }

@@ -26,20 +26,20 @@ public final class XaSession implements AutoCloseable {
 
   private final XaResourceManager manager;
   private final Supplier<?> transactionKey;
-  private final boolean keepsLeases;
+  private final boolean ofConsumer;
   private final XAResource resource = new Resource();
   private final Map<Object, Association> associations = new HashMap<>(2); // guarded by this
   private int timeoutSeconds;
   private boolean closed;
 
-  XaSession(XaResourceManager manager, Supplier<?> transactionKey, boolean keepsLeases) {
+  XaSession(XaResourceManager manager, Supplier<?> transactionKey, boolean ofConsumer) {
     this.manager = manager;
     this.transactionKey = transactionKey;
-    this.keepsLeases = keepsLeases;
+    this.ofConsumer = ofConsumer;
   }
 
-  boolean keepsLeases() {
-    return keepsLeases;
+  boolean ofConsumer() {
+    return ofConsumer;
   }
 
   /**

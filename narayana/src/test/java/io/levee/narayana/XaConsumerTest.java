@@ -9,6 +9,7 @@ import io.levee.dtx.narayana.NamedResource;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
 import io.levee.store.ConsumerOptions;
 import io.levee.store.Content;
 import io.levee.store.DeadLetter;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -374,6 +376,43 @@ final class XaConsumerTest {
 
     assertThat(attempts).containsExactly(1);
     assertCommitted(1);
+  }
+
+  @Test
+  void aOnePhaseCommitWaitsThroughAnInterrupt() throws InterruptedException {
+    Semaphore writer = new Semaphore(0);
+    BlockingQueue<Thread> workers = new LinkedBlockingQueue<>();
+    QueueConsumer consumer =
+        start(
+            ONE_ATTEMPT,
+            (job, tx) -> {
+              StoreTransaction blocker = store.begin();
+              blocker.enqueue(RESULTS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+              blocker.beforeVisible(receipt -> writer.acquireUninterruptibly());
+              var unused = blocker.commitAsync(CommitDurability.BUFFERED);
+              while (!writer.hasQueuedThreads()) {
+                Thread.sleep(1);
+              }
+              workers.add(Thread.currentThread());
+              return Settlement.ACKNOWLEDGE;
+            });
+    Thread worker = workers.take();
+    try {
+      while (worker.getState() != Thread.State.WAITING
+          || !Arrays.toString(worker.getStackTrace()).contains("commitOnePhase")) {
+        Thread.sleep(1);
+      }
+      worker.interrupt();
+      while (worker.isInterrupted()) {
+        Thread.sleep(1);
+      }
+    } finally {
+      writer.release();
+    }
+    consumer.close();
+
+    assertThat(failures).isEmpty();
+    assertThat(count(JOBS) + count(FAILED)).isZero();
   }
 
   @Test
