@@ -4,6 +4,7 @@ import io.levee.faults.CampaignCommand;
 import io.levee.faults.CommandLine;
 import io.levee.faults.Main;
 import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
+import io.levee.faults.cluster.exactlyonce.worker.ConsumerMain.Mode;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /** {@code scripts/exactly-once}, whose header explains the options. */
@@ -22,19 +24,39 @@ public final class ExactlyOnceCommand implements CampaignCommand {
   private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
   private final List<Settings> runs = new ArrayList<>();
+  private ConsumerCampaign.Options consumer; // null unless --consumer replaces the runs
   private boolean keep;
 
   @Override
   public void parse(List<String> words) throws IOException {
     CommandLine line = new CommandLine(words, Set.of("--keep"));
-    String topologies = String.join(",", line.values("--topology"));
     DatabaseType database =
         constant(
             "--database", DatabaseType.values(), line.value("--database").orElse("postgresql"));
     int kills = line.number("--kills", 0).orElse(100);
+    long seed = line.seed();
+    keep = line.flag("--keep");
+    Optional<String> mode = line.value("--consumer");
+    if (mode.isPresent()) {
+      int databaseKills =
+          line.number("--database-kills", 0).orElse(database == DatabaseType.H2 ? 0 : 10);
+      if (database == DatabaseType.H2 && databaseKills > 0) {
+        throw new IllegalArgumentException("--database-kills needs --database postgresql");
+      }
+      Mode chosen = constant("--consumer", Mode.values(), mode.get());
+      consumer = new ConsumerCampaign.Options(chosen, database, kills, databaseKills, seed);
+      line.requireNoMore(0);
+    } else {
+      parseBrokerRuns(line, database, kills, seed);
+    }
+    database.checkInstalled();
+  }
+
+  private void parseBrokerRuns(CommandLine line, DatabaseType database, int kills, long seed)
+      throws IOException {
+    String topologies = String.join(",", line.values("--topology"));
     int managerKills = line.number("--manager-kills", 0).orElse(30);
     int timeouts = line.number("--timeouts", 0).orElse(200);
-    long seed = line.seed();
     Path checkout = line.value("--checkout").map(Path::of).orElse(null);
     String brokers =
         line.value("--broker-classpath")
@@ -43,7 +65,6 @@ public final class ExactlyOnceCommand implements CampaignCommand {
                     ? OWN_CLASS_PATH
                     : entries(checkout, "fault-tests/target/classes", "fault-tests/target/lib/*"));
     List<String> workers = new ArrayList<>(line.values("--worker-jvm-option"));
-    keep = line.flag("--keep");
     line.requireNoMore(0);
     if (checkout != null) {
       for (String built : List.of("fault-tests/target/lib", "narayana/target/classes")) {
@@ -61,16 +82,15 @@ public final class ExactlyOnceCommand implements CampaignCommand {
       runs.add(
           new Settings(topology, database, kills, managerKills, timeouts, seed, brokers, workers));
     }
-    database.checkInstalled();
   }
 
   private static <E extends Enum<E>> E constant(String option, E[] constants, String name) {
     for (E constant : constants) {
-      if (constant.name().equalsIgnoreCase(name)) {
+      if (constant.name().replace('_', '-').equalsIgnoreCase(name)) {
         return constant;
       }
     }
-    String names = List.of(constants).toString().toLowerCase(Locale.ROOT);
+    String names = List.of(constants).toString().toLowerCase(Locale.ROOT).replace('_', '-');
     throw new IllegalArgumentException(
         "%s needs one of %s, not '%s'".formatted(option, names, name));
   }
@@ -88,7 +108,10 @@ public final class ExactlyOnceCommand implements CampaignCommand {
 
   @Override
   public int run(PrintStream out, PrintStream err) throws IOException {
-    boolean good = true;
+    boolean good =
+        consumer == null
+            || CampaignCommand.runInDirectory(
+                "levee-exactly-once-", "consumer", keep, out, err, dir -> runConsumerIn(dir, out));
     for (Settings settings : runs) {
       String name = settings.topology().name().toLowerCase(Locale.ROOT);
       good &=
@@ -101,6 +124,18 @@ public final class ExactlyOnceCommand implements CampaignCommand {
               directory -> runIn(directory, name, settings, out));
     }
     return good ? Main.GOOD : Main.BAD;
+  }
+
+  private boolean runConsumerIn(Path directory, PrintStream out) throws Exception {
+    out.printf(
+        "consumer: on %s with --seed %d in %s%n", consumer.database(), consumer.seed(), directory);
+    List<String> violations = new ConsumerCampaign(consumer, directory).run(out);
+    violations.stream().limit(PRINTED_VIOLATIONS).forEach(out::println);
+    if (!violations.isEmpty()) {
+      Path findings = Files.write(directory.resolve(ExactlyOnceCampaign.FINDINGS), violations);
+      out.println("consumer: FAILED. See " + findings);
+    }
+    return violations.isEmpty();
   }
 
   private static boolean runIn(Path directory, String name, Settings settings, PrintStream out)

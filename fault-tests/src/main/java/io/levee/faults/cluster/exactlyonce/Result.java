@@ -23,6 +23,10 @@ record Result(
 
   /** Returns the number of orders with each kind of finding, as one line. */
   String verdict() {
+    return verdict(orders, findings, inDoubt) + " stuck=" + stuck.size();
+  }
+
+  static String verdict(long orders, List<Finding> findings, Set<String> inDoubt) {
     StringBuilder line = new StringBuilder("orders=" + orders);
     for (Finding.Kind kind : Finding.Kind.values()) {
       long count =
@@ -33,6 +37,6 @@ record Result(
               .count();
       line.append(' ').append(kind.label()).append('=').append(count);
     }
-    return line + " in-doubt=" + inDoubt.size() + " stuck=" + stuck.size();
+    return line + " in-doubt=" + inDoubt.size();
   }
 }

@@ -16,6 +16,7 @@ class ExactlyOnceCommandTest {
   @CsvSource({
     "--topology=ring, --topology",
     "--kills=-1, --kills needs a number from 0",
+    "--consumer=local, outside-xa",
     "--checkout=missing, Build it",
     "--rounds=1, Unknown option"
   })

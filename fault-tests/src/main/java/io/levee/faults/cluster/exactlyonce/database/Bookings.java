@@ -13,7 +13,7 @@ import java.util.List;
 public final class Bookings implements AutoCloseable {
 
   private final DatabaseServer server;
-  private final Connection connection;
+  private Connection connection;
 
   /** Creates the table. It has no key, which would hide an order that is booked twice. */
   public Bookings(DatabaseServer server) throws SQLException {
@@ -31,6 +31,21 @@ public final class Bookings implements AutoCloseable {
     insert.setLong(1, booking.order());
     insert.setString(2, booking.transaction());
     return insert;
+  }
+
+  /** Replaces the connection after a restart of the server. */
+  public void reconnect() throws SQLException {
+    connection.close();
+    connection = DriverManager.getConnection(server.url());
+  }
+
+  /** Returns the number of committed rows. */
+  public long count() throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet found = statement.executeQuery("SELECT COUNT(*) FROM bookings")) {
+      found.next();
+      return found.getLong(1);
+    }
   }
 
   /** Returns the committed rows. */

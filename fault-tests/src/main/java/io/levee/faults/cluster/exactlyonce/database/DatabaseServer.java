@@ -11,6 +11,11 @@ public interface DatabaseServer extends AutoCloseable {
   /** Returns the query that lists the prepared branches by name. */
   String inDoubtQuery();
 
+  /** Ends the server without a shutdown, and waits until it has recovered. */
+  default void crashAndRestart() throws IOException {
+    throw new UnsupportedOperationException("Only PostgreSQL can be killed");
+  }
+
   /** Stops the server. Its files stay. */
   @Override
   void close() throws IOException;

@@ -46,8 +46,18 @@ final class PostgresServer implements DatabaseServer {
             "unix_socket_directories = ''",
             "max_prepared_transactions = 1000"),
         StandardOpenOption.APPEND);
-    run("pg_ctl", "start", "--wait", "--log=" + directory.resolve("postgresql.log"));
+    start();
     Runtime.getRuntime().addShutdownHook(stopAtExit);
+  }
+
+  private void start() throws IOException {
+    run("pg_ctl", "start", "--wait", "--log=" + data.resolveSibling("postgresql.log"));
+  }
+
+  @Override
+  public void crashAndRestart() throws IOException {
+    run("pg_ctl", "stop", "--wait", "--mode=immediate");
+    start();
   }
 
   /** Returns the programs of the newest installed version. */
