@@ -2,7 +2,7 @@
  * Runs XA transactions over Levee stores and databases with Narayana, in a program that has no
  * transaction manager yet. Start with {@link io.levee.narayana.Narayana}.
  *
- * <p>This worker moves orders from a queue of an open {@code store} into a database, each exactly
+ * <p>This consumer moves orders from a queue of an open {@code store} into a database, each exactly
  * once:
  *
  * <pre>{@code
@@ -24,18 +24,14 @@
  *     .store("queues", store)
  *     .database("shop", database)
  *     .start()) { // recovers the branches that the last run left in doubt
- *   WorkQueue queue = store.workQueue(orders);
- *   for (var next = queue.receive(0); next.isPresent(); next = queue.receive(0)) {
- *     QueueDelivery order = next.get();
- *     narayana.transact(() -> {
- *       narayana.transaction(store).acknowledge(order);
- *       try (PreparedStatement insert =
- *           narayana.connection(database).prepareStatement("insert into bookings values (?)")) {
- *         insert.setString(1, order.readBody().toUtf8());
- *         insert.execute();
- *       }
- *     }); // commits both or neither
- *   }
+ *   narayana.consume(store, store.workQueue(orders), 4, ConsumerOptions.DEFAULT, (order, tx) -> {
+ *     try (PreparedStatement insert =
+ *         narayana.connection(database).prepareStatement("insert into bookings values (?)")) {
+ *       insert.setString(1, order.readBody().toUtf8());
+ *       insert.execute();
+ *     }
+ *     return Settlement.ACKNOWLEDGE; // commits the row and the acknowledgement, or neither
+ *   }).drain(); // a service would keep running
  * }
  * System.out.println("orders: " + store.find(orders).orElseThrow().messageCount());
  * }</pre>
@@ -46,7 +42,7 @@
  * orders: 0
  * </pre>
  *
- * <p>If the transaction rolls back, {@code transact} throws and the order stays in the queue for
- * another attempt. A service would log the exception and keep receiving.
+ * <p>If the transaction rolls back, the order is retried after its backoff. {@link
+ * io.levee.narayana.Narayana#transact} runs any other work in an XA transaction.
  */
 package io.levee.narayana;

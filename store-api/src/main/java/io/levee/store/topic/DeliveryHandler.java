@@ -15,7 +15,8 @@ public interface DeliveryHandler {
   /**
    * Processes one message. If it returns {@link Settlement#ACKNOWLEDGE}, its writes to {@code
    * transaction} commit together with the acknowledgement. After any other result or an exception
-   * they are discarded. The handler must not commit or roll back.
+   * they are discarded, with its streamed bodies as in {@link io.levee.store.QueueHandler#handle}.
+   * The handler must not commit or roll back.
    *
    * <p>Effects outside the transaction happen at least once: the message may be redelivered, and
    * the handler is called again after a conflict, as in {@link MessageStore#transact}.
