@@ -14,6 +14,7 @@ import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
@@ -33,7 +34,12 @@ final class MixedJobsMain {
   private MixedJobsMain() {}
 
   static boolean kills(int job) {
-    return job % 500 == 10;
+    return job % 1000 == 10 || exits(job);
+  }
+
+  /** Such a job ends the process with its shutdown hooks, which close the consumers. */
+  private static boolean exits(int job) {
+    return job % 1000 == 130;
   }
 
   static boolean alwaysFails(int job) {
@@ -56,7 +62,9 @@ final class MixedJobsMain {
             .deadLetteringTo(QueueWorkersMain.FAILED.name(), ATTEMPTS);
     for (Destination queue : QUEUES) {
       store.declare(queue);
-      QueueConsumer.start(store, store.workQueue(queue, options), 4, new Handler());
+      QueueConsumer consumer =
+          QueueConsumer.start(store, store.workQueue(queue, options), 4, new Handler());
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> consumer.close(Duration.ZERO)));
     }
     ProcessHandle campaign = ProcessHandle.current().parent().orElseThrow();
     while (campaign.isAlive()) {
@@ -107,6 +115,9 @@ final class MixedJobsMain {
       if (kills(job)) {
         Thread.sleep(30); // so that it has neighbours
         report("kills", delivery);
+        if (exits(job)) {
+          System.exit(1);
+        }
         Runtime.getRuntime().halt(1);
       }
       if (alwaysFails(job) || (job % 20 == 1 && delivery.attempt() == 1)) {

@@ -1,5 +1,6 @@
 package io.levee.store.worker;
 
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -58,6 +59,15 @@ final class Job<D> {
 
   void endRenewal() {
     renewal.unlock();
+  }
+
+  /** Whether the handler has called {@code System.exit}, and waits for the shutdown hooks. */
+  boolean isExitingTheJvm() {
+    return Arrays.stream(worker.getStackTrace())
+        .anyMatch(
+            frame ->
+                frame.getClassName().equals("java.lang.Runtime")
+                    && frame.getMethodName().equals("exit"));
   }
 
   synchronized void enterHandler() {

@@ -4,7 +4,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A delivery whose store looks for jobs that kill the process. A consumer calls these methods
- * around each attempt, on one thread.
+ * around each run of its handler.
  */
 public interface TrackedDelivery {
 
@@ -18,13 +18,18 @@ public interface TrackedDelivery {
   boolean enter(BooleanSupplier wanted);
 
   /**
-   * Stores that the handler is about to run, if that is needed to attribute a crash. Calling it
-   * again has no effect.
+   * Stores that the handler is about to run, if that is needed to attribute a crash.
    *
    * @throws io.levee.store.StoreException as a commit that acknowledges the delivery
    */
   void recordStart();
 
-  /** Ends the attempt, after the message was settled. */
+  /**
+   * Undoes {@link #recordStart} if the store allows it, because the run is being cut short through
+   * no fault of the job. May be called on any thread.
+   */
+  void forgetStart();
+
+  /** Ends the run. */
   void leave();
 }

@@ -172,6 +172,12 @@ public abstract class WorkerPool<D> {
     }
     if (!workers.contains(Thread.currentThread())) {
       abandoning = true;
+      // The store may be closed before the workers have released their jobs.
+      for (Job<D> job : jobs.values()) {
+        if (job.newest instanceof TrackedDelivery tracked && !job.isExitingTheJvm()) {
+          tracked.forgetStart();
+        }
+      }
       jobs.values().stream()
           .filter(job -> survivesRelease(job.newest))
           .forEach(job -> job.interruptAfter(0, Interruption.CLOSE));
@@ -318,7 +324,7 @@ public abstract class WorkerPool<D> {
     watchdog.wake();
     for (D next = delivery; next != null; next = successorOrLeave(position, job, next)) {
       try {
-        attemptWhenAdmitted(next, job);
+        attempt(next, job);
       } catch (Throwable e) {
         jobs.remove(position);
         unsettled.add(new Unsettled<>(job.newest, e));
@@ -333,26 +339,10 @@ public abstract class WorkerPool<D> {
     return stays == null ? null : job.newest;
   }
 
-  /** The lease is renewed while the job waits for one that must run alone. */
-  private void attemptWhenAdmitted(D delivery, Job<D> job) {
-    job.setRenewing(true);
-    if (!(delivery instanceof TrackedDelivery tracked)) {
-      attempt(delivery, job);
-    } else if (tracked.enter(this::isRunning)) {
-      try {
-        attempt(delivery, job);
-      } finally {
-        tracked.leave();
-      }
-    } else {
-      job.setRenewing(false);
-      release(delivery);
-    }
-  }
-
   /** The renewals end before the settlement, because a later one would replace its backoff. */
   private void attempt(D delivery, Job<D> job) {
     Runnable settlement;
+    job.setRenewing(true);
     try {
       settlement = commitOrDecide(delivery, job);
     } finally {
@@ -366,10 +356,8 @@ public abstract class WorkerPool<D> {
     try {
       retrying(
           () -> {
-            if (delivery instanceof TrackedDelivery tracked) {
-              tracked.recordStart();
-            }
-            transact(transaction -> runHandler(delivery, transaction, job));
+            runTracked(
+                delivery, () -> transact(transaction -> runHandler(delivery, transaction, job)));
             return delivery;
           });
       return () -> {};
@@ -391,6 +379,31 @@ public abstract class WorkerPool<D> {
       return failed(delivery, e);
     } catch (RuntimeException e) {
       return failed(delivery, e);
+    }
+  }
+
+  /**
+   * A job that is blocked, for example by a full disk, neither keeps others from running nor counts
+   * as running at a crash.
+   */
+  private void runTracked(D delivery, Runnable run) {
+    if (!(delivery instanceof TrackedDelivery tracked)) {
+      run.run();
+      return;
+    }
+    if (!tracked.enter(this::isRunning)) {
+      throw new NotAcknowledged(null, null);
+    }
+    try {
+      tracked.recordStart();
+      run.run();
+    } catch (StoreException | ResourceUnavailableException e) {
+      if (!(e instanceof StoreException refusal) || refusal.category() == Category.RETRY) {
+        tracked.forgetStart();
+      }
+      throw e;
+    } finally {
+      tracked.leave();
     }
   }
 

@@ -111,7 +111,7 @@ public sealed interface Intent {
   /** Remove the delayed job at this place in the schedule. */
   record RemoveDelayedEntry(Destination queue, Due due) implements Intent {}
 
-  /** Set a message's count of unfinished runs, and make it wait unless the delay is 0. */
+  /** Set a message's mark for unfinished runs, and make it wait unless the delay is 0. */
   record SetDeliveryState(Position position, int unfinished, long delayMillis) implements Intent {}
 
   /** A key of a queue's schedule, with its job unless it is that of a retry. */

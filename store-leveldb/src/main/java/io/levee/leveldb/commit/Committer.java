@@ -335,13 +335,14 @@ public final class Committer implements Runnable {
   /**
    * Due messages come before all that is asked for now. What does not fit into a batch with that is
    * written before it; but where very many are due at once, the rest comes with the next groups, so
-   * that nobody waits for all of them.
+   * that nobody waits for all of them. Queues get one batch per group, because their workers commit
+   * too.
    */
   private List<PlannedCommit> planDue(long now) {
     List<PlannedCommit> planned = new ArrayList<>();
     long begin = System.nanoTime();
     while (!readOnly
-        && dueMessages.isAnyDueAt(now)
+        && (dueMessages.isTopicDueAt(now) || (planned.isEmpty() && dueMessages.isQueueDueAt(now)))
         && planned.stream().allMatch(p -> p.refusal() == null)
         && (planned.isEmpty() || System.nanoTime() - begin < MAX_DUE_NANOS)) {
       if (!planned.isEmpty()) {

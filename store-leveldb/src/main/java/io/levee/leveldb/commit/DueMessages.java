@@ -39,6 +39,9 @@ final class DueMessages {
   private static final int MAX_MESSAGES = 10_000;
   private static final long MAX_BYTES = 1 << 20;
 
+  /** Shared evenly. Every commit waits for this much while a backlog is due. */
+  private static final long QUEUE_BYTES = 256 << 10;
+
   private final Engine engine;
   private final Image image;
   private final DamageErrors errors;
@@ -55,9 +58,12 @@ final class DueMessages {
     queuesPaused = true;
   }
 
-  boolean isAnyDueAt(long nowMillis) {
-    return !image.topics().schedules().dueAt(nowMillis).isEmpty()
-        || (!queuesPaused && !image.queueSchedules().dueAt(nowMillis).isEmpty());
+  boolean isTopicDueAt(long nowMillis) {
+    return !image.topics().schedules().dueAt(nowMillis).isEmpty();
+  }
+
+  boolean isQueueDueAt(long nowMillis) {
+    return !queuesPaused && !image.queueSchedules().dueAt(nowMillis).isEmpty();
   }
 
   /** Returns a commit for each topic and queue with due messages, as far as they fit a batch. */
@@ -89,8 +95,9 @@ final class DueMessages {
 
   /** No fsync is needed: after a power cut the jobs are due again. */
   private void findInQueues(long nowMillis, List<Commit> found) {
-    long room = MAX_BYTES;
-    for (int id : image.queueSchedules().dueAt(nowMillis)) {
+    long room = QUEUE_BYTES;
+    List<Integer> due = image.queueSchedules().dueAt(nowMillis);
+    for (int id : due) {
       if (room > 0) {
         QueueSchedule schedule = image.destination(id).orElseThrow().schedule();
         Search<DelayedEntry> search =
@@ -98,7 +105,7 @@ final class DueMessages {
                 schedule.keys(),
                 from -> DelayedEntryKeys.from(id, schedule.generation(), from),
                 DelayedEntry::read);
-        room -= search.run(nowMillis, room);
+        room -= search.run(nowMillis, Math.max(1, QUEUE_BYTES / due.size()));
         Intent admit = new Intent.AdmitDue(id, search.messages, search.next);
         found.add(new Commit(List.of(admit), CommitDurability.BUFFERED));
       }

@@ -10,7 +10,7 @@ package io.levee.leveldb.key;
  *
  * @param count the number of failed attempts
  * @param dueAtMillis when the wait for a retry ends, or 0 if the message is not waiting
- * @param unfinished how many runs of a consumer's handler were started in a row without ending
+ * @param unfinished a consumer's mark for a run that has not ended; see {@code CrashIsolation}
  */
 public record RedeliveryRecord(int count, long dueAtMillis, int unfinished) {
 

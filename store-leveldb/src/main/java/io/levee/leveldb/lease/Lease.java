@@ -7,6 +7,8 @@ import io.levee.leveldb.read.MessageReader.Queued;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.QueueDelivery;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
 import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.worker.ConsumerLog;
@@ -25,7 +27,9 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
   private final LeaseTable table;
   private final StoredMessage message;
   private final RedeliveryRecord state;
-  private volatile boolean marked;
+  private volatile boolean marked; // written under this lock
+  private boolean alone; // guarded by this
+  private boolean announced; // used by the worker only
   private volatile boolean valid = true;
   private volatile boolean prepared;
   private volatile boolean rolledBack;
@@ -62,27 +66,72 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
 
   @Override
   public boolean enter(BooleanSupplier wanted) {
-    boolean suspect = CrashIsolation.isSuspect(state);
-    if (suspect) {
+    if (CrashIsolation.isSuspect(state.unfinished()) && !announced) {
+      announced = true;
       ConsumerLog.warn(
-          ("Message %s of %s was running at two or more crashes in a row. It now runs alone: the other"
-                  + " jobs of this store wait until it has finished.")
+          ("Message %s of %s was running at two or more crashes in a row. It now runs alone, so"
+                  + " the other queue jobs of this store wait for it.")
               .formatted(position(), queue()));
     }
-    return source.isolation().enter(suspect, wanted);
+    return source.isolation().enter(this, wanted);
+  }
+
+  synchronized void runAlone() {
+    alone = true;
+  }
+
+  /** Called by another worker. A crash from now on must not count against this job. */
+  synchronized void stopRunningAlone() {
+    alone = false;
+    if (marked) {
+      markIfPossible(CrashIsolation.runningMark(state.unfinished(), false));
+    }
   }
 
   @Override
-  public void recordStart() {
-    if (!marked && (!state.equals(RedeliveryRecord.NONE) || table.marksRuns(position().lane()))) {
-      marked = source.markStart(this);
+  public synchronized void recordStart() {
+    if (!state.equals(RedeliveryRecord.NONE) || table.marksRuns(position().lane())) {
+      marked = source.mark(this, CrashIsolation.runningMark(state.unfinished(), alone));
+    }
+  }
+
+  @Override
+  public synchronized void forgetStart() {
+    if (marked && markIfPossible(state.unfinished())) {
+      marked = false;
+    }
+  }
+
+  /** A refusal means that the job was settled meanwhile, or that the store takes no commits. */
+  private boolean markIfPossible(int mark) {
+    try {
+      return source.mark(this, mark);
+    } catch (StoreException e) {
+      if (e.code() != Code.DELIVERY_LAPSED && e.code() != Code.MESSAGE_HELD) {
+        ConsumerLog.warn(
+            "Could not update the state of message %s of %s. A restart can count as its crash. %s"
+                .formatted(position(), queue(), e.getMessage()));
+      }
+      return false;
     }
   }
 
   @Override
   public void leave() {
-    table.runEnded(position().lane());
-    source.isolation().leave(CrashIsolation.isSuspect(state));
+    if (marked && state.equals(RedeliveryRecord.NONE)) {
+      table.runEnded(position().lane());
+    }
+    source.isolation().leave(this);
+    if (CrashIsolation.isSuspect(state.unfinished())) {
+      synchronized (this) {
+        alone = false;
+      }
+    }
+  }
+
+  /** Whether the store has a mark for this message. */
+  boolean hasMark() {
+    return marked || state.unfinished() > 0;
   }
 
   /** Returns the delivery state at the time of the receive. */

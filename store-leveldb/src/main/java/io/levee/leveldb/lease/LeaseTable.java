@@ -1,6 +1,7 @@
 package io.levee.leveldb.lease;
 
 import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.lease.DispatchIndex.Slot;
 import io.levee.leveldb.read.MessageReader;
 import io.levee.leveldb.read.MessageReader.Queued;
@@ -75,14 +76,15 @@ final class LeaseTable {
     try {
       while (true) {
         long now = clock.millis();
+        boolean admitted = false;
         if (scheduledAtMillis() <= now) {
-          admitDue();
+          admitted = admitDue();
           now = clock.millis();
         }
         long claimedAt = now;
         Optional<Claim> claim = access.reading(() -> claimNow(source, claimedAt));
         long left = timeoutNanos - (System.nanoTime() - begin);
-        if (claim.isEmpty() && hasCandidates()) {
+        if (claim.isEmpty() && (admitted || hasCandidates())) {
           yieldLock();
         } else if (claim.isPresent() || left <= 0) {
           return claim;
@@ -108,14 +110,20 @@ final class LeaseTable {
     return Math.min(index.nextDueAtMillis(), scheduled > now ? scheduled : now + DUE_AGAIN_MILLIS);
   }
 
-  /** Every batch first takes what is due, so an empty commit is enough. */
-  private void admitDue() {
+  /** Every batch first takes what is due, so an empty commit is enough. Returns whether it did. */
+  private boolean admitDue() {
+    Optional<QueueSchedule> before = schedule();
     lock.unlock();
     try {
       access.executeThroughInterrupts(List.of(), CommitDurability.BUFFERED);
     } finally {
       lock.lock();
     }
+    return !schedule().equals(before);
+  }
+
+  private Optional<QueueSchedule> schedule() {
+    return visible.find(id).map(queue -> queue.counters().schedule());
   }
 
   /** Lets the writer in during a long scan. The lock is not fair, so that takes a pause. */

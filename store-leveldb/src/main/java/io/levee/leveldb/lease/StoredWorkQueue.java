@@ -26,7 +26,7 @@ final class StoredWorkQueue implements WorkQueue {
 
   private static final int MAX_REASON_CHARACTERS = 1024;
 
-  private static final String CRASHED = "the process ended while this was the only running job";
+  private static final String CRASHED = "the process ended while no other queue job was running";
 
   private final MessageStore store;
   private final Access access;
@@ -86,7 +86,7 @@ final class StoredWorkQueue implements WorkQueue {
       int failed = lease.message().redeliveries();
       if (claim.get().takeover()) {
         takeOver(lease);
-      } else if (CrashIsolation.crashedAlone(lease.state())) {
+      } else if (CrashIsolation.crashedAlone(lease.state().unfinished())) {
         countCrash(lease);
       } else if (!isLastAttempt(failed, options)) {
         return Optional.of(lease);
@@ -130,7 +130,7 @@ final class StoredWorkQueue implements WorkQueue {
     Optional<String> channel = channelAfter(attempt, options);
     long backoff = options.backoffMillis(attempt);
     if (lease.table().revoke(lease)
-        && recordFailure(lease, attempt, channel, CRASHED, backoff, CrashIsolation.SUSPECT)
+        && recordFailure(lease, attempt, channel, CRASHED, backoff, lease.state().unfinished() - 1)
         && channel.isEmpty()) {
       ConsumerLog.warn(
           "Attempt %d at message %s of %s failed: %s. It is retried in %d ms."
@@ -138,14 +138,19 @@ final class StoredWorkQueue implements WorkQueue {
     }
   }
 
-  /** Stores that a run has started, unless the cluster cannot yet. That survives a kill -9. */
-  boolean markStart(Lease lease) {
-    if (!access.storesDelays()) {
+  /** Stores a {@link CrashIsolation} mark, unless the cluster cannot yet. It survives a kill -9. */
+  boolean mark(Lease lease, int unfinished) {
+    if (!storesStateOf(lease)) {
       return false;
     }
-    Intent mark = new Intent.SetDeliveryState(lease.position(), lease.state().unfinished() + 1, 0);
+    Intent mark = new Intent.SetDeliveryState(lease.position(), unfinished, 0);
     access.executeThroughInterrupts(List.of(lease.check(access), mark), CommitDurability.BUFFERED);
     return true;
+  }
+
+  /** A mark that is stored must also be updated if the cluster's format has fallen since. */
+  private boolean storesStateOf(Lease lease) {
+    return lease.hasMark() || access.storesDelays();
   }
 
   @Override
@@ -190,7 +195,7 @@ final class StoredWorkQueue implements WorkQueue {
 
   /** Returns false if the store cannot take the write now. The delay is then kept in memory. */
   private boolean storeRelease(Lease lease, long delayMillis) {
-    if (!access.storesDelays() || !access.mayWait()) {
+    if (!storesStateOf(lease) || !access.mayWait()) {
       return false;
     }
     Intent state =
@@ -242,7 +247,7 @@ final class StoredWorkQueue implements WorkQueue {
    * message. A count and a backoff are not synced: losing them in a power failure only allows one
    * more attempt.
    *
-   * @param unfinished how many crashes in a row remain on the message's record
+   * @param unfinished the {@link CrashIsolation} mark that remains on the message
    * @return false if the message is gone or held
    */
   private boolean recordFailure(
@@ -255,7 +260,7 @@ final class StoredWorkQueue implements WorkQueue {
     Position position = revoked.position();
     List<Intent> intents = new ArrayList<>();
     intents.add(new Intent.RecordRedelivery(position, attempts));
-    boolean stored = channel.isEmpty() && access.storesDelays();
+    boolean stored = channel.isEmpty() && storesStateOf(revoked);
     if (stored) {
       intents.add(new Intent.SetDeliveryState(position, unfinished, delayMillis));
     }

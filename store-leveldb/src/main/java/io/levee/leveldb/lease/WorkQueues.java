@@ -36,7 +36,7 @@ public final class WorkQueues implements QueueListener {
   private final InstantSource clock;
   private final boolean readOnly;
   private final Map<Integer, LeaseTable> tables = new ConcurrentHashMap<>();
-  private final CrashIsolation isolation = new CrashIsolation();
+  private final CrashIsolation isolation;
 
   public WorkQueues(
       Access access,
@@ -49,6 +49,7 @@ public final class WorkQueues implements QueueListener {
     this.messages = messages;
     this.clock = clock;
     this.readOnly = readOnly;
+    this.isolation = new CrashIsolation(clock);
   }
 
   /** Implements {@link MessageStore#workQueue} for {@code store}. */

@@ -7,7 +7,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * The running and waiting jobs of an open model, in order of arrival. A job that must run alone
- * waits for all earlier ones, and all later ones wait for it. Thread-safe.
+ * waits for all earlier ones, and all later ones wait for it, without the time limit of a real
+ * store. Thread-safe.
  */
 final class ModelIsolation {
 

@@ -4,6 +4,7 @@ import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.QueueDelivery;
+import io.levee.store.StoreException;
 import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.worker.TrackedDelivery;
@@ -69,8 +70,21 @@ final class ModelLease implements QueueDelivery, TrackedDelivery {
   /** Stores every start. A real store may leave out those that it does not need. */
   @Override
   public void recordStart() {
+    setUnfinishedRuns(retry.unfinishedRuns() + 1);
+  }
+
+  @Override
+  public void forgetStart() {
+    try {
+      setUnfinishedRuns(retry.unfinishedRuns());
+    } catch (StoreException e) {
+      // The job is settled, or the model is closed and the run counts as a crash.
+    }
+  }
+
+  private void setUnfinishedRuns(int runs) {
     ModelTransaction transaction = new ModelTransaction(model);
-    transaction.recordStart(this);
+    transaction.setUnfinishedRuns(this, runs);
     transaction.commit(CommitDurability.BUFFERED);
   }
 

@@ -118,13 +118,13 @@ final class ModelTransaction implements StoreTransaction {
   }
 
   /** Stores that a handler starts with a delivery, which must be valid. */
-  void recordStart(ModelLease lease) {
+  void setUnfinishedRuns(ModelLease lease, int runs) {
     add(
         commit -> {
           commit.requireLeased(lease.position(), lease.isValidIn(model));
-          return commit.setRetry(lease.position(), 0, lease.retry.unfinishedRuns() + 1);
+          return commit.setRetry(lease.position(), 0, runs);
         },
-        prepare -> prepare.refuse("recordStart"));
+        prepare -> prepare.refuse("setUnfinishedRuns"));
   }
 
   @Override

@@ -22,7 +22,7 @@ record ModelWorkQueue(ModelStore model, Destination destination, WorkQueueOption
 
   private static final int MAX_REASON_CHARACTERS = 1024;
   private static final long POLL_NANOS = 1_000_000;
-  private static final String CRASHED = "the process ended while this was the only running job";
+  private static final String CRASHED = "the process ended while no other queue job was running";
 
   static WorkQueue open(ModelStore model, Destination queue, WorkQueueOptions options) {
     ModelState state = model.state();

@@ -43,7 +43,7 @@ public abstract class CrashingJobContract extends WorkQueueContractCase {
     assertThat(deadLetters())
         .singleElement()
         .returns(3, DeadLetter::redeliveries)
-        .returns("the process ended while this was the only running job", DeadLetter::reason);
+        .returns("the process ended while no other queue job was running", DeadLetter::reason);
     assertThat(bodies(BILLS)).containsExactlyInAnyOrder("a in 1", "b in 1", "c in 1");
     assertThat(bodies(ORDERS)).isEmpty();
   }

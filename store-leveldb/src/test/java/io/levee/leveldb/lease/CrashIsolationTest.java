@@ -1,0 +1,211 @@
+package io.levee.leveldb.lease;
+
+import static io.levee.testkit.contract.StoreContractCase.eventually;
+import static io.levee.testkit.contract.StoreContractCase.message;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import io.levee.store.QueueConsumer;
+import io.levee.store.QueueHandler;
+import io.levee.store.StoreTransaction;
+import io.levee.store.WorkQueue;
+import io.levee.store.WorkQueueOptions;
+import io.levee.store.topic.Settlement;
+import io.levee.testkit.ManualClock;
+import io.levee.testkit.MemoryDisk;
+import io.levee.testkit.MemoryEngine;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Jobs that are suspected of killing the process. Closing the store under a handler is a crash. */
+class CrashIsolationTest {
+
+  private static final Destination JOBS = Destination.queue("jobs");
+  private static final Destination OTHERS = Destination.queue("others");
+  private static final WorkQueueOptions OPTIONS =
+      WorkQueueOptions.DEFAULT.withLeaseMillis(Long.MAX_VALUE).backingOff(List.of(0L, 1L));
+
+  private final ManualClock clock = new ManualClock(Instant.ofEpochMilli(1_000_000));
+  private final MemoryDisk disk = new MemoryDisk();
+  private final AtomicInteger started = new AtomicInteger();
+  private CompletableFuture<Void> unblocked = new CompletableFuture<>();
+  private MessageStore store = open();
+
+  @AfterEach
+  void close() {
+    store.close();
+    unblocked.complete(null);
+  }
+
+  @Test
+  void closingWithATimeoutIsNoCrashEvenIfTheStoreClosesBeforeTheHandlerReturns() {
+    send(JOBS, "long");
+
+    for (int shutdown = 0; shutdown < 5; shutdown++) {
+      assertThat(startBlocked().close(Duration.ZERO)).isFalse();
+      restart();
+    }
+
+    assertThat(attemptOfNext()).isOne();
+  }
+
+  @Test
+  void aSuspectThatTheDiskReserveBlocksLetsOthersFreeSpace() {
+    sendSuspect();
+    send(OTHERS, "frees space");
+    disk.setCapacityBytes(400 << 20);
+    QueueHandler enqueues =
+        (job, tx) -> {
+          started.incrementAndGet();
+          tx.enqueue(JOBS, message("more"));
+          return Settlement.ACKNOWLEDGE;
+        };
+
+    try (QueueConsumer blocked = QueueConsumer.start(store, queue(JOBS), 1, enqueues)) {
+      eventually().until(() -> started.get() > 0);
+      consumeOthers();
+      eventually().until(() -> count(OTHERS) == 0);
+      assertThat(blocked.isRunning()).isTrue();
+    }
+  }
+
+  @Test
+  void othersRunAfterTheLimitAndACrashThenOnlyLengthensIt() {
+    sendSuspect();
+
+    runBesideAnotherJobAfter(Duration.ofMinutes(1));
+    restart();
+    runBesideAnotherJobAfter(Duration.ofMinutes(4));
+    restart();
+    startBlocked();
+    restart();
+
+    assertThat(attemptOfNext()).as("only the last crash was alone").isEqualTo(2);
+  }
+
+  private void runBesideAnotherJobAfter(Duration limit) {
+    send(OTHERS, "waits");
+    startBlocked();
+    consumeOthers();
+    clock.advance(limit.minusMillis(1));
+    eventually().during(Duration.ofMillis(250)).until(() -> count(OTHERS) == 1);
+    clock.advance(Duration.ofMillis(1));
+    eventually().until(() -> count(OTHERS) == 0);
+  }
+
+  @Test
+  void aSuspectWaitsForARunningJobOnlyUpToTheLimit() {
+    sendSuspect();
+    send(OTHERS, "waits for the suspect");
+    QueueConsumer.start(store, queue(OTHERS), 1, blocking());
+    eventually().until(() -> started.get() == 1);
+    QueueConsumer.start(store, queue(JOBS), 1, blocking());
+    eventually().during(Duration.ofMillis(250)).until(() -> started.get() == 1);
+
+    clock.advance(Duration.ofMinutes(1));
+
+    eventually().until(() -> started.get() == 2);
+    restart();
+    assertThat(attemptOfNext()).isOne();
+  }
+
+  @Test
+  void aKillerBehindManyRetriesIsFound() {
+    for (int job = 0; job < 2 * CrashIsolation.MARKED_RUNS; job++) {
+      send(JOBS, "fails");
+    }
+    send(JOBS, "kills");
+    QueueHandler blocks = blocking();
+    AtomicInteger attempt = new AtomicInteger();
+
+    for (int crash = 0; crash < 5; crash++) {
+      started.set(0);
+      QueueConsumer.start(
+          store,
+          queue(JOBS),
+          1,
+          (job, tx) -> {
+            if (job.readBody().toUtf8().equals("fails")) {
+              return Settlement.retryAfterMillis(1);
+            }
+            attempt.set(job.attempt());
+            return blocks.handle(job, tx);
+          });
+      eventually().until(() -> started.get() == 1);
+      restart();
+      clock.advance(Duration.ofMillis(1));
+    }
+
+    assertThat(attempt).hasValue(2);
+  }
+
+  private void sendSuspect() {
+    send(JOBS, "suspect");
+    for (int crash = 0; crash < 2; crash++) {
+      startBlocked();
+      restart();
+    }
+    started.set(0);
+  }
+
+  private QueueConsumer startBlocked() {
+    started.set(0);
+    QueueConsumer consumer = QueueConsumer.start(store, queue(JOBS), 1, blocking());
+    eventually().until(() -> started.get() == 1);
+    return consumer;
+  }
+
+  /** Ignores interrupts. */
+  private QueueHandler blocking() {
+    return (job, tx) -> {
+      CompletableFuture<Void> until = unblocked;
+      started.incrementAndGet();
+      until.join();
+      return Settlement.ACKNOWLEDGE;
+    };
+  }
+
+  private void consumeOthers() {
+    QueueConsumer.start(store, queue(OTHERS), 1, (job, tx) -> Settlement.ACKNOWLEDGE);
+  }
+
+  private void restart() {
+    close();
+    unblocked = new CompletableFuture<>();
+    store = open();
+  }
+
+  private int attemptOfNext() {
+    return queue(JOBS).receive(0).orElseThrow().attempt();
+  }
+
+  private long count(Destination queue) {
+    return store.find(queue).orElseThrow().messageCount();
+  }
+
+  private WorkQueue queue(Destination queue) {
+    return store.workQueue(queue, OPTIONS);
+  }
+
+  private void send(Destination queue, String body) {
+    StoreTransaction transaction = store.begin();
+    transaction.enqueue(queue, message(body));
+    transaction.commit();
+  }
+
+  private MessageStore open() {
+    MessageStore opened =
+        LevelDbMessageStore.open(MemoryEngine.open(disk), StoreOptions.DEFAULT.withClock(clock));
+    opened.declare(JOBS);
+    opened.declare(OTHERS);
+    return opened;
+  }
+}
