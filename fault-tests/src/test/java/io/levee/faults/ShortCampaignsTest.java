@@ -2,10 +2,12 @@ package io.levee.faults;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.index.IndexLibraries;
+import io.levee.testkit.process.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -99,10 +101,14 @@ class ShortCampaignsTest {
   @Test
   @Tag("slow")
   void ioErrors() throws InterruptedException {
+    assumeTrue(Platform.isLinux(), "needs Linux");
+    for (String program : List.of("strace", "cc")) {
+      assumeTrue(Prerequisites.exists(program), program + " is not installed");
+    }
     try {
       new IoErrorCampaign().checkPrerequisites();
     } catch (IOException e) {
-      assumeTrue(false, "strace or cc is unusable: " + e.getMessage());
+      abort("needs permission to trace a process: " + e.getMessage());
     }
     assertGood("io-error=4");
   }

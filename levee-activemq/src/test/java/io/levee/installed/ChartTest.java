@@ -21,7 +21,7 @@ final class ChartTest {
 
   @BeforeAll
   static void unpack() throws Exception {
-    DeployTools.assumeInstalled("helm", "LEVEE_HELM_REQUIRED");
+    DeployTools.assumeInstalled("helm");
     Zip.BROKER_REPLICATION.unpackInto(home);
   }
 

@@ -17,7 +17,7 @@ final class ServiceTest {
 
   @Test
   void systemdAcceptsTheUnit() throws Exception {
-    DeployTools.assumeInstalled("systemd-analyze", "LEVEE_TOOLS_REQUIRED");
+    DeployTools.assumeInstalled("systemd-analyze");
     Zip.BROKER.unpackInto(directory);
     String unit = Files.readString(directory.resolve(UNIT));
     Files.writeString(

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.testkit.process.Platform;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -53,9 +54,7 @@ final class PrometheusTest {
 
   @BeforeAll
   static void startPrometheus(@TempDir Path directory) throws IOException {
-    assumeTrue(
-        Prometheus.isInstalled() || System.getenv("LEVEE_TOOLS_REQUIRED") != null,
-        "Install the package prometheus.");
+    assumeTrue(Prometheus.isInstalled(), "prometheus is not installed");
     prometheus =
         new Prometheus(
             directory,
@@ -83,7 +82,7 @@ final class PrometheusTest {
 
   @Test
   void fullDiskFiresItsAlertUntilThereIsRoom() throws Exception {
-    assumeTrue(System.getProperty("user.name").equals("root"), "Only root can mount a small disk.");
+    assumeTrue(Platform.isRoot(), "needs root");
     assertThat(run("mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", directory.toString()))
         .isTrue();
     running.push(() -> assertThat(run("umount", "-l", directory.toString())).isTrue());

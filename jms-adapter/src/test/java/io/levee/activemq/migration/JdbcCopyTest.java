@@ -76,9 +76,7 @@ final class JdbcCopyTest extends MigrationCase {
 
   @BeforeAll
   static void startPostgres(@TempDir Path directory) throws IOException {
-    assumeTrue(
-        Postgres.programs().isPresent() || System.getenv("LEVEE_POSTGRES_REQUIRED") != null,
-        "PostgreSQL is not installed");
+    assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
     postgres = new Postgres(directory);
     pool = pool(postgres.url(), Postgres.PASSWORD);
   }

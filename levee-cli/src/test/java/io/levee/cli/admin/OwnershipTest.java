@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.levee.cli.BranchStore;
 import io.levee.cli.FileTree;
 import io.levee.engine.EngineException;
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ final class OwnershipTest {
 
   @BeforeEach
   void createAStoreOfTheBrokersUser() throws IOException {
-    assumeTrue(FileOwner.runsAsRoot());
+    assumeTrue(Platform.isRoot(), "needs root");
     store = directory.resolve("data");
     new BranchStore(store).prepare("body");
     give(store, BROKER);

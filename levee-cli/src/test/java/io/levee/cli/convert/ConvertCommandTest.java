@@ -1,7 +1,7 @@
 package io.levee.cli.convert;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,6 +11,7 @@ import io.levee.engine.IndexType;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,11 +27,11 @@ final class ConvertCommandTest {
 
   @Test
   void aBrokersStoreIsConvertedAsThePlatformsPageShows() throws IOException {
+    assumeTrue(Platform.hasLevelDb(), Platform.NEEDS_LEVELDB);
     Path store = directory.resolve("store");
     LevelDbMessageStore.open(store, OPTIONS).close();
 
     Levee.Result away = Levee.run("convert", directory, "--to", "LevelDB");
-    assumeFalse(away.err().toString().contains("native library"), "LevelDB does not load here");
     assertThat(away.status()).isEqualTo(Exit.DONE);
     assertThat(away.text())
         .startsWith("Converted the index of " + store + " from RocksDB to Level");

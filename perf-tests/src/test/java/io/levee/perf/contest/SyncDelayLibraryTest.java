@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.perf.result.SyncDelay;
+import io.levee.testkit.process.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
@@ -31,11 +32,11 @@ public final class SyncDelayLibraryTest {
 
   /** Aborts a test on a machine that cannot have a sync delay. */
   public static void assumeCompiler() {
+    assumeTrue(Platform.isLinux(), "needs Linux");
     assumeTrue(
-        System.getProperty("os.name").equals("Linux")
-            && Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                .anyMatch(each -> Files.isExecutable(Path.of(each, "cc"))),
-        "a sync delay needs Linux and a C compiler: install gcc");
+        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .anyMatch(each -> Files.isExecutable(Path.of(each, "cc"))),
+        "cc is not installed");
   }
 
   @Test

@@ -29,6 +29,7 @@ import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import io.levee.testkit.process.Platform;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +65,8 @@ final class OverlappingSyncsTest {
         LevelDbMessageStore.open(
             new SlowDisk(engine),
             StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0));
-    assumeTrue(engine.pipeline().isPresent(), "syncs overlap only on Linux 4.17 or later");
+    assumeTrue(Platform.canOverlapSyncs(), Platform.NEEDS_OVERLAPPING_SYNCS);
+    assertThat(engine.pipeline()).isPresent();
     store.declare(QUEUE);
     for (int i = 0; i < SyncPolicy.WINDOW; i++) {
       store.collections().declare("c" + i);

@@ -11,6 +11,7 @@ import io.levee.engine.ScanVisitor;
 import io.levee.engine.WritePipeline;
 import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.engine.log.CommitLog;
+import io.levee.testkit.process.Platform;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -98,7 +99,7 @@ final class WritePipelineTest {
   }
 
   private static WritePipeline pipelineOf(Engine engine) {
-    assumeTrue(engine.pipeline().isPresent(), "syncs overlap only on Linux 4.17 or later");
+    assumeTrue(Platform.canOverlapSyncs(), Platform.NEEDS_OVERLAPPING_SYNCS);
     return engine.pipeline().orElseThrow();
   }
 

@@ -1,10 +1,13 @@
 package io.levee.faults.cluster.swarm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.faults.Prerequisites;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,12 +38,19 @@ class ShortClusterSwarmTest {
   }
 
   private static void requireMachine() {
+    assumeTrue(Platform.isLinux(), "needs Linux");
+    assumeTrue(Platform.isRoot(), "needs root");
     try {
       Machines.requirePrograms();
+      Prerequisites.requireRoot("losetup");
+    } catch (IOException e) {
+      abort(e.getMessage());
+    }
+    try {
       Launcher.of("unshare", "--net", "--mount", "ip", "link", "add", "type", "veth").run();
       Launcher.of("losetup", "--find").run();
     } catch (IOException e) {
-      assumeTrue(false, "Needs root, namespaces and loop devices: " + e.getMessage());
+      abort("needs namespaces and loop devices: " + e.getMessage());
     }
   }
 }

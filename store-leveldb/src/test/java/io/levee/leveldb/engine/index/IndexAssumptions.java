@@ -1,9 +1,9 @@
 package io.levee.leveldb.engine.index;
 
-import static org.junit.jupiter.api.Assumptions.abort;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -16,13 +16,14 @@ public final class IndexAssumptions {
 
   private IndexAssumptions() {}
 
-  /** Returns {@link IndexType#LEVELDB}, or skips the test if that library does not load here. */
+  /**
+   * Returns {@link IndexType#LEVELDB}, or skips the test if it has no library for this platform.
+   */
   public static IndexType levelDb() {
+    assumeTrue(Platform.hasLevelDb(), Platform.NEEDS_LEVELDB);
     try {
       IndexLibraries.load(IndexType.LEVELDB, LIBRARIES);
       return IndexType.LEVELDB;
-    } catch (EngineException e) {
-      return abort(e.detail());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
