@@ -719,6 +719,8 @@
           <version>3.5.0</version>
           <configuration>
             <archive>
+              <!-- The profile reproducible-jar writes these files, with a fixed mode. -->
+              <addMavenDescriptor>false</addMavenDescriptor>
               <manifest>
                 <!-- The broker, a cluster's node and the command report this version. -->
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
@@ -886,6 +888,47 @@
   </build>
 
   <profiles>
+    <!-- A jar records the modes of its files, which would depend on the umask. -->
+    <profile>
+      <id>reproducible-jar</id>
+      <activation>
+        <file>
+          <exists>src/main/java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>fixed-file-modes</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <property name="descriptor" location="${project.build.outputDirectory}/META-INF/maven/${project.groupId}/${project.artifactId}" />
+                    <copy file="pom.xml" todir="${descriptor}" quiet="true" />
+                    <concat destfile="${descriptor}/pom.properties" fixlastline="true" eol="lf">
+                      <string value="artifactId=${project.artifactId}" />
+                      <string value="groupId=${project.groupId}" />
+                      <string value="version=${project.version}" />
+                    </concat>
+                    <exec executable="chmod" osfamily="unix" failonerror="true">
+                      <arg line="-R u=rwX,go=rX" />
+                      <arg file="${project.build.outputDirectory}" />
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The descriptor goes into the jar only, so that the build and the tests stay on the class path. -->
     <profile>
       <id>module-descriptor</id>

@@ -258,6 +258,33 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Must be listed after the assembly plugin, which runs in the same phase. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sbom-and-checksums</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg value="-XX:TieredStopAtLevel=1" />
+                  <arg file="${maven.multiModuleProjectDirectory}/scripts/sbom/Sbom.java" />
+                  <arg file="${maven.multiModuleProjectDirectory}/scripts/sbom/libraries.txt" />
+                  <arg value="${project.version}" />
+                  <arg file="${project.build.directory}/${project.artifactId}-${project.version}.zip" />
+                  <arg file="${project.build.directory}/rocksdb/${project.artifactId}-${project.version}-rocksdb.zip" />
+                  <arg file="${project.build.directory}/replication/${project.artifactId}-${project.version}-replication.zip" />
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The tests look at the finished archive, so that they come after it. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -131,17 +131,20 @@
                   <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>
                 </excludes>
               </artifactSet>
+              <!-- The properties files name each library and its version, for the SBOM and for scanners. -->
               <filters>
                 <filter>
                   <artifact>io.levee:levee-micrometer</artifact>
                   <includes>
                     <include>io/**</include>
+                    <include>META-INF/maven/**/pom.properties</include>
                   </includes>
                 </filter>
                 <filter>
                   <artifact>io.micrometer:*</artifact>
                   <includes>
                     <include>io/**</include>
+                    <include>META-INF/micrometer-*.properties</include>
                     <include>META-INF/NOTICE</include>
                   </includes>
                 </filter>
@@ -149,6 +152,7 @@
                   <artifact>io.prometheus:*</artifact>
                   <includes>
                     <include>io/**</include>
+                    <include>META-INF/maven/**/pom.properties</include>
                   </includes>
                 </filter>
               </filters>

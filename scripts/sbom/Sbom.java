@@ -1,0 +1,212 @@
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
+
+/**
+ * Writes NAME.cdx.json, a CycloneDX SBOM, and NAME.sha256 beside each NAME.zip. Usage: {@code java
+ * Sbom.java LIBRARIES VERSION ZIP...}.
+ *
+ * <p>It reads the finished zip, because Maven's dependency graph is neither the content of a zip
+ * variant nor shows the libraries inside a jar.
+ */
+final class Sbom {
+
+  private record Library(String group, String name, String version) {
+    static Library parse(String coordinates) {
+      String[] parts = coordinates.split("[:#;]", -1);
+      return new Library(parts[0], parts[1], parts[2]);
+    }
+
+    String fileName() {
+      return name + "-" + version + ".jar";
+    }
+
+    String purl() {
+      return "pkg:maven/" + group + "/" + name + "@" + version;
+    }
+  }
+
+  private final Path table;
+  private final List<List<String>> rows;
+
+  private Sbom(Path table) throws IOException {
+    this.table = table;
+    this.rows =
+        Files.readAllLines(table).stream()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .map(line -> List.of(line.split(" +")))
+            .toList();
+  }
+
+  public static void main(String[] args) throws Exception {
+    Sbom sbom = new Sbom(Path.of(args[0]));
+    for (int i = 2; i < args.length; i++) {
+      sbom.write(Path.of(args[i]), args[1]);
+    }
+  }
+
+  private void write(Path zip, String version) throws IOException, NoSuchAlgorithmException {
+    List<String> components = new ArrayList<>();
+    try (ZipFile files = new ZipFile(zip.toFile())) {
+      for (String path : files.stream().map(ZipEntry::getName).sorted().toList()) {
+        if (path.endsWith(".jar")) {
+          components.add(jar(path, files.getInputStream(files.getEntry(path)).readAllBytes()));
+        }
+      }
+    }
+    String name = zip.getFileName().toString().replaceFirst("\\.zip$", "");
+    String hash = sha256(Files.readAllBytes(zip));
+    String product =
+        object(
+            field("type", "application"),
+            field("group", "io.levee"),
+            field("name", name.replace("-" + version, "")),
+            field("version", version),
+            licences("Apache-2.0"),
+            hashes(hash));
+    // No timestamp and no random serial number, so that the file is reproducible.
+    String document =
+        object(
+            field("bomFormat", "CycloneDX"),
+            field("specVersion", "1.6"),
+            field("serialNumber", "urn:uuid:" + UUID.nameUUIDFromBytes(hash.getBytes(UTF_8))),
+            "\"version\": 1",
+            "\"metadata\": " + object("\"component\": " + product),
+            array("components", components));
+    Path json = Files.writeString(zip.resolveSibling(name + ".cdx.json"), document + "\n");
+    Files.writeString(
+        zip.resolveSibling(name + ".sha256"),
+        "%s  %s\n%s  %s\n"
+            .formatted(
+                hash, zip.getFileName(), sha256(Files.readAllBytes(json)), json.getFileName()));
+  }
+
+  private String jar(String path, byte[] bytes) throws IOException, NoSuchAlgorithmException {
+    String file = path.substring(path.lastIndexOf('/') + 1);
+    Set<Library> libraries = declaredLibraries(bytes);
+    rows("jar", file).forEach(row -> libraries.add(Library.parse(row.get(2))));
+    Library self =
+        libraries.stream()
+            .filter(library -> library.fileName().equals(file))
+            .findFirst()
+            .orElseThrow(() -> incomplete("the coordinates of " + file));
+    libraries.remove(self);
+
+    List<String> bundled = new ArrayList<>();
+    libraries.forEach(library -> bundled.add(object(fields(library))));
+    for (List<String> row : rows("native", file)) {
+      bundled.add(
+          object(field("type", "library"), field("name", row.get(2)), licences(row.get(3))));
+    }
+    List<String> fields = fields(self);
+    fields.add(hashes(sha256(bytes)));
+    fields.add("\"evidence\": {\"occurrences\": [{" + field("location", path) + "}]}");
+    if (!bundled.isEmpty()) {
+      fields.add(array("components", bundled));
+    }
+    return object(fields);
+  }
+
+  /** Reads Maven's pom.properties, and the file that Micrometer's build writes instead. */
+  private static Set<Library> declaredLibraries(byte[] jar) throws IOException {
+    Set<Library> libraries = new TreeSet<>(Comparator.comparing(Library::purl));
+    try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(jar))) {
+      for (ZipEntry entry; (entry = in.getNextEntry()) != null; ) {
+        Properties values = new Properties();
+        if (entry.getName().matches("META-INF/maven/.*/pom\\.properties")) {
+          values.load(in);
+          libraries.add(
+              new Library(
+                  values.getProperty("groupId"),
+                  values.getProperty("artifactId"),
+                  values.getProperty("version")));
+        } else if (entry.getName().matches("META-INF/micrometer-.*\\.properties")) {
+          values.load(in);
+          libraries.add(Library.parse(values.getProperty("Implementation-Title")));
+        }
+      }
+    }
+    return libraries;
+  }
+
+  private List<List<String>> rows(String kind, String file) {
+    List<List<String>> found =
+        rows.stream()
+            .filter(row -> row.get(0).equals(kind) && artifact(row.get(1)).equals(artifact(file)))
+            .toList();
+    if (found.stream().anyMatch(row -> !row.get(1).equals(file))) {
+      throw incomplete("the contents of " + file + ", instead of those of its other version,");
+    }
+    return found;
+  }
+
+  private static String artifact(String file) {
+    return file.replaceFirst("-\\d.*", "");
+  }
+
+  private List<String> fields(Library library) {
+    String licence =
+        rows.stream()
+            .filter(row -> row.get(0).equals("licence"))
+            .filter(row -> (library.group() + ".").startsWith(row.get(1) + "."))
+            .map(row -> row.get(2))
+            .findFirst()
+            .orElseThrow(() -> incomplete("the licence of " + library.purl()));
+    return new ArrayList<>(
+        List.of(
+            field("type", "library"),
+            field("group", library.group()),
+            field("name", library.name()),
+            field("version", library.version()),
+            field("purl", library.purl()),
+            licences(licence)));
+  }
+
+  private IllegalStateException incomplete(String what) {
+    return new IllegalStateException("Cannot write the SBOM. Add " + what + " to " + table);
+  }
+
+  private static String sha256(byte[] bytes) throws NoSuchAlgorithmException {
+    return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+  }
+
+  private static String licences(String id) {
+    return "\"licenses\": [{\"license\": {" + field("id", id) + "}}]";
+  }
+
+  private static String hashes(String sha256) {
+    return "\"hashes\": [{" + field("alg", "SHA-256") + ", " + field("content", sha256) + "}]";
+  }
+
+  private static String field(String name, String value) {
+    return "\"" + name + "\": \"" + value.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+  }
+
+  private static String array(String name, List<String> items) {
+    return "\"" + name + "\": [\n" + String.join(",\n", items).indent(2) + "]";
+  }
+
+  private static String object(String... fields) {
+    return object(List.of(fields));
+  }
+
+  private static String object(List<String> fields) {
+    return "{\n" + String.join(",\n", fields).indent(2) + "}";
+  }
+}
