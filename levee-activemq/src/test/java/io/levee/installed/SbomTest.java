@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
@@ -48,6 +49,9 @@ final class SbomTest {
           Map.entry("org/fusesource/hawtjni/", "hawtjni-runtime"),
           Map.entry("org/iq80/leveldb/", "leveldb-api"));
 
+  /** The zips share most jars, and reading their classes is slow. */
+  private static final Set<JsonNode> CHECKED = new HashSet<>();
+
   @ParameterizedTest
   @EnumSource
   void checksumsCoverTheZipAndItsSbom(Zip zip) throws Exception {
@@ -79,6 +83,9 @@ final class SbomTest {
               "/%s-%s.jar"
                   .formatted(component.get("name").asText(), component.get("version").asText()));
       assertThat(component.at("/hashes/0/content").asText()).isEqualTo(sha256(jar.getValue()));
+      if (!CHECKED.add(component)) {
+        continue;
+      }
       assertThat(component.path("components").findValuesAsText("name"))
           .as("libraries in %s", jar.getKey())
           .containsAll(bundledIn(jar.getValue()));
