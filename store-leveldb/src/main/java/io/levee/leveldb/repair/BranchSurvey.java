@@ -59,6 +59,11 @@ final class BranchSurvey {
             numbers.add(Keys.branchOf(key));
             visitor.accept(key, record);
           }
+        },
+        key -> {
+          if (isLive(key)) {
+            numbers.add(Keys.branchOf(key));
+          }
         });
   }
 

@@ -339,6 +339,20 @@ class RepairCasesTest {
   }
 
   @Test
+  void aBranchWithOnlyDamagedOperationsLeftIsReported() {
+    givenABranchThatSendsAndAcknowledges();
+
+    repair(
+            damage ->
+                damage.drop(Keys.branch(1)).corrupt(Keys.prepared(1, 0)).corrupt(Keys.hold(1, 1)))
+        .close();
+
+    assertThat(report.losses())
+        .extracting(Entry::kind, Entry::lost)
+        .containsExactly(tuple(RepairReport.Kind.BRANCH, 2L));
+  }
+
+  @Test
   void aBranchWithoutItsRecordCanBeCommittedUnderTheReportedXid() {
     givenABranchThatSendsAndAcknowledges();
 
