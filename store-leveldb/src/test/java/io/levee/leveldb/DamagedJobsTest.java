@@ -33,7 +33,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -172,6 +174,48 @@ class DamagedJobsTest {
     assertThat(report.lost()).isEqualTo(1);
     assertThat(report.firstLost()).singleElement().matches(loss -> loss.certain());
     assertThat(drain(repaired)).isEmpty();
+  }
+
+  @Test
+  void aDamagedTableBlockCostsOnlyItsOwnJobs() throws IOException {
+    source = temp.resolve("tables");
+    int count = 100;
+    try (MessageStore store =
+        LevelDbMessageStore.open(source, options.withLogValueBytes(1 << 20))) {
+      store.declare(JOBS);
+      StoreTransaction sends = store.begin();
+      for (int number = 0; number < count; number++) {
+        byte[] body = new byte[1001];
+        new Random(number).nextBytes(body);
+        Message job = Message.of(Bytes.EMPTY, Bytes.wrap(body));
+        sends.enqueueAt(JOBS, job.withIdentity(MessageIdentity.of("app", number)), DUE + number);
+      }
+      sends.commit();
+    }
+    engine().close(); // an opening moves the index's log into a table
+    damageLargestTable();
+    clock.advance(DELAY.multipliedBy(2));
+
+    List<Long> done = drain(source);
+    assertThat(done).isSorted().hasSizeBetween(count - 5, count - 1).contains(0L, count - 1L);
+
+    RepairReport report = repair();
+    assertThat(report.saved() + report.lost()).isEqualTo(count - done.size());
+    assertThat(drain(repaired)).hasSize((int) report.saved()).noneMatch(done::contains);
+  }
+
+  private void damageLargestTable() throws IOException {
+    Path table;
+    try (Stream<Path> files = Files.list(source)) {
+      table =
+          files
+              .filter(file -> file.toString().matches(".*\\.(sst|ldb)"))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
+              .orElseThrow();
+    }
+    byte[] content = Files.readAllBytes(table);
+    content[content.length / 2] ^= 1;
+    Files.write(table, content);
   }
 
   @Test

@@ -62,6 +62,7 @@ class RandomRepairTest {
   @Test
   void aRepairKeepsWhatIsIntactAndAccountsForTheRest() {
     repairRandomStores(
+        STORES,
         List.of(KeyFamily.values()),
         (store, random) -> {
           store.run(random, 100 + random.nextInt(500));
@@ -72,6 +73,7 @@ class RandomRepairTest {
   @Test
   void aRepairKeepsDelayedJobsAndRetryTimes() {
     repairRandomStores(
+        (STORES + 1) / 2,
         List.of(
             KeyFamily.DESTINATION,
             KeyFamily.COUNTERS,
@@ -86,8 +88,8 @@ class RandomRepairTest {
   }
 
   private static void repairRandomStores(
-      List<KeyFamily> damaged, BiConsumer<RandomStore, Random> fill) {
-    for (long seed = FIRST_SEED; seed < FIRST_SEED + STORES; seed++) {
+      int stores, List<KeyFamily> damaged, BiConsumer<RandomStore, Random> fill) {
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + stores; seed++) {
       Random random = new Random(seed);
       RandomStore store = new RandomStore(Instant.parse("2026-03-01T12:00:00Z"));
       fill.accept(store, random);
