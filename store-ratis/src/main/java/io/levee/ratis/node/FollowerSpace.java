@@ -138,9 +138,9 @@ final class FollowerSpace {
   private void warnOfRollback(Peer member, int before, int format) {
     if (format < before) {
       log.warn(
-          "Node {} was rolled back from replication format {} to {}. If the store has had delayed"
-              + " jobs or work queues since format 3 came into use, that node cannot read it and"
-              + " must not lead. In that case, stop the node and upgrade it again.",
+          "Node {} was rolled back from replication format {} to {}. Below format 3, it cannot open"
+              + " a store that has delayed jobs or waiting retries. If this store has any, upgrade"
+              + " that node again before it becomes the leader.",
           member.id(),
           before,
           format);
