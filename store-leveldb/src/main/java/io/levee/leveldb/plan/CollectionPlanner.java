@@ -25,7 +25,7 @@ final class CollectionPlanner {
     CollectionTable collections = draft.image().collections();
     boolean exists = collections.find(intent.name()).isPresent();
     if (!exists) {
-      DestinationPlanner.checkLength("collection name", Bytes.utf8(intent.name()), draft.limits());
+      draft.limits().checkLength("collection name", Bytes.utf8(intent.name()));
       CollectionRecord record = CollectionRecord.empty(intent.name(), draft.nowMillis());
       draft.add(new CollectionDeclared(collections.nextId(), record));
     }
@@ -50,7 +50,7 @@ final class CollectionPlanner {
   /** The collection, if the item can be put there. */
   static int check(Intent.Put intent, Draft draft) {
     final int id = require(intent.collection(), draft);
-    DestinationPlanner.checkLength("collection key", intent.key(), draft.limits());
+    draft.limits().checkLength("collection key", intent.key());
     checkSize(intent, draft.limits());
     requireFree(id, intent.collection(), intent.key(), draft);
     return id;

@@ -37,7 +37,7 @@ final class DelayPlanner {
     TopicPlanner.checkAlone(id, message, draft);
     message
         .deduplicationKey()
-        .ifPresent(key -> DestinationPlanner.checkLength("deduplication key", key, draft.limits()));
+        .ifPresent(key -> draft.limits().checkLength("deduplication key", key));
   }
 
   private static void change(int id, ScheduleRecord schedule, Draft draft) {
@@ -98,7 +98,7 @@ final class DelayPlanner {
         DueMessage repetition = messages.get(placed);
         draft.add(new DelayEnded(id, repetition.due(), repetition.message().identity()));
       } else {
-        TopicPlanner.place(id, pack, PromisePlanner.Unheard.LISTENER, draft);
+        TopicPlanner.place(id, pack, NoOpAppendListener.INSTANCE, draft);
       }
       placed += pack.count();
     }

@@ -59,22 +59,7 @@ final class DestinationPlanner {
   }
 
   private static void checkName(String name, Limits limits) {
-    checkLength("destination name", Bytes.utf8(name), limits);
-  }
-
-  /** Refuses a name that is too long; {@code what} says whose it is. */
-  static void checkLength(String what, Bytes name, Limits limits) {
-    if (name.size() > limits.maxNameBytes()) {
-      String start = name.toUtf8();
-      throw new StoreException(
-          Code.NAME_TOO_LONG,
-          "The %s is %d bytes long: the limit is %d bytes. It starts with %s"
-              .formatted(
-                  what,
-                  name.size(),
-                  limits.maxNameBytes(),
-                  start.substring(0, Math.min(64, start.length()))));
-    }
+    limits.checkLength("destination name", Bytes.utf8(name));
   }
 
   static void remove(Intent.Remove intent, Draft draft) {

@@ -29,7 +29,7 @@ final class GroupPlanner {
       throw exists(intent.topic(), intent.name());
     }
     if (!exists) {
-      DestinationPlanner.checkLength("group name", Bytes.utf8(intent.name()), draft.limits());
+      draft.limits().checkLength("group name", Bytes.utf8(intent.name()));
       checkDeadLetter(intent.topic(), intent.options(), draft);
       takeOverReader(id, intent, draft);
     }

@@ -55,7 +55,7 @@ final class IdentityPlanner {
   }
 
   static void remember(Intent.Remember intent, Draft draft) {
-    DestinationPlanner.checkLength("producer name", intent.identity().producer(), draft.limits());
+    draft.limits().checkLength("producer name", intent.identity().producer());
     advance(Optional.of(intent.identity()), draft);
     draft.outcome(Status.APPLIED, null);
   }

@@ -1,5 +1,9 @@
 package io.levee.leveldb.plan;
 
+import io.levee.store.Bytes;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Code;
+
 /**
  * The sizes that planners hold requests to.
  *
@@ -20,4 +24,20 @@ public record Limits(
     int maxNameBytes,
     int maxRetainedBytes,
     int maxValueBytes,
-    long maxPlannedBytes) {}
+    long maxPlannedBytes) {
+
+  /** Refuses a name that is too long; {@code what} says whose it is. */
+  void checkLength(String what, Bytes name) {
+    if (name.size() > maxNameBytes) {
+      String start = name.toUtf8();
+      throw new StoreException(
+          Code.NAME_TOO_LONG,
+          "The %s is %d bytes long: the limit is %d bytes. It starts with %s"
+              .formatted(
+                  what,
+                  name.size(),
+                  maxNameBytes,
+                  start.substring(0, Math.min(64, start.length()))));
+    }
+  }
+}

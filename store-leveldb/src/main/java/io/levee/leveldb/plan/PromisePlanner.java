@@ -37,7 +37,8 @@ import java.util.Set;
  */
 final class PromisePlanner {
 
-  private static final PromisedAppend RECOVERED = new PromisedAppend(Unheard.LISTENER, List.of());
+  private static final PromisedAppend RECOVERED =
+      new PromisedAppend(NoOpAppendListener.INSTANCE, List.of());
 
   private final Draft draft;
   private final Set<Bytes> names = new HashSet<>();
@@ -119,7 +120,7 @@ final class PromisePlanner {
     List<Duplicate> duplicates = new ArrayList<>();
     for (PackedMessages messages : append.packs()) {
       Optional<PackedMessages> left =
-          SequencePlanner.leaveOutRepeated(id, messages, Unheard.LISTENER, draft);
+          SequencePlanner.leaveOutRepeated(id, messages, NoOpAppendListener.INSTANCE, draft);
       int resent = messages.count() - left.map(PackedMessages::count).orElse(0);
       for (int i = 0; i < resent; i++) {
         duplicates.add(new Duplicate(kept.size(), originalBySequence(id, messages, i)));
@@ -306,16 +307,5 @@ final class PromisePlanner {
               id, record.name(), record.groupId(), record.number(), Optional.empty()));
     }
     draft.outcome(there ? Status.APPLIED : Status.ABSENT, null);
-  }
-
-  /** For messages whose positions no caller awaits. */
-  enum Unheard implements AppendListener {
-    LISTENER;
-
-    @Override
-    public void appended(long first, long last) {}
-
-    @Override
-    public void repeated(long position) {}
   }
 }

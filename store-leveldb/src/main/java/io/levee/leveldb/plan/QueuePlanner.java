@@ -101,9 +101,7 @@ final class QueuePlanner {
     }
     message
         .identity()
-        .ifPresent(
-            identity ->
-                DestinationPlanner.checkLength("producer name", identity.producer(), limits));
+        .ifPresent(identity -> limits.checkLength("producer name", identity.producer()));
     if (destination.options().expiry() != Expiry.KEEP
         && message.expiresAtMillis() != 0
         && message.expiresAtMillis() <= draft.nowMillis()) {

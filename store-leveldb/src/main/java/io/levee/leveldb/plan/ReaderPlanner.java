@@ -33,7 +33,7 @@ final class ReaderPlanner {
                   + " Retry the transaction.")
               .formatted(intent.name(), topic.name()));
     }
-    DestinationPlanner.checkLength("reader name", Bytes.utf8(intent.name()), draft.limits());
+    draft.limits().checkLength("reader name", Bytes.utf8(intent.name()));
     requireFree(intent.topicId(), intent.name(), topic, draft);
   }
 
@@ -46,7 +46,7 @@ final class ReaderPlanner {
     TopicRecord topic = draft.topics().require(intent.topicId());
     requireNoGroup(intent.topicId(), intent.name(), topic, draft);
     topic.requireInside(intent.to().orElse(0));
-    DestinationPlanner.checkLength("reader name", Bytes.utf8(intent.name()), draft.limits());
+    draft.limits().checkLength("reader name", Bytes.utf8(intent.name()));
     requireFree(intent.topicId(), intent.name(), topic, draft);
     boolean there = draft.topics().reader(intent.topicId(), intent.name()).isPresent();
     if (there || intent.to().isPresent()) {

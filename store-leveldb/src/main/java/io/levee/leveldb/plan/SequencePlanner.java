@@ -28,7 +28,7 @@ final class SequencePlanner {
       return Optional.of(messages);
     }
     ProducerSequence first = messages.firstSequence().get();
-    DestinationPlanner.checkLength("producer name", Bytes.utf8(first.producer()), draft.limits());
+    draft.limits().checkLength("producer name", Bytes.utf8(first.producer()));
     draft.requireFree(Keys.topicProducer(id, first.producer()), "producer " + first.producer());
     Optional<TopicProducerRecord> known = draft.topics().producer(id, first.producer());
     if (known.isEmpty()) {

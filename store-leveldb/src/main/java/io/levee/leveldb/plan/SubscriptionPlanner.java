@@ -32,7 +32,7 @@ final class SubscriptionPlanner {
 
   static void subscribe(Intent.Subscribe intent, Draft draft) {
     DestinationImage topic = requireTopic(intent.topic(), draft);
-    DestinationPlanner.checkLength("subscription name", intent.name(), draft.limits());
+    draft.limits().checkLength("subscription name", intent.name());
     if (intent.data().size() > draft.limits().maxHeaderBytes()) {
       throw new StoreException(
           Code.MESSAGE_TOO_LARGE,

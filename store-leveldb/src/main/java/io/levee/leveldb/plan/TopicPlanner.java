@@ -56,7 +56,7 @@ final class TopicPlanner {
   }
 
   private static void checkName(String what, String name, Draft draft) {
-    DestinationPlanner.checkLength(what, Bytes.utf8(name), draft.limits());
+    draft.limits().checkLength(what, Bytes.utf8(name));
   }
 
   static void alter(Intent.AlterTopic intent, Draft draft) {
@@ -157,7 +157,7 @@ final class TopicPlanner {
     checkSize(topic, size, draft.limits());
     checkOwn(topic, appended(topic, letter, draft));
     draft.requireWithinLimit(draft.plannedBytes() + letter.bytes() + LETTER_MARGIN_BYTES);
-    place(id, letter, PromisePlanner.Unheard.LISTENER, draft);
+    place(id, letter, NoOpAppendListener.INSTANCE, draft);
   }
 
   /** The position of the message that keeps this one out, counted from when that was appended. */
@@ -166,7 +166,7 @@ final class TopicPlanner {
       return OptionalLong.empty();
     }
     Bytes repeats = messages.deduplicationKey().get();
-    DestinationPlanner.checkLength("deduplication key", repeats, draft.limits());
+    draft.limits().checkLength("deduplication key", repeats);
     draft.requireFree(Keys.repetition(id, repeats), "the deduplication key " + repeats);
     Optional<RepetitionRecord> standing =
         standing(id, repeats, draft)

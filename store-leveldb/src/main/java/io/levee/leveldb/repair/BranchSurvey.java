@@ -101,7 +101,7 @@ final class BranchSurvey {
   }
 
   private void addPromise(byte[] key, PromiseRecord promise) {
-    (PromiseFilter.isInCollection(promise) ? collections : logTopics).add(promise.placeId());
+    (isInCollection(promise) ? collections : logTopics).add(promise.placeId());
     if (promise.kind() == Kind.READ) {
       readPositions
           .computeIfAbsent(promise.placeId(), topic -> new HashMap<>())
@@ -159,5 +159,12 @@ final class BranchSurvey {
     readPositions
         .getOrDefault(topicId, Map.of())
         .forEach((key, position) -> visitor.accept(key.toArray(), position));
+  }
+
+  static boolean isInCollection(PromiseRecord promise) {
+    return switch (promise.kind()) {
+      case PUT, DELETE, EXPECT -> true;
+      default -> false;
+    };
   }
 }

@@ -14,9 +14,6 @@ import java.util.Map;
  */
 final class ProducerRebuilder {
 
-  /** The default size of the store's table; lost records are recreated up to this many. */
-  static final int CAPACITY = 10_000;
-
   private final Rebuild rebuild;
   private final Map<Bytes, ProducerRecord> producers = new HashMap<>();
 
@@ -60,7 +57,7 @@ final class ProducerRebuilder {
     long sequence = KeyShapes.sequenceOfIdentity(identityKey);
     ProducerRecord known = producers.get(producer);
     if (known == null) {
-      if (rebuild.head().hadEvictedProducers() || producers.size() >= CAPACITY) {
+      if (rebuild.head().hadEvictedProducers() || producers.size() >= Rebuild.MAX_PRODUCERS) {
         rebuild.head().noteUnknownProducer();
       } else {
         producers.put(producer, new ProducerRecord(sequence, 0, true));

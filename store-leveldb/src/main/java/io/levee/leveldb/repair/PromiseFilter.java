@@ -33,17 +33,10 @@ final class PromiseFilter {
     this.target = target;
   }
 
-  static boolean isInCollection(PromiseRecord promise) {
-    return switch (promise.kind()) {
-      case PUT, DELETE, EXPECT -> true;
-      default -> false;
-    };
-  }
-
   /** The operation for the new store; empty if it cannot be committed there. */
   Optional<PromiseRecord> adapt(PromiseRecord promise) {
     int id = promise.placeId();
-    if (isInCollection(promise)) {
+    if (BranchSurvey.isInCollection(promise)) {
       return Optional.of(promise).filter(any -> target.contains(Keys.collection(id)));
     }
     return target

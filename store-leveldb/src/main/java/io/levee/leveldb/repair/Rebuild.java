@@ -18,4 +18,8 @@ record Rebuild(
     LossLedger ledger,
     MessageIds ids,
     ProgressListener progress,
-    long nowMillis) {}
+    long nowMillis) {
+
+  /** The default size of the store's producer table; lost records are recreated up to this many. */
+  static final int MAX_PRODUCERS = 10_000;
+}

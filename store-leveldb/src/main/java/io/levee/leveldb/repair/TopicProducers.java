@@ -45,7 +45,7 @@ final class TopicProducers {
     TopicProducerRecord known = byName.get(sequence.producer());
     boolean behind =
         known == null
-            ? recreates && byName.size() < ProducerRebuilder.CAPACITY
+            ? recreates && byName.size() < Rebuild.MAX_PRODUCERS
             : lastPosition(known) < position;
     if (behind) {
       long commit = known == null ? 0 : known.commitNumber();
