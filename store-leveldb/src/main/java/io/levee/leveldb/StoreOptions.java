@@ -6,7 +6,7 @@ import io.levee.leveldb.commit.CommitSettings;
 import io.levee.leveldb.damage.RecordNames;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.ScrubOptions;
-import io.levee.leveldb.plan.Limits;
+import io.levee.leveldb.plan.draft.Limits;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;

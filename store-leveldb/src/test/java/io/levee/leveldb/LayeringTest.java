@@ -23,6 +23,8 @@ import io.levee.leveldb.commit.Committer;
 import io.levee.leveldb.recovery.Recovery;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +40,7 @@ class LayeringTest {
   private static final String[] JOBS =
       Stream.of(
               "check",
+              "check.findings",
               "commit",
               "damage",
               "expiry",
@@ -47,7 +50,11 @@ class LayeringTest {
               "read",
               "recovery",
               "repair",
+              "repair.context",
               "topic",
+              "topic.check",
+              "topic.housekeeping",
+              "topic.repair",
               "transaction",
               "visible",
               "xa")
@@ -71,7 +78,8 @@ class LayeringTest {
         .layer("jobs")
         .definedBy(JOBS)
         .layer("plan")
-        .definedBy("io.levee.leveldb.plan")
+        .definedBy(
+            "io.levee.leveldb.plan", "io.levee.leveldb.plan.draft", "io.levee.leveldb.topic.plan")
         .layer("change")
         .definedBy("io.levee.leveldb.change")
         .layer("key")
@@ -97,6 +105,46 @@ class LayeringTest {
         .whereLayer("measure")
         .mayOnlyBeAccessedByLayers("root", "jobs")
         .because("a decision must not know how it is carried out, nor a format why it is written")
+        .check(STORE);
+  }
+
+  @Test
+  void eachPartOfLogTopicsIsUsedOnlyByItsCounterpartInTheCore() {
+    assertUsedOnlyBy("topic.plan", "plan", "commit", "topic");
+    assertUsedOnlyBy("topic.check", "check");
+    assertUsedOnlyBy("topic.repair", "repair");
+    assertUsedOnlyBy("topic.housekeeping", "StoreComponents");
+  }
+
+  /** These classes are public only because two packages share them. */
+  @Test
+  void sharedStateStaysInsideItsMechanism() {
+    assertUsedOnlyBy("check.findings", "check", "topic.check");
+    assertUsedOnlyBy("repair.context", "repair", "topic.repair");
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.levee.leveldb.plan..", "io.levee.leveldb.topic.plan")
+        .and()
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.commit.CommitPlanner")
+        .should()
+        .dependOnClassesThat(
+            nameMatching(
+                "io\\.levee\\.leveldb\\.(plan\\.draft\\.\\w*Draft|topic\\.plan\\.\\w+Planner)"))
+        .because("only planners add to a draft")
+        .check(STORE);
+  }
+
+  /** Each user is a package of the store, without its sub-packages, or a class of the root. */
+  private static void assertUsedOnlyBy(String used, String... users) {
+    String allowed =
+        Stream.concat(Stream.of(used), Stream.of(users))
+            .map(Pattern::quote)
+            .collect(Collectors.joining("|"));
+    noClasses()
+        .that()
+        .haveNameNotMatching("io\\.levee\\.leveldb\\.(" + allowed + ")([.$][^.]+)?")
+        .should()
+        .dependOnClassesThat(resideInAnyPackage("io.levee.leveldb." + used))
         .check(STORE);
   }
 
@@ -175,7 +223,7 @@ class LayeringTest {
         .and() // hands on what the committer writes
         .doNotHaveFullyQualifiedName("io.levee.leveldb.measure.MeasuredEngine")
         .and() // fills a new store that nobody has open
-        .doNotHaveFullyQualifiedName("io.levee.leveldb.repair.TargetWriter")
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.repair.context.TargetWriter")
         .should()
         .callMethodWhere(
             JavaAccess.Predicates.target(name("write"))

@@ -1,6 +1,8 @@
 package io.levee.leveldb.check;
 
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.check.findings.CheckFindings;
+import io.levee.leveldb.check.findings.Fingerprints;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.EntryRecord;

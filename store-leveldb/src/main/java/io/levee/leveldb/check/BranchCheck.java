@@ -1,7 +1,8 @@
 package io.levee.leveldb.check;
 
-import static io.levee.leveldb.check.CheckFindings.destinationName;
+import static io.levee.leveldb.check.findings.CheckFindings.destinationName;
 
+import io.levee.leveldb.check.findings.CheckFindings;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.BranchRecord;
 import io.levee.leveldb.key.HoldRecord;

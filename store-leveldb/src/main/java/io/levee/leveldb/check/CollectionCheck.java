@@ -1,7 +1,8 @@
 package io.levee.leveldb.check;
 
-import static io.levee.leveldb.check.CheckFindings.collectionName;
+import static io.levee.leveldb.check.findings.CheckFindings.collectionName;
 
+import io.levee.leveldb.check.findings.CheckFindings;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.CollectionRecord;
 import io.levee.leveldb.key.ItemRecord;

@@ -1,8 +1,9 @@
 package io.levee.leveldb.check;
 
-import static io.levee.leveldb.check.CheckFindings.destinationName;
-import static io.levee.leveldb.check.CheckFindings.laneName;
+import static io.levee.leveldb.check.findings.CheckFindings.destinationName;
+import static io.levee.leveldb.check.findings.CheckFindings.laneName;
 
+import io.levee.leveldb.check.findings.CheckFindings;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.DestinationRecord;

@@ -1,7 +1,9 @@
 package io.levee.leveldb.check;
 
-import static io.levee.leveldb.check.CheckFindings.destinationName;
+import static io.levee.leveldb.check.findings.CheckFindings.destinationName;
 
+import io.levee.leveldb.check.findings.CheckFindings;
+import io.levee.leveldb.check.findings.Fingerprints;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.DestinationRecord;

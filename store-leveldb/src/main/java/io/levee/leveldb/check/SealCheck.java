@@ -1,8 +1,9 @@
 package io.levee.leveldb.check;
 
-import static io.levee.leveldb.check.CheckFindings.keyWithoutId;
+import static io.levee.leveldb.check.findings.CheckFindings.keyWithoutId;
 
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.check.findings.CheckFindings;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.damage.SurvivingRecords.GapListener;
 import io.levee.leveldb.key.FormatRecord;

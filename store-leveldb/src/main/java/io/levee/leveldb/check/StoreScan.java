@@ -1,11 +1,13 @@
 package io.levee.leveldb.check;
 
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.check.findings.CheckFindings;
 import io.levee.leveldb.damage.RecordNames;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.topic.check.TopicCheck;
 import io.levee.store.ProgressListener;
 import java.util.List;
 import java.util.Optional;

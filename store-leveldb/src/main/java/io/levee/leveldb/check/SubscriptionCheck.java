@@ -1,7 +1,8 @@
 package io.levee.leveldb.check;
 
-import static io.levee.leveldb.check.CheckFindings.subscriptionName;
+import static io.levee.leveldb.check.findings.CheckFindings.subscriptionName;
 
+import io.levee.leveldb.check.findings.CheckFindings;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.EntryRecord;

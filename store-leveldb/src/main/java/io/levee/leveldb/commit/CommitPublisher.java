@@ -3,7 +3,7 @@ package io.levee.leveldb.commit;
 import io.levee.leveldb.change.EntryOutlines;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.measure.Measures;
-import io.levee.leveldb.plan.PendingView;
+import io.levee.leveldb.plan.draft.PendingView;
 import io.levee.leveldb.visible.Visible;
 import io.levee.store.Receipt;
 import io.levee.store.worker.ConsumerLog;

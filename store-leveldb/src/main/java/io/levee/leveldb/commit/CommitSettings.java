@@ -1,6 +1,6 @@
 package io.levee.leveldb.commit;
 
-import io.levee.leveldb.plan.Limits;
+import io.levee.leveldb.plan.draft.Limits;
 import java.time.InstantSource;
 
 /** The part of {@code StoreOptions} that the commit path needs. The values are documented there. */

@@ -10,7 +10,7 @@ import io.levee.leveldb.change.Image;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.measure.StoreLog;
-import io.levee.leveldb.plan.PendingView;
+import io.levee.leveldb.plan.draft.PendingView;
 import io.levee.leveldb.visible.QueueListener;
 import io.levee.leveldb.visible.Visible;
 import io.levee.store.CommitDurability;

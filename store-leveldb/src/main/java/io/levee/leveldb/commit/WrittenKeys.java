@@ -1,6 +1,6 @@
 package io.levee.leveldb.commit;
 
-import io.levee.leveldb.plan.PendingView;
+import io.levee.leveldb.plan.draft.PendingView;
 import java.util.ArrayList;
 import java.util.List;
 

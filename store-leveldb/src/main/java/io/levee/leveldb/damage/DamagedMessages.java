@@ -1,7 +1,7 @@
 package io.levee.leveldb.damage;
 
 import io.levee.leveldb.measure.StoreLog;
-import io.levee.leveldb.plan.Damage;
+import io.levee.leveldb.plan.draft.Damage;
 import io.levee.store.Bytes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -6,7 +6,7 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.key.Seal;
-import io.levee.leveldb.plan.Damage;
+import io.levee.leveldb.plan.draft.Damage;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -15,6 +15,8 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.plan.IdentityPlanner.Original;
+import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.Position;

@@ -14,6 +14,7 @@ import io.levee.leveldb.key.HoldRecord;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.PromiseRecord;
 import io.levee.leveldb.plan.IdentityPlanner.Original;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.BranchOperation.Kind;
 import io.levee.store.Destination;

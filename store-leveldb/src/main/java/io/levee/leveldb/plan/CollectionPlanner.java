@@ -10,6 +10,8 @@ import io.levee.leveldb.change.ItemReplaced;
 import io.levee.leveldb.key.CollectionRecord;
 import io.levee.leveldb.key.ItemRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.plan.draft.Draft;
+import io.levee.leveldb.plan.draft.Limits;
 import io.levee.store.Bytes;
 import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;

@@ -7,6 +7,7 @@ import io.levee.leveldb.change.ContentOpened;
 import io.levee.leveldb.change.ContentTaken;
 import io.levee.leveldb.change.Image.UnfinishedContent;
 import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
 import io.levee.store.Message;

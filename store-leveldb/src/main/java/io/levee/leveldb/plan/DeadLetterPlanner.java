@@ -8,6 +8,7 @@ import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RedeliveryRecord;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Destination;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Status;

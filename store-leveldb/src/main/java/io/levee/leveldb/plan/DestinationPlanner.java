@@ -8,6 +8,8 @@ import io.levee.leveldb.change.DestinationRemoved;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.SubscriptionRemoved;
 import io.levee.leveldb.key.DestinationRecord;
+import io.levee.leveldb.plan.draft.Draft;
+import io.levee.leveldb.plan.draft.Limits;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;

@@ -8,6 +8,8 @@ import io.levee.leveldb.change.LaneErased;
 import io.levee.leveldb.change.LowRaised;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Status;

@@ -6,6 +6,7 @@ import io.levee.leveldb.change.ProducerAdvanced;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.ProducerRecord;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Bytes;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;

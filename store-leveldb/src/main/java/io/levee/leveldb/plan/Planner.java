@@ -1,6 +1,14 @@
 package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.plan.draft.Draft;
+import io.levee.leveldb.topic.plan.CompactionPlanner;
+import io.levee.leveldb.topic.plan.DelayPlanner;
+import io.levee.leveldb.topic.plan.GroupPlanner;
+import io.levee.leveldb.topic.plan.PollPlanner;
+import io.levee.leveldb.topic.plan.ReaderPlanner;
+import io.levee.leveldb.topic.plan.SkipPlanner;
+import io.levee.leveldb.topic.plan.TopicPlanner;
 import io.levee.store.StoreException;
 
 /**

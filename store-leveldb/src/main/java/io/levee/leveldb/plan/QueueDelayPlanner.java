@@ -18,6 +18,8 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.leveldb.key.Seal;
+import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;

@@ -10,6 +10,8 @@ import io.levee.leveldb.change.RedeliveryCounted;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.leveldb.plan.IdentityPlanner.Original;
+import io.levee.leveldb.plan.draft.Draft;
+import io.levee.leveldb.plan.draft.Limits;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions.Expiry;
 import io.levee.store.Message;

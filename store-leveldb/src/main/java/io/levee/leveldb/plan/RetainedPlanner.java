@@ -5,6 +5,7 @@ import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.RetainedReplaced;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RetainedRecord;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Content;
 import io.levee.store.Message;
 import io.levee.store.Receipt.Status;

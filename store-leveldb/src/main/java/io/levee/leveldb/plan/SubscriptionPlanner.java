@@ -11,6 +11,7 @@ import io.levee.leveldb.change.SubscriptionRemoved;
 import io.levee.leveldb.change.TopicSwept;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.SubscriptionRecord;
+import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Destination;
 import io.levee.store.Position;
 import io.levee.store.Receipt.Status;

@@ -11,7 +11,7 @@ import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RedeliveryRecord;
-import io.levee.leveldb.plan.Damage;
+import io.levee.leveldb.plan.draft.Damage;
 import io.levee.leveldb.visible.Holds;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;

@@ -3,6 +3,7 @@ package io.levee.leveldb.repair;
 import io.levee.leveldb.key.ChunkRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.repair.context.Rebuild;
 import io.levee.store.Bytes;
 import java.util.Optional;
 

@@ -6,6 +6,10 @@ import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.repair.context.LossLedger;
+import io.levee.leveldb.repair.context.Rebuild;
+import io.levee.leveldb.repair.context.SourceRecords;
+import io.levee.leveldb.repair.context.TargetWriter;
 import io.levee.store.Position;
 import java.util.Optional;
 

@@ -11,6 +11,7 @@ import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.QueueSchedule;
+import io.levee.leveldb.repair.context.SourceRecords;
 import java.util.Map;
 import java.util.Optional;
 

@@ -4,6 +4,9 @@ import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RedeliveryRecord;
+import io.levee.leveldb.repair.context.Rebuild;
+import io.levee.leveldb.repair.context.SourceRecords;
+import io.levee.leveldb.repair.context.TargetWriter;
 import io.levee.store.Position;
 import java.util.Optional;
 

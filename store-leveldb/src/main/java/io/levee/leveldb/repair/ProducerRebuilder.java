@@ -4,6 +4,7 @@ import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.KeyShapes;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.ProducerRecord;
+import io.levee.leveldb.repair.context.Rebuild;
 import io.levee.store.Bytes;
 import java.util.HashMap;
 import java.util.Map;

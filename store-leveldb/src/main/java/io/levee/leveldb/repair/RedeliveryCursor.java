@@ -2,6 +2,7 @@ package io.levee.leveldb.repair;
 
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RedeliveryRecord;
+import io.levee.leveldb.repair.context.SourceRecords;
 import io.levee.store.Position;
 import java.util.HashMap;
 import java.util.Map;

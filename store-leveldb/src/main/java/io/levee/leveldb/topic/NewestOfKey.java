@@ -3,7 +3,7 @@ package io.levee.leveldb.topic;
 import io.levee.engine.Engine;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.MessagePack;
-import io.levee.leveldb.plan.PackSearch;
+import io.levee.leveldb.plan.draft.PackSearch;
 import io.levee.leveldb.topic.TopicPages.MissingMessages;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.Bytes;

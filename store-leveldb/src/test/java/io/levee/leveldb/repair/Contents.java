@@ -19,6 +19,7 @@ import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.SettledRecord;
 import io.levee.leveldb.key.SubscriptionRecord;
 import io.levee.leveldb.key.TopicRecord;
+import io.levee.leveldb.topic.repair.PackCopier;
 import io.levee.store.Bytes;
 import io.levee.store.Position;
 import io.levee.store.RepairReport.Kind;

@@ -1,0 +1,363 @@
+package io.levee.leveldb.plan.draft;
+
+import io.levee.leveldb.change.BranchImage;
+import io.levee.leveldb.change.Change;
+import io.levee.leveldb.change.DelayedEntryChange.ScheduleSet;
+import io.levee.leveldb.change.DestinationImage;
+import io.levee.leveldb.change.EntryOutline;
+import io.levee.leveldb.change.Image;
+import io.levee.leveldb.change.SubscriptionImage;
+import io.levee.leveldb.change.UnknownNames;
+import io.levee.leveldb.change.WriteSet;
+import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.QueueSchedule;
+import io.levee.leveldb.key.RedeliveryRecord;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.Position;
+import io.levee.store.Receipt.Outcome;
+import io.levee.store.Receipt.Status;
+import io.levee.store.StoreException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What one transaction has decided so far, on top of the image and of the batch under construction.
+ * Dropped when the transaction is refused: until it is complete it alters neither.
+ */
+public final class Draft implements WriteSet {
+
+  private final Image image;
+  private final PendingView pending;
+  private final Limits limits;
+  private final long nowMillis;
+  private final Map<Bytes, Optional<byte[]>> writes = new LinkedHashMap<>();
+  private final List<Change> changes = new ArrayList<>();
+  private final List<Outcome> outcomes = new ArrayList<>();
+  private final Map<Integer, Long> lastSequences = new HashMap<>();
+  private final Map<Long, Long> tails = new HashMap<>();
+  private final Map<Bytes, Long> producers = new HashMap<>();
+  private final Set<Settlement> settled = new HashSet<>();
+  private final Set<Long> takenContents = new HashSet<>();
+  private TopicDraft topics;
+  private Map<Integer, QueueSchedule> schedules = Map.of(); // most transactions change none
+
+  private static final int CHANGE_BYTES = 64;
+
+  private long plannedBytes;
+  private long promisedBytes;
+  private boolean promised;
+
+  private record Settlement(int subscriptionId, long sequence) {}
+
+  /** An empty draft at the instant {@code nowMillis}. */
+  public Draft(Image image, PendingView pending, Limits limits, long nowMillis) {
+    this.image = image;
+    this.pending = pending;
+    this.limits = limits;
+    this.nowMillis = nowMillis;
+  }
+
+  // What planners ask.
+
+  public Image image() {
+    return image;
+  }
+
+  public Limits limits() {
+    return limits;
+  }
+
+  public long nowMillis() {
+    return nowMillis;
+  }
+
+  /** The instant so long from now; the last one there is where that is beyond it. */
+  public long inMillis(long millis) {
+    return nowMillis > Long.MAX_VALUE - millis ? Long.MAX_VALUE : nowMillis + millis;
+  }
+
+  /** The declared destination, or a refusal that names it. */
+  public DestinationImage require(Destination destination) {
+    return image
+        .destination(destination)
+        .orElseThrow(
+            () ->
+                UnknownNames.destination(
+                    destination, image.topics().find(destination.name()).isPresent()));
+  }
+
+  /** The sealed value of a key as this transaction, and those before it, leave it. */
+  public Optional<byte[]> get(byte[] key) {
+    Optional<byte[]> own = writes.get(Bytes.wrap(key));
+    return own != null ? own : pending.get(key);
+  }
+
+  public PendingView pending() {
+    return pending;
+  }
+
+  /** The live message at a position. */
+  public Optional<EntryRecord> entry(Position position) {
+    return isInside(position) ? entry(Keys.entry(position)) : Optional.empty();
+  }
+
+  private Optional<EntryRecord> entry(byte[] key) {
+    return get(key).map(stored -> EntryRecord.fromBytes(key, stored));
+  }
+
+  /** The same without its bytes, for whoever removes it: often nothing is read for that. */
+  public Optional<EntryOutline> outline(Position position) {
+    if (!isInside(position)) {
+      return Optional.empty();
+    }
+    byte[] key = Keys.entry(position);
+    boolean changed = writes.containsKey(Bytes.wrap(key)) || pending.isChanged(key);
+    Optional<EntryOutline> known = changed ? Optional.empty() : image.outlines().find(position);
+    return known.isPresent() ? known : entry(key).map(EntryOutline::of);
+  }
+
+  /** Refuses to touch a message that a prepared branch holds. */
+  public void requireFree(Position position) {
+    image
+        .branches()
+        .holderOf(position)
+        .ifPresent(
+            holder -> {
+              throw held("the message at " + position, holder);
+            });
+  }
+
+  /** Refuses to write a key that a prepared branch will write, or has decided from. */
+  public void requireFree(byte[] key, String what) {
+    image
+        .branches()
+        .holderOf(key)
+        .ifPresent(
+            holder -> {
+              throw held(what, holder);
+            });
+  }
+
+  /** Refuses to decide from a key that a prepared branch will write. */
+  public void requireUnwritten(byte[] key, String what) {
+    image
+        .branches()
+        .writerOf(key)
+        .ifPresent(
+            holder -> {
+              throw held(what, holder);
+            });
+  }
+
+  /** Refuses to let a collection, or a topic that keeps its messages, go before a branch. */
+  public void requireUnneeded(boolean collection, int placeId, String what) {
+    image
+        .branches()
+        .needing(collection, placeId)
+        .ifPresent(
+            branch -> {
+              throw new StoreException(
+                  StoreException.Code.BRANCH_IN_DOUBT,
+                  ("Cannot remove %s: the prepared XA branch %s uses it. Retry after the branch"
+                          + " is committed or rolled back.")
+                      .formatted(what, branch.record().id()));
+            });
+  }
+
+  /** The refusal for what {@code holder} holds. */
+  public static StoreException held(String what, BranchImage holder) {
+    return new StoreException(
+        StoreException.Code.MESSAGE_HELD,
+        ("The prepared XA branch %s holds %s. Retry after the branch is committed or"
+                + " rolled back.")
+            .formatted(holder.record().id(), what));
+  }
+
+  /** Whether a message can be live there: what was purged is still stored, below the watermark. */
+  private boolean isInside(Position position) {
+    Optional<DestinationImage> found = image.destination(position.destinationId());
+    int lane = position.lane();
+    if (found.isEmpty() || lane >= found.get().laneCount()) {
+      return false;
+    }
+    DestinationImage destination = found.get();
+    return position.sequence() >= destination.low(lane)
+        && position.sequence()
+            <= lastSequences.getOrDefault(destination.id(), destination.tail(lane));
+  }
+
+  /** How often the message at a position was redelivered. */
+  public int redeliveries(Position position) {
+    return deliveryState(position).count();
+  }
+
+  public RedeliveryRecord deliveryState(Position position) {
+    byte[] key = Keys.redelivery(position);
+    boolean any =
+        writes.containsKey(Bytes.wrap(key))
+            || image
+                .destination(position.destinationId())
+                .filter(destination -> destination.redelivered() > 0)
+                .isPresent();
+    if (!any) {
+      return RedeliveryRecord.NONE; // a look-up of what is not there is the dearest one
+    }
+    return get(key)
+        .map(stored -> RedeliveryRecord.fromBytes(key, stored))
+        .orElse(RedeliveryRecord.NONE);
+  }
+
+  /** Returns a queue's schedule as this transaction leaves it so far. */
+  public QueueSchedule schedule(int queueId) {
+    QueueSchedule own = schedules.get(queueId);
+    return own != null ? own : image.destination(queueId).orElseThrow().schedule();
+  }
+
+  public void setSchedule(int queueId, QueueSchedule schedule) {
+    if (schedules.isEmpty()) {
+      schedules = new HashMap<>();
+    }
+    schedules.put(queueId, schedule);
+    add(new ScheduleSet(queueId, schedule));
+  }
+
+  /** The next position at the end of a lane; given away by this call. */
+  public Position nextPosition(DestinationImage destination, int lane) {
+    long sequence = lastSequences.getOrDefault(destination.id(), destination.lastSequence()) + 1;
+    lastSequences.put(destination.id(), sequence);
+    return new Position(destination.id(), lane, sequence);
+  }
+
+  /** What a message at {@code position} records as its previous one; the lane ends with it now. */
+  public long linkToPrevious(DestinationImage destination, Position position) {
+    if (destination.laneCount() == 1) {
+      return EntryRecord.DENSE;
+    }
+    long lane = ((long) destination.id() << 8) | position.lane();
+    Long previous = tails.put(lane, position.sequence());
+    return previous != null ? previous : destination.tail(position.lane());
+  }
+
+  /** A number for a body; given away by this call. */
+  public long nextContentId() {
+    return image.takeContentId();
+  }
+
+  /** The highest sequence of a producer that this transaction stored; negative when none. */
+  public long producerSequence(Bytes producer) {
+    return producers.getOrDefault(producer, -1L);
+  }
+
+  public void producerSequence(Bytes producer, long sequence) {
+    producers.merge(producer, sequence, Math::max);
+  }
+
+  public boolean isSettled(SubscriptionImage subscription, long sequence) {
+    return subscription.isSettled(sequence)
+        || settled.contains(new Settlement(subscription.id(), sequence));
+  }
+
+  public void settled(SubscriptionImage subscription, long sequence) {
+    settled.add(new Settlement(subscription.id(), sequence));
+  }
+
+  /** Whether this is the first message of the transaction to take that streamed body. */
+  public boolean takeContent(long contentId) {
+    return takenContents.add(contentId);
+  }
+
+  /** The topics as this transaction leaves them so far. */
+  public TopicDraft topics() {
+    if (topics == null) { // most transactions have nothing to do with any
+      topics = new TopicDraft(image.topics(), other -> image.destination(other).isPresent());
+    }
+    return topics;
+  }
+
+  // What planners answer.
+
+  /**
+   * Its size refuses it no more. It does what a branch has promised, which was held to the limit
+   * then; or it removes what nobody could ask for in parts.
+   */
+  public void keepPromise() {
+    promised = true;
+  }
+
+  public void add(Change change) {
+    change.writeTo(this);
+    changes.add(change);
+    plannedBytes += CHANGE_BYTES;
+    if (!promised) {
+      requireWithinLimit(plannedBytes);
+    }
+  }
+
+  /** Refuses a transaction that writes so much, now or when it keeps a promise. */
+  public void requireWithinLimit(long bytes) {
+    if (bytes > limits.maxPlannedBytes()) {
+      throw new StoreException(
+          StoreException.Code.TRANSACTION_TOO_LARGE,
+          ("The transaction would write at least %d bytes: the limit is %d bytes. Split"
+                  + " it into smaller transactions.")
+              .formatted(bytes, limits.maxPlannedBytes()));
+    }
+  }
+
+  /** What the commit of a branch will write has to have room on the disk now. */
+  public void promiseBytes(long bytes) {
+    promisedBytes += bytes;
+  }
+
+  /** About how many bytes this transaction needs on the disk, now and for what it promises. */
+  public long diskBytes() {
+    return plannedBytes + promisedBytes;
+  }
+
+  /** About how many bytes this transaction writes, and takes in memory until it is written. */
+  public long plannedBytes() {
+    return plannedBytes;
+  }
+
+  public void outcome(Status status, Position position) {
+    outcomes.add(new Outcome(status, Optional.ofNullable(position)));
+  }
+
+  @Override
+  public void put(byte[] key, byte[] sealed) {
+    plannedBytes += key.length + sealed.length;
+    writes.put(Bytes.wrap(key), Optional.of(sealed));
+  }
+
+  @Override
+  public void delete(byte[] key) {
+    plannedBytes += key.length;
+    writes.put(Bytes.wrap(key), Optional.empty());
+  }
+
+  // What the committer takes.
+
+  /** One outcome for each operation so far. */
+  public List<Outcome> outcomes() {
+    return outcomes;
+  }
+
+  /** Makes the image and the batch follow everything that was decided. */
+  public void accept() {
+    changes.forEach(change -> change.applyTo(image));
+    pending.absorb(writes);
+  }
+
+  /** The changes so far, in order. */
+  public List<Change> changes() {
+    return List.copyOf(changes);
+  }
+}

@@ -1,0 +1,75 @@
+package io.levee.leveldb.topic.plan;
+
+import io.levee.engine.EngineException;
+import io.levee.leveldb.key.GroupRecord;
+import io.levee.leveldb.key.PackedMessages;
+import io.levee.leveldb.key.TopicRecord;
+import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.Draft;
+import io.levee.store.Bytes;
+import io.levee.store.StoreException;
+import io.levee.store.topic.TopicMessage;
+import java.util.List;
+import java.util.Optional;
+
+/** Appends a message that a group gives up on to the topic of its dead letters. */
+final class GivingUp {
+
+  private GivingUp() {}
+
+  static void on(
+      int id, String group, GroupRecord record, long position, int deliveries, Draft draft) {
+    Optional<String> target = record.options().deadLetterTopic();
+    if (target.isPresent()) {
+      TopicRecord topic = draft.topics().require(id);
+      find(id, topic, position, draft)
+          .ifPresent(
+              message -> {
+                TopicMessage letter = letter(message, topic.name(), group, position, deliveries);
+                TopicPlanner.appendLetter(
+                    draft.topics().require(target.get()),
+                    PackedMessages.of(List.of(letter)).get(0),
+                    message.size(),
+                    draft);
+              });
+    }
+  }
+
+  /**
+   * What was appended in the same batch is not in flight yet. What cannot be read cannot become a
+   * letter; it would keep its group from everything else if it were refused for that.
+   */
+  private static Optional<TopicMessage> find(
+      int id, TopicRecord topic, long position, Draft draft) {
+    TopicMessage[] found = new TopicMessage[1];
+    try {
+      draft
+          .pending()
+          .packsOf(id)
+          .at(position, topic.last())
+          .filter(pack -> pack.first() <= position)
+          .ifPresent(pack -> pack.read(position, message -> keep(message.message(), found)));
+    } catch (StoreException | EngineException e) {
+      if (!Damage.isToldBy(e)) {
+        throw e;
+      }
+    }
+    return Optional.ofNullable(found[0]);
+  }
+
+  private static boolean keep(TopicMessage message, TopicMessage[] found) {
+    found[0] = message;
+    return false;
+  }
+
+  /** Where it comes from is told by headers. */
+  private static TopicMessage letter(
+      TopicMessage message, String topic, String group, long position, int deliveries) {
+    return message
+        .anonymous()
+        .withHeader(TopicMessage.DEAD_TOPIC, Bytes.utf8(topic))
+        .withHeader(TopicMessage.DEAD_GROUP, Bytes.utf8(group))
+        .withHeader(TopicMessage.DEAD_POSITION, Bytes.utf8(Long.toString(position)))
+        .withHeader(TopicMessage.DEAD_DELIVERIES, Bytes.utf8(Integer.toString(deliveries)));
+  }
+}

@@ -1,0 +1,171 @@
+package io.levee.leveldb.topic.plan;
+
+import io.levee.leveldb.change.FlightChanged;
+import io.levee.leveldb.change.GroupChanged;
+import io.levee.leveldb.change.GroupImage;
+import io.levee.leveldb.change.Intent;
+import io.levee.leveldb.key.GroupRecord;
+import io.levee.leveldb.key.InFlightRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.TopicRecord;
+import io.levee.leveldb.plan.draft.Draft;
+import io.levee.store.Receipt.Status;
+import io.levee.store.StoreException;
+import io.levee.store.StoreException.Category;
+import io.levee.store.topic.GroupOptions;
+import java.util.Optional;
+
+/**
+ * Hands out messages of a group: those that are due again, then the next ones of the topic. Costs
+ * what it hands out, however many are in flight.
+ */
+public final class PollPlanner {
+
+  /** What a poll gives up on beyond that is left for the next one. */
+  private static final long MAX_LETTERS_BYTES = 1 << 20;
+
+  private final Intent.Poll intent;
+  private final Draft draft;
+  private final int id;
+  private final TopicRecord topic;
+  private final GroupImage group;
+  private final GroupOptions options;
+  private final PendingPacks packs;
+  private final long first;
+  private final PollRoom room;
+  private int handedOut;
+  private int inFlight;
+  private long lapsed;
+  private long redelivered;
+  private long givenUp;
+
+  private PollPlanner(Intent.Poll intent, Draft draft) {
+    this.intent = intent;
+    this.draft = draft;
+    this.id = intent.topicId();
+    this.topic = draft.topics().require(id);
+    this.group = draft.topics().group(id, intent.group());
+    this.options = group.record().options();
+    this.packs = new PendingPacks(id, topic, draft.image(), draft.pending());
+    this.first = Math.max(topic.first(), intent.first());
+    this.room = new PollRoom(id, topic, intent.limit(), draft);
+    this.inFlight = group.inFlight();
+  }
+
+  public static void poll(Intent.Poll intent, Draft draft) {
+    new PollPlanner(intent, draft).run();
+  }
+
+  private void run() {
+    draft.keepPromise(); // it is held to its numbers, and each dead letter to the limit
+    group.below(first).forEach(this::lapse);
+    for (long position : group.dueAt(draft.nowMillis())) {
+      if (handedOut == intent.limit() || !room.isLeft()) {
+        break;
+      }
+      if (position >= first && !isHeld(position)) {
+        again(position);
+      }
+    }
+    GroupRecord record = group.record().at(handOutNext()).counting(redelivered, givenUp);
+    if (!record.equals(group.record())) {
+      draft.add(new GroupChanged(id, intent.group(), Optional.of(record)));
+    }
+    intent.handedOut().lapsed(lapsed);
+    draft.outcome(handedOut > 0 ? Status.APPLIED : Status.ABSENT, null);
+  }
+
+  /** What a prepared branch will settle is not due until its outcome is known. */
+  private boolean isHeld(long position) {
+    byte[] key = Keys.inFlight(id, group.record().id(), position);
+    return draft.image().branches().holderOf(key).isPresent();
+  }
+
+  private void lapse(long position) {
+    land(position);
+    lapsed++;
+  }
+
+  private void land(long position) {
+    put(position, Optional.empty());
+    inFlight--;
+  }
+
+  /** What a newer message of its key has replaced is not missed: that one comes, or has come. */
+  private void again(long position) {
+    int deliveries = group.find(position).orElseThrow().deliveries();
+    boolean usedUp = options.maxDeliveries() > 0 && deliveries >= options.maxDeliveries();
+    if (!packs.has(position)) {
+      land(position);
+    } else if (usedUp && givenUp > 0 && draft.plannedBytes() >= MAX_LETTERS_BYTES) {
+      return; // the next poll gives up on it
+    } else if (usedUp && isGivenUp(position, deliveries)) {
+      land(position);
+      givenUp++;
+      intent.handedOut().givenUp(position, deliveries);
+    } else {
+      room.take(position);
+      handOut(position, deliveries + 1);
+      redelivered++;
+    }
+  }
+
+  /** Not when its letter is refused: it would keep the group from all that is behind it. */
+  private boolean isGivenUp(long position, int deliveries) {
+    try {
+      GivingUp.on(id, intent.group(), group.record(), position, deliveries, draft);
+      return true;
+    } catch (StoreException e) {
+      if (e.category() != Category.REFUSED) {
+        throw e;
+      }
+      intent.handedOut().notGivenUp(position, e.getMessage());
+      return false;
+    }
+  }
+
+  /** Answers the last position that was handed out. */
+  private long handOutNext() {
+    long position = group.record().position();
+    if (position < first - 1) {
+      lapsed += Math.min(first - 1 - position, Math.max(topic.lapsed(), intent.lapsed()));
+      position = first - 1;
+    }
+    position = packs.next(position, wanted(), this::handOutCompacted);
+    if (position < topic.compacted().sparseThrough()) {
+      return position;
+    }
+    long through = room.fitting(position + 1, Math.min(position + wanted(), topic.last()));
+    while (position < through) {
+      position++;
+      handOutFirst(position);
+    }
+    return position;
+  }
+
+  /** How many messages may be handed out that never were. */
+  private int wanted() {
+    return Math.min(intent.limit() - handedOut, options.maxInFlight() - inFlight);
+  }
+
+  private void handOutCompacted(long position, int bytes) {
+    room.take(bytes);
+    handOutFirst(position);
+  }
+
+  private void handOutFirst(long position) {
+    inFlight++;
+    handOut(position, 1);
+  }
+
+  private void handOut(long position, int deliveries) {
+    long dueAtMillis = draft.inMillis(options.ackDeadlineMillis());
+    put(position, Optional.of(new InFlightRecord(dueAtMillis, deliveries)));
+    intent.handedOut().handedOut(group.record().id(), position, deliveries, dueAtMillis);
+    handedOut++;
+  }
+
+  private void put(long position, Optional<InFlightRecord> flight) {
+    draft.add(new FlightChanged(id, intent.group(), group.record().id(), position, flight));
+  }
+}

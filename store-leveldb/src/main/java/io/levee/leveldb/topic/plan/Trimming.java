@@ -1,0 +1,98 @@
+package io.levee.leveldb.topic.plan;
+
+import io.levee.engine.EngineException;
+import io.levee.leveldb.change.Image;
+import io.levee.leveldb.change.TopicChanged;
+import io.levee.leveldb.key.Beginning;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.MessagePack;
+import io.levee.leveldb.key.TopicRecord;
+import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.PendingView;
+import io.levee.store.StoreException;
+import io.levee.store.topic.TopicOptions;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Takes from topics what their limits do not let them keep, once for each batch: so that nobody
+ * ever sees a topic above its limit, however many append at once.
+ */
+public final class Trimming {
+
+  private final int id;
+  private final TopicRecord topic;
+  private final long minFirst;
+  private final long minBytesBefore;
+
+  private Trimming(int id, TopicRecord topic) {
+    this.id = id;
+    this.topic = topic;
+    TopicOptions options = topic.options();
+    this.minFirst = options.retainMessages() > 0 ? topic.last() + 1 - options.retainMessages() : 0;
+    this.minBytesBefore = options.retainBytes() > 0 ? topic.bytesEver() - options.retainBytes() : 0;
+  }
+
+  /** Looks at every topic that the batch under construction changes. */
+  public static void run(Image image, PendingView pending) {
+    for (int id : image.topics().changed()) {
+      image
+          .topics()
+          .find(id)
+          .filter(topic -> !topic.removed() && topic.exceedsLimits())
+          .flatMap(topic -> new Trimming(id, topic).change(image, pending))
+          .ifPresent(change -> change.applyTo(image));
+    }
+  }
+
+  /** Nothing when the messages cannot be read: they stay until somebody has seen to the damage. */
+  private Optional<TopicChanged> change(Image image, PendingView pending) {
+    try {
+      Optional<Beginning> found =
+          topic.isCompacted()
+              ? Optional.of(OldestFirst.trim(id, topic, image, pending))
+              : find(image.topics().unwrittenPacks(id), pending).map(this::beginning);
+      return found.map(beginning -> new TopicChanged(id, topic.from(beginning)));
+    } catch (StoreException | EngineException e) {
+      if (Damage.isToldBy(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** The pack with which, or behind which, the topic begins from now on. */
+  private Optional<MessagePack> find(Set<Long> unwritten, PendingView pending) {
+    List<MessagePack> coming = unwritten.stream().map(last -> pack(last, pending)).toList();
+    long written = coming.isEmpty() ? topic.last() : coming.get(0).first() - 1;
+    return pending
+        .packsOf(id)
+        .first(topic.first(), written, this::reaches)
+        .or(() -> coming.stream().filter(this::reaches).findFirst());
+  }
+
+  private MessagePack pack(long last, PendingView pending) {
+    byte[] key = Keys.pack(id, last);
+    return MessagePack.fromBytes(key, pending.get(key).orElseThrow());
+  }
+
+  private boolean reaches(MessagePack pack) {
+    return pack.last() >= minFirst && pack.bytesThrough() >= minBytesBefore;
+  }
+
+  private Beginning beginning(MessagePack pack) {
+    long[] reached = {pack.first(), pack.bytesBefore()};
+    pack.read(
+        pack.first(),
+        message -> {
+          boolean kept = message.position() >= minFirst && reached[1] >= minBytesBefore;
+          if (!kept) {
+            reached[0] = message.position() + 1;
+            reached[1] += message.message().size();
+          }
+          return !kept;
+        });
+    return Beginning.dense(reached[0], reached[1]);
+  }
+}
