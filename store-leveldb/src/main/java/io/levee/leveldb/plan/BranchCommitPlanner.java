@@ -1,13 +1,13 @@
 package io.levee.leveldb.plan;
 
-import io.levee.leveldb.change.BranchEnded;
+import io.levee.leveldb.change.BranchChange.BranchEnded;
+import io.levee.leveldb.change.BranchChange.PreparedBodyErased;
 import io.levee.leveldb.change.BranchImage;
 import io.levee.leveldb.change.BranchImage.Held;
 import io.levee.leveldb.change.DestinationImage;
-import io.levee.leveldb.change.EntryAdded;
+import io.levee.leveldb.change.EntryChange.EntryAdded;
 import io.levee.leveldb.change.EntryOutline;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.PreparedBodyErased;
 import io.levee.leveldb.change.SubscriptionImage;
 import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.EntryRecord;

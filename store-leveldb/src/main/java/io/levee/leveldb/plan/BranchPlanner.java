@@ -1,9 +1,9 @@
 package io.levee.leveldb.plan;
 
+import io.levee.leveldb.change.BranchChange.BranchPrepared;
 import io.levee.leveldb.change.BranchImage;
 import io.levee.leveldb.change.BranchImage.Held;
 import io.levee.leveldb.change.BranchImage.Promised;
-import io.levee.leveldb.change.BranchPrepared;
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.EntryOutline;
 import io.levee.leveldb.change.Intent;

@@ -1,12 +1,12 @@
 package io.levee.leveldb.plan;
 
-import io.levee.leveldb.change.CollectionDeclared;
-import io.levee.leveldb.change.CollectionForgotten;
-import io.levee.leveldb.change.CollectionRemoved;
+import io.levee.leveldb.change.CollectionChange.CollectionDeclared;
+import io.levee.leveldb.change.CollectionChange.CollectionForgotten;
+import io.levee.leveldb.change.CollectionChange.CollectionRemoved;
+import io.levee.leveldb.change.CollectionChange.ItemErased;
+import io.levee.leveldb.change.CollectionChange.ItemReplaced;
 import io.levee.leveldb.change.CollectionTable;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.ItemErased;
-import io.levee.leveldb.change.ItemReplaced;
 import io.levee.leveldb.key.CollectionRecord;
 import io.levee.leveldb.key.ItemRecord;
 import io.levee.leveldb.key.Keys;

@@ -1,10 +1,10 @@
 package io.levee.leveldb.plan;
 
-import io.levee.leveldb.change.BodyChunked;
-import io.levee.leveldb.change.ChunkWritten;
-import io.levee.leveldb.change.ContentAbandoned;
-import io.levee.leveldb.change.ContentOpened;
-import io.levee.leveldb.change.ContentTaken;
+import io.levee.leveldb.change.ContentChange.BodyChunked;
+import io.levee.leveldb.change.ContentChange.ChunkWritten;
+import io.levee.leveldb.change.ContentChange.ContentAbandoned;
+import io.levee.leveldb.change.ContentChange.ContentOpened;
+import io.levee.leveldb.change.ContentChange.ContentTaken;
 import io.levee.leveldb.change.Image.UnfinishedContent;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.plan.draft.Draft;

@@ -1,9 +1,9 @@
 package io.levee.leveldb.plan;
 
-import io.levee.leveldb.change.DeadLetterNoted;
 import io.levee.leveldb.change.DestinationImage;
+import io.levee.leveldb.change.EntryChange.DeadLetterNoted;
+import io.levee.leveldb.change.EntryChange.RedeliveryCounted;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.RedeliveryCounted;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;

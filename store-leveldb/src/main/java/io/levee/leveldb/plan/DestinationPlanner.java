@@ -1,12 +1,12 @@
 package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.BranchTable;
-import io.levee.leveldb.change.DestinationDeclared;
+import io.levee.leveldb.change.DestinationChange.DestinationDeclared;
+import io.levee.leveldb.change.DestinationChange.DestinationPurged;
+import io.levee.leveldb.change.DestinationChange.DestinationRemoved;
 import io.levee.leveldb.change.DestinationImage;
-import io.levee.leveldb.change.DestinationPurged;
-import io.levee.leveldb.change.DestinationRemoved;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.SubscriptionRemoved;
+import io.levee.leveldb.change.SubscriptionChange.SubscriptionRemoved;
 import io.levee.leveldb.key.DestinationRecord;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.leveldb.plan.draft.Limits;

@@ -1,11 +1,11 @@
 package io.levee.leveldb.plan;
 
-import io.levee.leveldb.change.DestinationForgotten;
+import io.levee.leveldb.change.DestinationChange.DestinationForgotten;
+import io.levee.leveldb.change.DestinationChange.LaneErased;
+import io.levee.leveldb.change.DestinationChange.LowRaised;
 import io.levee.leveldb.change.DestinationImage;
-import io.levee.leveldb.change.EntryErased;
+import io.levee.leveldb.change.EntryChange.EntryErased;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.LaneErased;
-import io.levee.leveldb.change.LowRaised;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.plan.draft.Damage;

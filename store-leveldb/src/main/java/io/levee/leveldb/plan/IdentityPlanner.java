@@ -1,8 +1,8 @@
 package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.DestinationImage;
+import io.levee.leveldb.change.EntryChange.ProducerAdvanced;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.ProducerAdvanced;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.ProducerRecord;

@@ -1,12 +1,12 @@
 package io.levee.leveldb.plan;
 
 import io.levee.leveldb.change.DestinationImage;
-import io.levee.leveldb.change.EntryAdded;
+import io.levee.leveldb.change.EntryChange.EntryAdded;
+import io.levee.leveldb.change.EntryChange.EntryRemoved;
+import io.levee.leveldb.change.EntryChange.HeaderReplaced;
+import io.levee.leveldb.change.EntryChange.RedeliveryCounted;
 import io.levee.leveldb.change.EntryOutline;
-import io.levee.leveldb.change.EntryRemoved;
-import io.levee.leveldb.change.HeaderReplaced;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.RedeliveryCounted;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.leveldb.plan.IdentityPlanner.Original;

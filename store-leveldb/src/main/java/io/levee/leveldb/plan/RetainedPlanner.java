@@ -1,8 +1,8 @@
 package io.levee.leveldb.plan;
 
+import io.levee.leveldb.change.DestinationChange.RetainedReplaced;
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.RetainedReplaced;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RetainedRecord;
 import io.levee.leveldb.plan.draft.Draft;

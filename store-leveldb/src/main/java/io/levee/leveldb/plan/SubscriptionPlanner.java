@@ -1,14 +1,14 @@
 package io.levee.leveldb.plan;
 
+import io.levee.leveldb.change.DestinationChange.DestinationPurged;
 import io.levee.leveldb.change.DestinationImage;
-import io.levee.leveldb.change.DestinationPurged;
 import io.levee.leveldb.change.EntryOutline;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.MessageSettled;
-import io.levee.leveldb.change.SubscriptionAdded;
+import io.levee.leveldb.change.SubscriptionChange.MessageSettled;
+import io.levee.leveldb.change.SubscriptionChange.SubscriptionAdded;
+import io.levee.leveldb.change.SubscriptionChange.SubscriptionRemoved;
+import io.levee.leveldb.change.SubscriptionChange.TopicSwept;
 import io.levee.leveldb.change.SubscriptionImage;
-import io.levee.leveldb.change.SubscriptionRemoved;
-import io.levee.leveldb.change.TopicSwept;
 import io.levee.leveldb.key.CountersRecord;
 import io.levee.leveldb.key.SubscriptionRecord;
 import io.levee.leveldb.plan.draft.Draft;

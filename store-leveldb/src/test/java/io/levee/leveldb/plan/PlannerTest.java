@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Engine;
-import io.levee.leveldb.change.EntryAdded;
-import io.levee.leveldb.change.EntryRemoved;
+import io.levee.leveldb.change.EntryChange.EntryAdded;
+import io.levee.leveldb.change.EntryChange.EntryRemoved;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.MessageSettled;
+import io.levee.leveldb.change.SubscriptionChange.MessageSettled;
 import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;

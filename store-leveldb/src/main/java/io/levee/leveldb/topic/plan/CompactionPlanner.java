@@ -2,9 +2,9 @@ package io.levee.leveldb.topic.plan;
 
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Removal;
-import io.levee.leveldb.change.KeysIndexed;
-import io.levee.leveldb.change.RemovalsEnded;
-import io.levee.leveldb.change.TopicCompacted;
+import io.levee.leveldb.change.TopicCompactionChange.KeysIndexed;
+import io.levee.leveldb.change.TopicCompactionChange.RemovalsEnded;
+import io.levee.leveldb.change.TopicCompactionChange.TopicCompacted;
 import io.levee.leveldb.key.TopicRecord;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Bytes;

@@ -1,10 +1,10 @@
 package io.levee.leveldb.topic.plan;
 
-import io.levee.leveldb.change.DelayEnded;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.DueMessage;
-import io.levee.leveldb.change.MessageDelayed;
-import io.levee.leveldb.change.ScheduleChanged;
+import io.levee.leveldb.change.TopicDelayChange.DelayEnded;
+import io.levee.leveldb.change.TopicDelayChange.MessageDelayed;
+import io.levee.leveldb.change.TopicDelayChange.ScheduleChanged;
 import io.levee.leveldb.key.DelayedRecord;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.Keys;

@@ -1,10 +1,10 @@
 package io.levee.leveldb.topic.plan;
 
-import io.levee.leveldb.change.FlightChanged;
-import io.levee.leveldb.change.GroupChanged;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.ReaderMoved;
+import io.levee.leveldb.change.TopicConsumerChange.FlightChanged;
+import io.levee.leveldb.change.TopicConsumerChange.GroupChanged;
+import io.levee.leveldb.change.TopicConsumerChange.ReaderMoved;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.InFlightRecord;
 import io.levee.leveldb.key.Keys;

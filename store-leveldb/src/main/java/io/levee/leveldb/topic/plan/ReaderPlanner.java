@@ -1,7 +1,7 @@
 package io.levee.leveldb.topic.plan;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.ReaderMoved;
+import io.levee.leveldb.change.TopicConsumerChange.ReaderMoved;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.TopicRecord;
 import io.levee.leveldb.plan.draft.Draft;

@@ -1,8 +1,8 @@
 package io.levee.leveldb.topic.plan;
 
 import io.levee.leveldb.change.AppendListener;
-import io.levee.leveldb.change.MessageRepeated;
-import io.levee.leveldb.change.SequenceAppended;
+import io.levee.leveldb.change.LogTopicChange.MessageRepeated;
+import io.levee.leveldb.change.LogTopicChange.SequenceAppended;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PackedMessages;
 import io.levee.leveldb.key.TopicProducerRecord;

@@ -1,7 +1,7 @@
 package io.levee.leveldb.topic.plan;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.TopicChanged;
+import io.levee.leveldb.change.LogTopicChange.TopicChanged;
 import io.levee.leveldb.key.Beginning;
 import io.levee.leveldb.key.TopicRecord;
 import io.levee.leveldb.plan.draft.Draft;

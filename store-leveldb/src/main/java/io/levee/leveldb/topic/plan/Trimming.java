@@ -2,7 +2,7 @@ package io.levee.leveldb.topic.plan;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Image;
-import io.levee.leveldb.change.TopicChanged;
+import io.levee.leveldb.change.LogTopicChange.TopicChanged;
 import io.levee.leveldb.key.Beginning;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.MessagePack;

@@ -1,0 +1,130 @@
+package io.levee.leveldb.change;
+
+import io.levee.leveldb.change.Image.UnfinishedContent;
+import io.levee.leveldb.key.ChunkRecord;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.UnfinishedRecord;
+import io.levee.store.Bytes;
+
+/** The changes to large bodies, which are stored in chunks. */
+public sealed interface ContentChange extends Change {
+
+  /**
+   * A large body that was in memory was cut into chunks.
+   *
+   * @param contentId the number of the body
+   * @param body the whole body
+   * @param chunkBytes the bytes in each chunk but the last
+   */
+  record BodyChunked(long contentId, Bytes body, int chunkBytes) implements ContentChange {
+
+    @Override
+    public void writeTo(WriteSet out) {
+      int ordinal = 0;
+      for (int from = 0; from < body.size(); from += chunkBytes) {
+        byte[] key = Keys.chunk(contentId, ordinal++);
+        out.put(
+            key, ChunkRecord.toBytes(key, body, from, Math.min(chunkBytes, body.size() - from)));
+      }
+    }
+
+    @Override
+    public void applyTo(Image image) {
+      image.usedContentId(contentId);
+    }
+  }
+
+  /**
+   * A body that will be streamed got its number. Until a message takes it, its key says that its
+   * chunks belong to nothing.
+   *
+   * @param contentId the number of the body
+   * @param chunkBytes the bytes in each chunk but the last
+   */
+  record ContentOpened(long contentId, int chunkBytes) implements ContentChange {
+
+    @Override
+    public void writeTo(WriteSet out) {
+      byte[] key = Keys.unfinished(contentId);
+      out.put(key, new UnfinishedRecord(chunkBytes).toBytes(key));
+    }
+
+    @Override
+    public void applyTo(Image image) {
+      image.usedContentId(contentId);
+      image.putUnfinished(contentId, new UnfinishedContent(0, chunkBytes, 0, false));
+    }
+  }
+
+  /**
+   * A piece of a streamed body was written.
+   *
+   * @param contentId the number of the body
+   * @param ordinal the number of the piece, from 0
+   * @param bytes the piece; may be empty when it is the last
+   * @param last whether the body ends with it
+   */
+  record ChunkWritten(long contentId, int ordinal, Bytes bytes, boolean last)
+      implements ContentChange {
+
+    @Override
+    public void writeTo(WriteSet out) {
+      if (!bytes.isEmpty()) {
+        byte[] key = Keys.chunk(contentId, ordinal);
+        out.put(key, new ChunkRecord(bytes).toBytes(key));
+      }
+    }
+
+    @Override
+    public void applyTo(Image image) {
+      UnfinishedContent before = image.unfinished(contentId).orElseThrow();
+      image.putUnfinished(
+          contentId,
+          new UnfinishedContent(
+              before.size() + bytes.size(),
+              before.chunkBytes(),
+              before.chunkCount() + (bytes.isEmpty() ? 0 : 1),
+              last));
+    }
+  }
+
+  /**
+   * A streamed body belongs to a message now.
+   *
+   * @param contentId the number of the body
+   */
+  record ContentTaken(long contentId) implements ContentChange {
+
+    @Override
+    public void writeTo(WriteSet out) {
+      out.delete(Keys.unfinished(contentId));
+    }
+
+    @Override
+    public void applyTo(Image image) {
+      image.removeUnfinished(contentId);
+    }
+  }
+
+  /**
+   * A streamed body that no message took is gone.
+   *
+   * @param contentId the number of the body
+   * @param chunkCount how many chunks it has
+   */
+  record ContentAbandoned(long contentId, int chunkCount) implements ContentChange {
+
+    @Override
+    public void writeTo(WriteSet out) {
+      for (int ordinal = 0; ordinal < chunkCount; ordinal++) {
+        out.delete(Keys.chunk(contentId, ordinal));
+      }
+      out.delete(Keys.unfinished(contentId));
+    }
+
+    @Override
+    public void applyTo(Image image) {
+      image.removeUnfinished(contentId);
+    }
+  }
+}
