@@ -1,7 +1,7 @@
 package io.levee.leveldb;
 
 import io.levee.engine.EngineException;
-import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.salvage.RepairSwap;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
@@ -60,7 +60,7 @@ public final class InPlaceRepair {
     try {
       return step.run();
     } catch (EngineException e) {
-      throw Errors.of(e);
+      throw EngineErrors.of(e);
     } catch (IOException e) {
       throw new StoreException(
           Code.DIRECTORY_UNUSABLE, "Cannot repair the store in " + directory + ": " + e, e);

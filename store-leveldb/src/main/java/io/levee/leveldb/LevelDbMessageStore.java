@@ -2,7 +2,7 @@ package io.levee.leveldb;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.engine.StartState;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.leveldb.transaction.BufferedTransaction;
@@ -49,7 +49,7 @@ import java.util.OptionalLong;
 public final class LevelDbMessageStore implements MessageStore {
 
   private final StoreComponents parts;
-  private final Access access;
+  private final StoreGateway access;
   private final Optional<Path> home;
 
   private LevelDbMessageStore(StoreComponents parts) {

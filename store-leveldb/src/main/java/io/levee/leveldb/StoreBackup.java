@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
-import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.backup.BackupReader;
@@ -163,7 +163,7 @@ public final class StoreBackup {
           });
     } catch (EngineException e) {
       requireUninterrupted(failure, e);
-      throw Errors.of(e);
+      throw EngineErrors.of(e);
     } catch (IOException | UncheckedIOException e) {
       requireUninterrupted(failure, e);
       Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;

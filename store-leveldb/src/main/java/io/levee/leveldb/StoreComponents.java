@@ -3,9 +3,9 @@ package io.levee.leveldb;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Image;
-import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.commit.Committer;
-import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.commit.EngineErrors;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.leveldb.expiry.ExpiryChore;
@@ -62,7 +62,7 @@ final class StoreComponents {
   final StoreOptions options;
   final Image image;
   final Visible visible = new Visible();
-  final Access access;
+  final StoreGateway access;
   final Housekeeper housekeeper;
   final DestinationCatalog destinations;
   final MessageReader messages;
@@ -103,7 +103,7 @@ final class StoreComponents {
             },
             options.commitSettings(),
             readOnly);
-    access = new Access(committer, this::replicationFormat);
+    access = new StoreGateway(committer, this::replicationFormat);
     destinations = new DestinationCatalog(access, engine, visible);
     producers = new ProducerReader(access, engine);
     DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
@@ -178,7 +178,7 @@ final class StoreComponents {
     try {
       engine.close();
     } catch (EngineException e) {
-      throw Errors.of(e);
+      throw EngineErrors.of(e);
     }
   }
 

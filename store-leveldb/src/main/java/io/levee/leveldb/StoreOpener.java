@@ -4,7 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.commit.Committer;
-import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenReport;
@@ -98,7 +98,7 @@ final class StoreOpener {
     try {
       opened = opening.get();
     } catch (EngineException e) {
-      throw Errors.of(e);
+      throw EngineErrors.of(e);
     }
     OpenReport report = opened.report();
     if (report.created()) {
@@ -121,7 +121,7 @@ final class StoreOpener {
       store = new StoreComponents(engine, options, image, readOnly);
     } catch (EngineException e) {
       engine.close();
-      throw Errors.of(e);
+      throw EngineErrors.of(e);
     } catch (RuntimeException | Error e) {
       engine.close();
       throw e;

@@ -3,7 +3,7 @@ package io.levee.leveldb;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
-import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.salvage.Findings;
@@ -70,7 +70,7 @@ public final class StoreRepair {
       directory.publish();
       return report;
     } catch (EngineException e) {
-      throw e.code() == EngineException.Code.DISK_FULL ? diskFull(target, e) : Errors.of(e);
+      throw e.code() == EngineException.Code.DISK_FULL ? diskFull(target, e) : EngineErrors.of(e);
     } catch (IOException e) {
       throw new StoreException(
           Code.DIRECTORY_UNUSABLE, "Cannot repair %s into %s: %s".formatted(source, target, e), e);

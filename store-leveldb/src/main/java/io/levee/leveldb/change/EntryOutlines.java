@@ -97,7 +97,7 @@ public final class EntryOutlines {
 
   /** Call after the last {@link #written} key of a batch. */
   public void endBatch() {
-    stored = Emptied.of(stored);
+    stored = BatchBuffers.of(stored);
     writtenBatches++;
   }
 

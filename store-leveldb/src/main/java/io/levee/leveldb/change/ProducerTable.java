@@ -67,7 +67,7 @@ final class ProducerTable<R extends RememberedProducer> {
       find(producerKey)
           .ifPresentOrElse(record -> out.put(key, record.toBytes(key)), () -> out.delete(key));
     }
-    touched = Emptied.of(touched);
+    touched = BatchBuffers.of(touched);
     return full;
   }
 }

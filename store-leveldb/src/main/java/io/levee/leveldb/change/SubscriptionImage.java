@@ -164,7 +164,7 @@ public final class SubscriptionImage {
         out.put(rangeKey, new SettledRecord(last).toBytes(rangeKey));
       }
     }
-    touchedFirsts = Emptied.of(touchedFirsts);
+    touchedFirsts = BatchBuffers.of(touchedFirsts);
   }
 
   /** Deletes the record and every range. */

@@ -68,7 +68,7 @@ public sealed interface TopicConsumerChange extends Change {
    * @param position the message
    * @param flight how it is handed out; empty when it is settled
    */
-  record FlightChanged(
+  record InFlightChanged(
       int topicId, String group, int groupId, long position, Optional<InFlightRecord> flight)
       implements TopicConsumerChange {
 

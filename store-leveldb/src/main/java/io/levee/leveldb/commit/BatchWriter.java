@@ -12,7 +12,7 @@ import io.levee.leveldb.key.HeadRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.Marker;
 import io.levee.leveldb.plan.draft.PendingView;
-import io.levee.leveldb.topic.plan.Trimming;
+import io.levee.leveldb.topic.plan.TopicTrimmer;
 import io.levee.leveldb.visible.Visible;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ final class BatchWriter {
     if (pending.isEmpty() && !image.isTouched()) {
       return writeNothing(planned, sync, pipelined);
     }
-    Trimming.run(image, pending);
+    TopicTrimmer.run(image, pending);
     Image.Touched touched = image.writeTouched(pending);
     WrittenKeys keys = new WrittenKeys();
     pending.drainTo(batch, keys::add);
@@ -110,7 +110,7 @@ final class BatchWriter {
       planned.replaceAll(
           each ->
               each.refusal() == null && each.commit().isSync()
-                  ? new PlannedCommit(each.commit(), List.of(), Errors.of(e))
+                  ? new PlannedCommit(each.commit(), List.of(), EngineErrors.of(e))
                   : each);
     }
     return written(planned, Image.Touched.NOTHING, new WrittenKeys(), write, OptionalLong.empty());

@@ -32,8 +32,8 @@ final class CommitQueue {
   private final Queue<Commit> waiting = new ArrayDeque<>();
   private long waitingBytes;
   private int waitingSyncs; // only SYNC commits have an fsync to share
-  private final Patience forSecond;
-  private final Patience forAll;
+  private final CommitDelayBackoff forSecond;
+  private final CommitDelayBackoff forAll;
   private final StallRecorder full;
   private int wanted; // how many SYNC commits must wait before the committing thread is woken
   private boolean taken; // what was taken is not answered yet
@@ -45,8 +45,8 @@ final class CommitQueue {
   /** An empty queue; {@code full} is told of those who wait to bring more. */
   CommitQueue(StallRecorder full, long maxDelayNanos) {
     this.full = full;
-    this.forSecond = new Patience(1, maxDelayNanos);
-    this.forAll = new Patience(4, maxDelayNanos);
+    this.forSecond = new CommitDelayBackoff(1, maxDelayNanos);
+    this.forAll = new CommitDelayBackoff(4, maxDelayNanos);
   }
 
   /**
@@ -214,7 +214,7 @@ final class CommitQueue {
     gather(expected, forAll);
   }
 
-  private void gather(int count, Patience patience) {
+  private void gather(int count, CommitDelayBackoff patience) {
     int before = waitingSyncs;
     if (before >= count) {
       return;

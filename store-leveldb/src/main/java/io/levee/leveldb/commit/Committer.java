@@ -196,7 +196,7 @@ public final class Committer implements Runnable {
     } catch (RuntimeException | Error e) {
       fail(
           e instanceof EngineException engine && engine.code() == EngineException.Code.TAKEN_OVER
-              ? Errors.of(engine)
+              ? EngineErrors.of(engine)
               : new StoreException(Code.STORE_FAILED, "The commit thread terminated: " + e, e));
     } finally {
       refuseWhatIsLeft();
@@ -406,7 +406,7 @@ public final class Committer implements Runnable {
     try {
       fail(
           e instanceof EngineException engine
-              ? Errors.of(engine)
+              ? EngineErrors.of(engine)
               : new StoreException(Code.STORE_FAILED, "The commit thread failed: " + e, e));
     } finally {
       failure.compareAndSet(null, outOfMemory);

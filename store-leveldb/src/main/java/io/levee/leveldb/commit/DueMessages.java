@@ -8,7 +8,7 @@ import io.levee.leveldb.change.Intent.DelayedEntry;
 import io.levee.leveldb.change.Intent.DueMessage;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
-import io.levee.leveldb.damage.ReadableAgain;
+import io.levee.leveldb.damage.DamagedRangeSearch;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.DelayedRecord;
 import io.levee.leveldb.key.Due;
@@ -146,7 +146,7 @@ final class DueMessages {
           }
           KeyRange unread = keysFrom.apply(next); // what was taken is not taken again
           log.warn(SKIPPED, errors.ofScan(e, unread.first()).getMessage());
-          byte[] readable = ReadableAgain.firstFrom(engine, unread);
+          byte[] readable = DamagedRangeSearch.firstFrom(engine, unread);
           more = unread.contains(readable);
           next = more ? Keys.firstDueFrom(readable, unread.first().length) : Due.NEVER;
         }

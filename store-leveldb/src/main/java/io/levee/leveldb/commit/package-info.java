@@ -3,7 +3,7 @@
  * completes them.
  *
  * <p>Start with {@code CommitQueue}, which forms the groups, and {@code Committer}. The other
- * packages submit their transactions through {@code Access}.
+ * packages submit their transactions through {@code StoreGateway}.
  */
 @Internal
 package io.levee.leveldb.commit;

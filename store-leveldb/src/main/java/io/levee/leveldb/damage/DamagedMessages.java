@@ -1,7 +1,7 @@
 package io.levee.leveldb.damage;
 
 import io.levee.leveldb.measure.StoreLog;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.store.Bytes;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +33,7 @@ public final class DamagedMessages {
   }
 
   public static boolean isDamage(RuntimeException failure) {
-    return Damage.isToldBy(failure);
+    return CorruptionErrors.isCorruption(failure);
   }
 
   /** Logs what a scan skips, after it has read everything before {@code from}. */

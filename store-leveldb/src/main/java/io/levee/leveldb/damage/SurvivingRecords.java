@@ -6,7 +6,7 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.key.Seal;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -100,7 +100,8 @@ public final class SurvivingRecords {
 
   /** As {@link #find(byte[])}, decoded. */
   public <T> Optional<T> find(byte[] key, BiFunction<byte[], byte[], T> decoder) {
-    return find(key).flatMap(value -> Damage.passOver(() -> decoder.apply(key, value)));
+    return find(key)
+        .flatMap(value -> CorruptionErrors.readUnlessCorrupt(() -> decoder.apply(key, value)));
   }
 
   private Optional<byte[]> read(byte[] key) {
@@ -175,7 +176,7 @@ public final class SurvivingRecords {
         from = Arrays.copyOf(visited, visited.length + 1);
         return;
       }
-      byte[] resumed = ReadableAgain.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
+      byte[] resumed = DamagedRangeSearch.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
       if (gapReason == null) {
         gapBefore = visited;
         gapReason = reason(KeyRange.closedOpen(from, resumed));

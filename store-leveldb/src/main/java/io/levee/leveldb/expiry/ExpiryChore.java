@@ -3,7 +3,7 @@ package io.levee.leveldb.expiry;
 import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.housekeeping.Housekeeper;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
 import io.levee.leveldb.key.Keys;
@@ -40,7 +40,7 @@ public final class ExpiryChore implements Housekeeper.Chore {
    */
   private static final int STRETCH_KEYS = 10_000;
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Visible visible;
   private final ExpiryWatermark watermark;
@@ -51,7 +51,7 @@ public final class ExpiryChore implements Housekeeper.Chore {
   private Optional<byte[]> stoppedAt = Optional.empty();
 
   public ExpiryChore(
-      Access access,
+      StoreGateway access,
       Engine engine,
       Visible visible,
       ExpiryWatermark watermark,

@@ -1,6 +1,6 @@
 package io.levee.leveldb.housekeeping;
 
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
 import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.visible.Visible;
@@ -12,11 +12,11 @@ import java.util.List;
 /** Starts a batch for delayed jobs that are due, in a store without commits or receivers. */
 public final class DueJobsChore implements Housekeeper.Chore {
 
-  private final Access access;
+  private final StoreGateway access;
   private final Visible visible;
   private final InstantSource clock;
 
-  public DueJobsChore(Access access, Visible visible, InstantSource clock) {
+  public DueJobsChore(StoreGateway access, Visible visible, InstantSource clock) {
     this.access = access;
     this.visible = visible;
     this.clock = clock;

@@ -5,7 +5,7 @@ import io.levee.engine.KeyRange;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.DelayedEntry;
 import io.levee.leveldb.change.Intent.Erased;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
@@ -33,11 +33,11 @@ public final class EraseChore implements Housekeeper.Chore {
   private static final long BATCH_BYTES = 2L << 20;
   private static final long DELETED_CHUNK_BYTES = 64;
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Visible visible;
 
-  public EraseChore(Access access, Engine engine, Visible visible) {
+  public EraseChore(StoreGateway access, Engine engine, Visible visible) {
     this.access = access;
     this.engine = engine;
     this.visible = visible;

@@ -2,7 +2,7 @@ package io.levee.leveldb.housekeeping;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
@@ -19,12 +19,12 @@ public final class EraseItemsChore implements Housekeeper.Chore {
 
   private static final int BATCH_ITEMS = 1_000;
 
-  private final Access access;
+  private final StoreGateway access;
   private final SurvivingRecords records;
   private final VisibleCollections collections;
   private final Map<Integer, Bytes> erasedThrough = new HashMap<>(); // of those that take longer
 
-  public EraseItemsChore(Access access, Engine engine, VisibleCollections collections) {
+  public EraseItemsChore(StoreGateway access, Engine engine, VisibleCollections collections) {
     this.access = access;
     this.records = new SurvivingRecords(engine);
     this.collections = collections;

@@ -2,7 +2,7 @@ package io.levee.leveldb.housekeeping;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
 import io.levee.leveldb.key.Keys;
@@ -15,11 +15,11 @@ import java.util.Set;
 /** Erases streamed bodies that no message had taken when the store was last closed, or died. */
 public final class LeftOverContentChore implements Housekeeper.Chore {
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Set<Long> contents;
 
-  public LeftOverContentChore(Access access, Engine engine, Collection<Long> contents) {
+  public LeftOverContentChore(StoreGateway access, Engine engine, Collection<Long> contents) {
     this.access = access;
     this.engine = engine;
     this.contents = new LinkedHashSet<>(contents);

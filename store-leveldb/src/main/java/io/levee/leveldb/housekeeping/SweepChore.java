@@ -2,7 +2,7 @@ package io.levee.leveldb.housekeeping;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
 import io.levee.leveldb.key.CountersRecord;
@@ -23,11 +23,11 @@ public final class SweepChore implements Housekeeper.Chore {
 
   private static final int BATCH_MESSAGES = 1_000;
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Visible visible;
 
-  public SweepChore(Access access, Engine engine, Visible visible) {
+  public SweepChore(StoreGateway access, Engine engine, Visible visible) {
     this.access = access;
     this.engine = engine;
     this.visible = visible;

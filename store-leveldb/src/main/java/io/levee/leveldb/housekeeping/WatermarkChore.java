@@ -2,7 +2,7 @@ package io.levee.leveldb.housekeeping;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
 import io.levee.leveldb.key.CountersRecord.Lane;
 import io.levee.leveldb.key.Keys;
@@ -21,12 +21,12 @@ public final class WatermarkChore implements Housekeeper.Chore {
 
   private record LaneOf(int destinationId, int lane) {}
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Visible visible;
   private Map<LaneOf, Lane> before = new HashMap<>();
 
-  public WatermarkChore(Access access, Engine engine, Visible visible) {
+  public WatermarkChore(StoreGateway access, Engine engine, Visible visible) {
     this.access = access;
     this.engine = engine;
     this.visible = visible;

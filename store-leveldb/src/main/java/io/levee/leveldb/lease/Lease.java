@@ -1,7 +1,7 @@
 package io.levee.leveldb.lease;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.leveldb.read.MessageReader.Queued;
 import io.levee.store.Bytes;
@@ -145,12 +145,12 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
   }
 
   /** Returns the acknowledgement for a transaction of the store behind {@code access}. */
-  public Intent.AcknowledgeLease acknowledgement(Access access) {
+  public Intent.AcknowledgeLease acknowledgement(StoreGateway access) {
     return new Intent.AcknowledgeLease(position(), () -> isValidIn(access), true);
   }
 
   /** Like {@link #acknowledgement}, but leaves the message to a later operation. */
-  public Intent.AcknowledgeLease check(Access access) {
+  public Intent.AcknowledgeLease check(StoreGateway access) {
     return new Intent.AcknowledgeLease(position(), () -> isValidIn(access), false);
   }
 
@@ -184,7 +184,7 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
     return rolledBack ? "the transaction was rolled back" : "the lease expired";
   }
 
-  boolean isValidIn(Access access) {
+  boolean isValidIn(StoreGateway access) {
     return valid && source.belongsTo(access);
   }
 

@@ -1,6 +1,6 @@
 package io.levee.leveldb.lease;
 
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.lease.DispatchIndex.Slot;
 import io.levee.leveldb.read.MessageReader;
@@ -45,7 +45,7 @@ final class LeaseTable {
   private static final long YIELD_NANOS = 50_000;
 
   private final int id;
-  private final Access access;
+  private final StoreGateway access;
   private final Visible visible;
   private final InstantSource clock;
   private final ReentrantLock lock = new ReentrantLock();
@@ -55,7 +55,7 @@ final class LeaseTable {
 
   LeaseTable(
       DestinationView queue,
-      Access access,
+      StoreGateway access,
       Visible visible,
       MessageReader messages,
       InstantSource clock) {

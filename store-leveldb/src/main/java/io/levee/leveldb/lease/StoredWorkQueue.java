@@ -1,7 +1,7 @@
 package io.levee.leveldb.lease;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
@@ -29,14 +29,14 @@ final class StoredWorkQueue implements WorkQueue {
   private static final String CRASHED = "the process ended while no other queue job was running";
 
   private final MessageStore store;
-  private final Access access;
+  private final StoreGateway access;
   private final WorkQueues tables;
   private final Destination queue;
   private final WorkQueueOptions options;
 
   StoredWorkQueue(
       MessageStore store,
-      Access access,
+      StoreGateway access,
       WorkQueues tables,
       Destination queue,
       WorkQueueOptions options) {
@@ -65,7 +65,7 @@ final class StoredWorkQueue implements WorkQueue {
     return tables.isolation();
   }
 
-  boolean belongsTo(Access other) {
+  boolean belongsTo(StoreGateway other) {
     return access == other;
   }
 

@@ -1,7 +1,7 @@
 package io.levee.leveldb.lease;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.KeyFamily;
 import io.levee.leveldb.key.Keys;
@@ -30,7 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class WorkQueues implements QueueListener {
 
-  private final Access access;
+  private final StoreGateway access;
   private final Visible visible;
   private final MessageReader messages;
   private final InstantSource clock;
@@ -39,7 +39,7 @@ public final class WorkQueues implements QueueListener {
   private final CrashIsolation isolation;
 
   public WorkQueues(
-      Access access,
+      StoreGateway access,
       Visible visible,
       MessageReader messages,
       InstantSource clock,

@@ -25,7 +25,7 @@ final class MeasuredEngine extends ForwardingEngine {
   static final long SLOW_WRITE_NANOS = 100_000_000;
 
   private final Engine engine;
-  private final Doing doing;
+  private final ActivityTracker doing;
   private final StallRecorder slowWrites;
   private final LongSupplier nanoTime;
   private final LatencyRecorder syncs;
@@ -38,7 +38,8 @@ final class MeasuredEngine extends ForwardingEngine {
   private volatile long progressNanos;
   private OptionalLong stalledUntil = OptionalLong.empty();
 
-  MeasuredEngine(Engine engine, Doing doing, StallRecorder slowWrites, LongSupplier nanoTime) {
+  MeasuredEngine(
+      Engine engine, ActivityTracker doing, StallRecorder slowWrites, LongSupplier nanoTime) {
     super(engine);
     this.engine = engine;
     this.doing = doing;

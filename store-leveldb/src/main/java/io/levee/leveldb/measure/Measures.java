@@ -40,7 +40,7 @@ public final class Measures {
   public Measures(Engine engine, InstantSource clock, LongSupplier nanoTime) {
     this.commits = new LatencyRecorder(nanoTime);
     this.longest = new LongestStalls(clock);
-    Doing doing = new Doing();
+    ActivityTracker doing = new ActivityTracker();
     this.queueFull = new StallRecorder(Cause.QUEUE_FULL, longest, doing, nanoTime);
     this.slowWrites = new StallRecorder(Cause.SLOW_WRITE, longest, doing, nanoTime);
     this.diskReserve = new StallRecorder(Cause.DISK_RESERVE, longest, doing, nanoTime);

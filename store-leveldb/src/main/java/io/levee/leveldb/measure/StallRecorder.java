@@ -14,7 +14,7 @@ public final class StallRecorder {
 
   private final Stall.Cause cause;
   private final LongestStalls longest;
-  private final Doing doing;
+  private final ActivityTracker doing;
   private final LongSupplier nanoTime;
   private int waiting;
   private long beganNanos;
@@ -22,7 +22,8 @@ public final class StallRecorder {
   private long count;
   private long totalNanos;
 
-  StallRecorder(Stall.Cause cause, LongestStalls longest, Doing doing, LongSupplier nanoTime) {
+  StallRecorder(
+      Stall.Cause cause, LongestStalls longest, ActivityTracker doing, LongSupplier nanoTime) {
     this.cause = cause;
     this.longest = longest;
     this.doing = doing;

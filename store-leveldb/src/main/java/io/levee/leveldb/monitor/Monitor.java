@@ -1,8 +1,8 @@
 package io.levee.leveldb.monitor;
 
 import io.levee.engine.Engine;
-import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.commit.Committer;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.visible.Visible;
 import io.levee.store.DiskUse;
@@ -19,7 +19,7 @@ public final class Monitor {
 
   private final Measures measures;
   private final Engine engine;
-  private final Access access;
+  private final StoreGateway access;
   private final Committer committer;
   private final Visible visible;
   private final DiskUseReader diskUse;
@@ -27,7 +27,7 @@ public final class Monitor {
 
   public Monitor(
       Measures measures,
-      Access access,
+      StoreGateway access,
       Committer committer,
       Visible visible,
       DiskUseReader diskUse,

@@ -15,7 +15,7 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.plan.IdentityPlanner.Original;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo.State;
@@ -155,7 +155,7 @@ final class BranchCommitPlanner {
     BranchImage branch = requirePrepared(intent.branch(), draft);
     draft.keepPromise();
     for (int ordinal : branch.prepared()) {
-      Damage.passOver(() -> prepared(branch, ordinal, draft))
+      CorruptionErrors.readUnlessCorrupt(() -> prepared(branch, ordinal, draft))
           .ifPresent(message -> draft.add(new PreparedBodyErased(message)));
     }
     PromisePlanner.giveBack(branch, intent.forced(), draft);

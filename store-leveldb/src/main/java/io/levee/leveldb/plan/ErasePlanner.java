@@ -8,7 +8,7 @@ import io.levee.leveldb.change.EntryChange.EntryErased;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.MessageIdentity;
 import io.levee.store.Position;
@@ -32,7 +32,8 @@ final class ErasePlanner {
               .identity()
               .filter(
                   identity ->
-                      Damage.passOver(() -> names(identity, erased.position(), draft))
+                      CorruptionErrors.readUnlessCorrupt(
+                              () -> names(identity, erased.position(), draft))
                           .orElse(false))
               .isPresent();
       draft.add(new EntryErased(erased.position(), erased.entry(), ownsIdentity));

@@ -9,14 +9,14 @@ import io.levee.leveldb.change.LogTopicChange.MessageRepeated;
 import io.levee.leveldb.change.PromisedAppend;
 import io.levee.leveldb.change.PromisedAppend.Duplicate;
 import io.levee.leveldb.change.PromisedAppend.Original;
-import io.levee.leveldb.change.TopicConsumerChange.FlightChanged;
+import io.levee.leveldb.change.TopicConsumerChange.InFlightChanged;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PackedMessages;
 import io.levee.leveldb.key.PromiseRecord;
 import io.levee.leveldb.key.RepetitionRecord;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.leveldb.topic.plan.DelayPlanner;
 import io.levee.leveldb.topic.plan.GroupPlanner;
@@ -230,7 +230,7 @@ final class PromisePlanner {
               if (promised.kind() == Kind.CANCEL_DELAYED) {
                 Optional<PromiseRecord> taken =
                     forced
-                        ? Damage.passOver(() -> record(branch, ordinal, draft))
+                        ? CorruptionErrors.readUnlessCorrupt(() -> record(branch, ordinal, draft))
                         : Optional.of(record(branch, ordinal, draft));
                 taken.ifPresent(record -> delay(promised.placeId(), record, draft));
               }
@@ -311,7 +311,7 @@ final class PromisePlanner {
             .isPresent();
     if (there) {
       draft.add(
-          new FlightChanged(
+          new InFlightChanged(
               id, record.name(), record.groupId(), record.number(), Optional.empty()));
     }
     draft.outcome(there ? Status.APPLIED : Status.ABSENT, null);

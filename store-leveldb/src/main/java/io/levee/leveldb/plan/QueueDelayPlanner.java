@@ -18,7 +18,7 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.QueueSchedule;
 import io.levee.leveldb.key.RedeliveryRecord;
 import io.levee.leveldb.key.Seal;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -177,7 +177,7 @@ final class QueueDelayPlanner {
 
   /** A damaged state must not hold up the other keys. The next read of the message reports it. */
   private static void wake(Position position, Draft draft) {
-    Damage.passOver(() -> draft.deliveryState(position))
+    CorruptionErrors.readUnlessCorrupt(() -> draft.deliveryState(position))
         .filter(RedeliveryRecord::isWaiting)
         .map(state -> new RedeliveryRecord(state.count(), 0, state.unfinished()))
         .ifPresent(state -> draft.add(new RedeliveryCounted(position, state, false)));
@@ -208,7 +208,10 @@ final class QueueDelayPlanner {
   /** An identity is unique within a generation. */
   private static boolean owns(EntryRecord job, int queueId, int generation, Draft draft) {
     return job.identity()
-        .flatMap(name -> Damage.passOver(() -> reserved(name, queueId, generation, draft)))
+        .flatMap(
+            name ->
+                CorruptionErrors.readUnlessCorrupt(
+                    () -> reserved(name, queueId, generation, draft)))
         .filter(Optional::isPresent)
         .isPresent();
   }

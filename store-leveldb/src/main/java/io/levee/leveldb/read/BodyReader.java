@@ -2,7 +2,7 @@ package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.key.ChunkRecord;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
@@ -137,7 +137,7 @@ public final class BodyReader {
         nextOrdinal++; // after a failure the same chunk is asked for again
         return found;
       } catch (EngineException e) {
-        throw new IOException(named(Errors.of(e), owner));
+        throw new IOException(named(EngineErrors.of(e), owner));
       } catch (StoreException e) {
         throw new IOException(named(e, owner));
       }

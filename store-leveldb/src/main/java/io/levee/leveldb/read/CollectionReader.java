@@ -3,7 +3,7 @@ package io.levee.leveldb.read;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
 import io.levee.leveldb.key.ItemRecord;
@@ -26,14 +26,14 @@ import java.util.function.Function;
 /** Makes, removes and reads collections. */
 public final class CollectionReader implements Collections {
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final VisibleCollections visible;
   private final DamagedMessages damaged;
   private final DamageErrors errors;
 
   public CollectionReader(
-      Access access, Engine engine, VisibleCollections visible, DamagedMessages damaged) {
+      StoreGateway access, Engine engine, VisibleCollections visible, DamagedMessages damaged) {
     this.access = access;
     this.engine = engine;
     this.visible = visible;

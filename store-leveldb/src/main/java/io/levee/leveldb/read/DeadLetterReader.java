@@ -2,7 +2,7 @@ package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.DeadLetterRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.visible.Visible;
@@ -24,12 +24,13 @@ import java.util.TreeSet;
 /** Lists dead letters, of a channel in their order or of one origin by its own keys. */
 public final class DeadLetterReader implements DeadLetters {
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Visible visible;
   private final MessageReader messages;
 
-  public DeadLetterReader(Access access, Engine engine, Visible visible, MessageReader messages) {
+  public DeadLetterReader(
+      StoreGateway access, Engine engine, Visible visible, MessageReader messages) {
     this.access = access;
     this.engine = engine;
     this.visible = visible;

@@ -4,7 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.DelayedEntryKeys;
 import io.levee.leveldb.key.DelayedEntryRecord;
 import io.levee.leveldb.key.Due;
@@ -37,7 +37,7 @@ public final class DelayedJobs {
   /** A delayed job. Its body is read with {@link #openBody}. */
   public record Job(Due due, int lane, EntryRecord entry) {}
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Visible visible;
   private final MessageReader messages;
@@ -46,7 +46,7 @@ public final class DelayedJobs {
   private final LongSupplier numbers;
 
   public DelayedJobs(
-      Access access,
+      StoreGateway access,
       Engine engine,
       Visible visible,
       MessageReader messages,

@@ -3,7 +3,7 @@ package io.levee.leveldb.read;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RetainedRecord;
@@ -24,11 +24,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Declares, finds, purges and removes destinations, and reads their retained messages. */
 public final class DestinationCatalog {
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Visible visible;
 
-  public DestinationCatalog(Access access, Engine engine, Visible visible) {
+  public DestinationCatalog(StoreGateway access, Engine engine, Visible visible) {
     this.access = access;
     this.engine = engine;
     this.visible = visible;

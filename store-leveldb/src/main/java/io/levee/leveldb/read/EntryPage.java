@@ -5,7 +5,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
-import io.levee.leveldb.damage.ReadableAgain;
+import io.levee.leveldb.damage.DamagedRangeSearch;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Page;
@@ -104,7 +104,7 @@ final class EntryPage {
     damaged.tell(Keys.entry(destinationId, request.lane(), first), damage, errors);
     more = false;
     KeyRange rest = Keys.entries(destinationId, request.lane(), first, tail);
-    byte[] readable = ReadableAgain.firstFrom(engine, rest);
+    byte[] readable = DamagedRangeSearch.firstFrom(engine, rest);
     if (Arrays.equals(readable, rest.end())) {
       return 0;
     }

@@ -5,7 +5,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.damage.DamagedMessages;
-import io.levee.leveldb.damage.ReadableAgain;
+import io.levee.leveldb.damage.DamagedRangeSearch;
 import io.levee.leveldb.key.ItemRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Item;
@@ -47,7 +47,7 @@ final class ItemPage {
       } catch (StoreException | EngineException e) {
         if (damaged.skips(e)) {
           damaged.tell(from, e, errors);
-          from = ReadableAgain.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
+          from = DamagedRangeSearch.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
         } else if (items.isEmpty() || !DamagedMessages.isDamage(e)) {
           throw errors.ofScan(e, from);
         } else {

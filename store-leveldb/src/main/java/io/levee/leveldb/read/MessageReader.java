@@ -11,7 +11,7 @@ import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.RedeliveryRecord;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.visible.Holds;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
@@ -164,7 +164,7 @@ public final class MessageReader {
     Optional<Map<Position, RedeliveryRecord>> states =
         found.isEmpty() || !hasStates(view.id())
             ? Optional.of(Map.of())
-            : Damage.passOver(
+            : CorruptionErrors.readUnlessCorrupt(
                 () -> states(found.get(0).position(), found.get(found.size() - 1).position()));
     List<Queued> queued = new ArrayList<>(found.size());
     for (EntryPage.Found each : found) {

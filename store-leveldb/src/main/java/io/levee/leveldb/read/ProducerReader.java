@@ -1,7 +1,7 @@
 package io.levee.leveldb.read;
 
 import io.levee.engine.Engine;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.ProducerRecord;
 import io.levee.store.Bytes;
@@ -12,10 +12,10 @@ import java.util.OptionalLong;
 /** Reads the last sequence number stored for a producer of queue or JMS topic messages. */
 public final class ProducerReader {
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
 
-  public ProducerReader(Access access, Engine engine) {
+  public ProducerReader(StoreGateway access, Engine engine) {
     this.access = access;
     this.engine = engine;
   }

@@ -2,7 +2,7 @@ package io.levee.leveldb.read;
 
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.SubscriptionImage;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
 import io.levee.store.Bytes;
@@ -24,11 +24,11 @@ public final class SubscriptionReader implements Subscriptions {
 
   private static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
 
-  private final Access access;
+  private final StoreGateway access;
   private final Visible visible;
   private final MessageReader messages;
 
-  public SubscriptionReader(Access access, Visible visible, MessageReader messages) {
+  public SubscriptionReader(StoreGateway access, Visible visible, MessageReader messages) {
     this.access = access;
     this.visible = visible;
     this.messages = messages;

@@ -3,7 +3,7 @@ package io.levee.leveldb.topic;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Settling;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
@@ -30,9 +30,9 @@ public final class StoredGroup implements ConsumerGroup {
   private final String topic;
   private final String name;
   private final StoredTopics topics;
-  private final Access access;
+  private final StoreGateway access;
 
-  StoredGroup(String topic, String name, StoredTopics topics, Access access) {
+  StoredGroup(String topic, String name, StoredTopics topics, StoreGateway access) {
     this.topic = topic;
     this.name = Objects.requireNonNull(name, "group");
     this.topics = topics;
@@ -119,7 +119,7 @@ public final class StoredGroup implements ConsumerGroup {
 
   /** A power cut may take it: then the messages are handed out again. */
   private Deliveries pollOnce(int limit) {
-    HandedOut handedOut = new HandedOut(topic, name);
+    PollResult handedOut = new PollResult(topic, name);
     Intent.Poll poll =
         topics.reading(
             topic,

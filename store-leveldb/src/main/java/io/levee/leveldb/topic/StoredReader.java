@@ -1,7 +1,7 @@
 package io.levee.leveldb.topic;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
@@ -18,10 +18,10 @@ final class StoredReader implements NamedReader {
   private final String topic;
   private final String name;
   private final StoredTopics topics;
-  private final Access access;
+  private final StoreGateway access;
   private final TopicPages pages;
 
-  StoredReader(String topic, String name, StoredTopics topics, Access access) {
+  StoredReader(String topic, String name, StoredTopics topics, StoreGateway access) {
     this.topic = topic;
     this.name = name;
     this.topics = topics;

@@ -1,7 +1,7 @@
 package io.levee.leveldb.topic;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.Bytes;
@@ -34,10 +34,10 @@ final class StoredTopic implements Topic {
 
   private final String name;
   private final StoredTopics topics;
-  private final Access access;
+  private final StoreGateway access;
   private final TopicPages pages;
 
-  StoredTopic(String name, StoredTopics topics, Access access) {
+  StoredTopic(String name, StoredTopics topics, StoreGateway access) {
     this.name = name;
     this.topics = topics;
     this.access = access;
@@ -65,7 +65,7 @@ final class StoredTopic implements Topic {
   public CompletableFuture<Appended> appendAsync(
       List<TopicMessage> messages, CommitDurability durability) {
     PendingAppend appended = new PendingAppend();
-    return new AppendAnswer(access.submit(appended.commit(name, messages, durability)), appended);
+    return new AppendFuture(access.submit(appended.commit(name, messages, durability)), appended);
   }
 
   @Override

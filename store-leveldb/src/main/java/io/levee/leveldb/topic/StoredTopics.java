@@ -3,7 +3,7 @@ package io.levee.leveldb.topic;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.PackedMessages;
@@ -44,14 +44,14 @@ public final class StoredTopics implements Topics {
 
   private static final long DUE_AGAIN_MILLIS = 50;
 
-  private final Access access;
+  private final StoreGateway access;
   private final VisibleTopics visible;
   private final TopicPages pages;
   private final LongSupplier numbers;
 
   /** Topics; {@code numbers} gives each delayed message another one. */
   public StoredTopics(
-      Access access, VisibleTopics visible, TopicPages pages, LongSupplier numbers) {
+      StoreGateway access, VisibleTopics visible, TopicPages pages, LongSupplier numbers) {
     this.access = access;
     this.visible = visible;
     this.pages = pages;

@@ -15,7 +15,7 @@ import io.levee.leveldb.key.PositionRecord;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TopicProducerRecord;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.PackSearch;
 import io.levee.leveldb.visible.VisibleTopics;
 import io.levee.leveldb.visible.VisibleTopics.View;
@@ -103,15 +103,18 @@ public final class TopicPages {
    * is: what can be read behind it shall be.
    */
   long firstHeld(View view) {
-    return Damage.passOver(() -> firstInTime(view)).orElse(view.record().first());
+    return CorruptionErrors.readUnlessCorrupt(() -> firstInTime(view))
+        .orElse(view.record().first());
   }
 
   /** The same for whoever removes what is before it: that may be much, and is read then. */
   public long firstToKeep(View view) {
     long retainMillis = view.record().options().retainMillis();
-    return Damage.passOver(() -> firstInTime(view))
+    return CorruptionErrors.readUnlessCorrupt(() -> firstInTime(view))
         .orElseGet(
-            () -> new HeldMessages(engine, view).firstSince(clock.millis() - retainMillis + 1));
+            () ->
+                new RetainedMessageCounter(engine, view)
+                    .firstSince(clock.millis() - retainMillis + 1));
   }
 
   /** The first position that is held and not beyond its time. */
@@ -147,13 +150,13 @@ public final class TopicPages {
 
   private long behind(View view, long first, long count) {
     return count > 0 && view.record().isCompacted()
-        ? new HeldMessages(engine, view).position(first, count)
+        ? new RetainedMessageCounter(engine, view).position(first, count)
         : first - 1 + count;
   }
 
   private long beforeLast(View view, long first, long count) {
     return count > 0 && view.record().isCompacted()
-        ? new HeldMessages(engine, view).beforeLast(first, count)
+        ? new RetainedMessageCounter(engine, view).beforeLast(first, count)
         : view.record().last() - count;
   }
 
@@ -170,7 +173,9 @@ public final class TopicPages {
     return first <= oldest
         ? topic.lapsed()
         : topic.lapsed()
-            + Damage.passOver(() -> new HeldMessages(engine, view).count(oldest, first)).orElse(0L);
+            + CorruptionErrors.readUnlessCorrupt(
+                    () -> new RetainedMessageCounter(engine, view).count(oldest, first))
+                .orElse(0L);
   }
 
   /** The messages behind a position. */
@@ -345,19 +350,19 @@ public final class TopicPages {
   }
 
   Optional<StoredTopicMessage> findNewest(View view, Bytes key) {
-    return new NewestOfKey(engine, view, firstHeld(view), key).find();
+    return new KeyLookup(engine, view, firstHeld(view), key).find();
   }
 
   /** The topic without the messages before a position. */
   public Beginning beginningAt(View view, long position) {
     return view.record().isCompacted()
-        ? new HeldMessages(engine, view).beginningAt(position)
+        ? new RetainedMessageCounter(engine, view).beginningAt(position)
         : Beginning.dense(position, bytesBefore(view, position));
   }
 
   /** The topic with no more than other options let it keep; empty when that is what it has. */
   public Optional<Beginning> beginningWithin(View view, TopicOptions options) {
-    return new HeldMessages(engine, view).beginningWithin(options);
+    return new RetainedMessageCounter(engine, view).beginningWithin(options);
   }
 
   private long bytesBefore(View view, long position) {

@@ -2,8 +2,8 @@ package io.levee.leveldb.transaction;
 
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Settling;
-import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.commit.Commit;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.lease.Lease;
 import io.levee.leveldb.topic.PendingAppend;
 import io.levee.leveldb.topic.StoredGroup;
@@ -47,7 +47,7 @@ public final class BufferedTransaction implements StoreTransaction {
   private record Acknowledged(
       String topic, String group, int groupId, long position, int deliveries) {}
 
-  private final Access access;
+  private final StoreGateway access;
   private final long maxBytes;
   private final StoredTopics topics;
   private final Collections collections;
@@ -64,7 +64,7 @@ public final class BufferedTransaction implements StoreTransaction {
   private boolean ended;
 
   public BufferedTransaction(
-      Access access, long maxBytes, StoredTopics topics, Collections collections) {
+      StoreGateway access, long maxBytes, StoredTopics topics, Collections collections) {
     this.access = access;
     this.maxBytes = maxBytes;
     this.topics = topics;
@@ -354,7 +354,7 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   /** Ends the transaction and hands over what was asked for, to be promised by {@code owner}. */
-  public List<Intent> endForPrepare(Access owner) {
+  public List<Intent> endForPrepare(StoreGateway owner) {
     if (owner != access) {
       throw new IllegalArgumentException("The transaction belongs to another store");
     }

@@ -1,7 +1,7 @@
 package io.levee.leveldb.transaction;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Content;
@@ -19,11 +19,11 @@ public final class ContentBatches {
   /** The number of keys after which a batch of deletes is written. */
   private static final int MAX_DELETES = 2_000;
 
-  private final Access access;
+  private final StoreGateway access;
   private final LongSupplier contentIds;
   private final int chunkBytes;
 
-  public ContentBatches(Access access, LongSupplier contentIds, int chunkBytes) {
+  public ContentBatches(StoreGateway access, LongSupplier contentIds, int chunkBytes) {
     this.access = access;
     this.contentIds = contentIds;
     this.chunkBytes = chunkBytes;

@@ -1,7 +1,7 @@
 package io.levee.leveldb.transaction;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Content;
@@ -14,7 +14,7 @@ import java.util.Objects;
 /** Sends a body into the store one chunk at a time; holds one chunk in memory. */
 public final class StreamingContentWriter implements ContentWriter {
 
-  private final Access access;
+  private final StoreGateway access;
   private final long contentId;
   private final long maxBytes;
   private final byte[] chunk;
@@ -24,7 +24,8 @@ public final class StreamingContentWriter implements ContentWriter {
   private boolean ended;
   private boolean sending; // stays set when that failed: part of what was given is gone
 
-  public StreamingContentWriter(Access access, long contentId, int chunkBytes, long maxBytes) {
+  public StreamingContentWriter(
+      StoreGateway access, long contentId, int chunkBytes, long maxBytes) {
     this.access = access;
     this.contentId = contentId;
     this.maxBytes = maxBytes;

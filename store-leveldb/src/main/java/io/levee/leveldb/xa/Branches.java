@@ -6,8 +6,8 @@ import io.levee.leveldb.change.BranchImage;
 import io.levee.leveldb.change.BranchImage.Held;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.PromisedAppend;
-import io.levee.leveldb.commit.Access;
 import io.levee.leveldb.commit.Commit;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.HoldRecord;
@@ -41,11 +41,11 @@ import java.util.function.Consumer;
 /** Prepares, ends and lists branches. */
 public final class Branches implements DtxStore {
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final Visible visible;
 
-  public Branches(Access access, Engine engine, Visible visible) {
+  public Branches(StoreGateway access, Engine engine, Visible visible) {
     this.access = access;
     this.engine = engine;
     this.visible = visible;

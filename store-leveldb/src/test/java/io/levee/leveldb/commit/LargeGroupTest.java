@@ -84,7 +84,7 @@ final class LargeGroupTest {
 
   @Test
   void tasksAreDelegatedOnlyToAThreadThatWaits() throws Exception {
-    Answer answer = new Answer();
+    CommitFuture answer = new CommitFuture();
     List<Thread> ranOn = new ArrayList<>();
     List<Runnable> tasks = List.of(() -> ranOn.add(Thread.currentThread()));
     assertThat(answer.delegate(tasks)).isFalse();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class StallRecorderTest {
 
   private final AtomicLong nowMillis = new AtomicLong(1_000);
-  private final Doing doing = new Doing();
+  private final ActivityTracker doing = new ActivityTracker();
   private final LongestStalls longest =
       new LongestStalls(() -> Instant.ofEpochMilli(nowMillis.get()));
   private final StallRecorder stalls =

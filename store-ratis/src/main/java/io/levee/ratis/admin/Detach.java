@@ -5,7 +5,7 @@ import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
 import io.levee.leveldb.engine.ReplicaKey;
@@ -65,7 +65,7 @@ public final class Detach {
       directory.deleteIdentity();
       return applied;
     } catch (EngineException e) {
-      throw Errors.of(e);
+      throw EngineErrors.of(e);
     } catch (IOException e) {
       throw new StoreException(
           Code.DIRECTORY_UNUSABLE,

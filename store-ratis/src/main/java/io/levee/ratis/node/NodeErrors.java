@@ -1,7 +1,7 @@
 package io.levee.ratis.node;
 
 import io.levee.engine.EngineException;
-import io.levee.leveldb.commit.Errors;
+import io.levee.leveldb.commit.EngineErrors;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
@@ -16,7 +16,7 @@ final class NodeErrors {
       return known;
     }
     if (failure instanceof EngineException engine) {
-      return Errors.of(engine);
+      return EngineErrors.of(engine);
     }
     return failure instanceof IOException
         ? new StoreException(

@@ -7,7 +7,7 @@ import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.PackedMessages;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.topic.HeldMessages;
+import io.levee.leveldb.topic.RetainedMessageCounter;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.Bytes;
 import io.levee.store.topic.Compaction;
@@ -34,7 +34,7 @@ final class CompactionPass {
   private final TopicRecord topic;
   private final Compaction compaction;
   private final long nowMillis;
-  private final GoneMessages gone;
+  private final CompactionRemovals gone;
   private final List<MessagePack> packs = new ArrayList<>();
   private final Map<Bytes, Passed> newest = new HashMap<>();
   private final Map<Long, byte[]> kept = new TreeMap<>();
@@ -51,7 +51,7 @@ final class CompactionPass {
     this.topic = view.record();
     this.compaction = topic.options().compaction().orElseThrow();
     this.nowMillis = nowMillis;
-    this.gone = new GoneMessages(view.id(), topic, nowMillis);
+    this.gone = new CompactionRemovals(view.id(), topic, nowMillis);
     this.through = topic.compacted().through();
   }
 
@@ -64,7 +64,7 @@ final class CompactionPass {
     packs.forEach(this::pass);
     packs.forEach(this::keepRest);
     newest.values().forEach(this::markTombstone);
-    long oldest = new HeldMessages(engine, view).next(topic.oldest(), gone::has);
+    long oldest = new RetainedMessageCounter(engine, view).next(topic.oldest(), gone::has);
     return through == topic.compacted().through() && oldest == topic.oldest()
         ? Optional.empty()
         : Optional.of(

@@ -4,7 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.ErasedPack;
 import io.levee.leveldb.change.Intent.Removal;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.housekeeping.Housekeeper;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
@@ -42,13 +42,13 @@ public final class TopicChore implements Housekeeper.Chore {
 
   private static final int BATCH_WEIGHT = 512 << 10;
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final StoredTopics topics;
   private final TopicPages pages;
   private int done; // of all topics, when it was stopped: the next run goes on behind them
 
-  public TopicChore(Access access, Engine engine, StoredTopics topics) {
+  public TopicChore(StoreGateway access, Engine engine, StoredTopics topics) {
     this.access = access;
     this.engine = engine;
     this.topics = topics;

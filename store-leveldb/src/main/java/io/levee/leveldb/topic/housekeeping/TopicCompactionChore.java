@@ -3,7 +3,7 @@ package io.levee.leveldb.topic.housekeeping;
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Removal;
-import io.levee.leveldb.commit.Access;
+import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.FirstFailure;
 import io.levee.leveldb.housekeeping.Housekeeper;
 import io.levee.leveldb.housekeeping.Housekeeper.Stop;
@@ -11,7 +11,7 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.topic.HeldMessages;
+import io.levee.leveldb.topic.RetainedMessageCounter;
 import io.levee.leveldb.visible.VisibleTopics;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.Bytes;
@@ -38,14 +38,14 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
   /** Then the other upkeep has its turn. */
   private static final long MAX_WORK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Access access;
+  private final StoreGateway access;
   private final Engine engine;
   private final VisibleTopics topics;
   private final InstantSource clock;
   private int lastServed;
 
   public TopicCompactionChore(
-      Access access, Engine engine, VisibleTopics topics, InstantSource clock) {
+      StoreGateway access, Engine engine, VisibleTopics topics, InstantSource clock) {
     this.access = access;
     this.engine = engine;
     this.topics = topics;
@@ -153,14 +153,14 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
       return List.of();
     }
     TopicRecord topic = view.record();
-    GoneMessages gone = new GoneMessages(view.id(), topic, now);
+    CompactionRemovals gone = new CompactionRemovals(view.id(), topic, now);
     for (Removal removal : due) {
       if (removal.deduplicationKey().isEmpty() && removal.position() >= topic.first()) {
         CompactionPass.readAlone(engine, view.id(), removal.position())
             .ifPresent(tombstone -> gone.remove(tombstone, tombstone.position()));
       }
     }
-    long oldest = new HeldMessages(engine, view).next(topic.oldest(), gone::has);
+    long oldest = new RetainedMessageCounter(engine, view).next(topic.oldest(), gone::has);
     return List.of(
         new Intent.CompactTopic(
             view.id(),

@@ -2,8 +2,8 @@ package io.levee.leveldb.topic.plan;
 
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.TopicConsumerChange.FlightChanged;
 import io.levee.leveldb.change.TopicConsumerChange.GroupChanged;
+import io.levee.leveldb.change.TopicConsumerChange.InFlightChanged;
 import io.levee.leveldb.change.TopicConsumerChange.ReaderMoved;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.InFlightRecord;
@@ -99,7 +99,7 @@ public final class GroupPlanner {
   private static void land(int id, String name, GroupImage group, Draft draft) {
     for (long position : group.positions()) {
       requireFree(id, name, group, position, draft);
-      draft.add(new FlightChanged(id, name, group.record().id(), position, Optional.empty()));
+      draft.add(new InFlightChanged(id, name, group.record().id(), position, Optional.empty()));
     }
   }
 
@@ -196,13 +196,14 @@ public final class GroupPlanner {
               Optional.of(
                   new InFlightRecord(dueAt(intent, group, flight, draft), flight.deliveries()));
       case REJECT -> {
-        GivingUp.on(id, intent.group(), group.record(), position, flight.deliveries(), draft);
+        GroupDeadLetterPlanner.on(
+            id, intent.group(), group.record(), position, flight.deliveries(), draft);
         GroupRecord record = draft.topics().record(group).counting(0, 1);
         draft.topics().change(group, record);
         draft.add(new GroupChanged(id, intent.group(), Optional.of(record)));
       }
     }
-    draft.add(new FlightChanged(id, intent.group(), group.record().id(), position, after));
+    draft.add(new InFlightChanged(id, intent.group(), group.record().id(), position, after));
   }
 
   private static long dueAt(

@@ -2,8 +2,8 @@ package io.levee.leveldb.topic.plan;
 
 import io.levee.leveldb.change.GroupImage;
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.TopicConsumerChange.FlightChanged;
 import io.levee.leveldb.change.TopicConsumerChange.GroupChanged;
+import io.levee.leveldb.change.TopicConsumerChange.InFlightChanged;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.InFlightRecord;
 import io.levee.leveldb.key.Keys;
@@ -32,7 +32,7 @@ public final class PollPlanner {
   private final GroupOptions options;
   private final PendingPacks packs;
   private final long first;
-  private final PollRoom room;
+  private final PollBudget room;
   private int handedOut;
   private int inFlight;
   private long lapsed;
@@ -48,7 +48,7 @@ public final class PollPlanner {
     this.options = group.record().options();
     this.packs = new PendingPacks(id, topic, draft.image(), draft.pending());
     this.first = Math.max(topic.first(), intent.first());
-    this.room = new PollRoom(id, topic, intent.limit(), draft);
+    this.room = new PollBudget(id, topic, intent.limit(), draft);
     this.inFlight = group.inFlight();
   }
 
@@ -113,7 +113,7 @@ public final class PollPlanner {
   /** Not when its letter is refused: it would keep the group from all that is behind it. */
   private boolean isGivenUp(long position, int deliveries) {
     try {
-      GivingUp.on(id, intent.group(), group.record(), position, deliveries, draft);
+      GroupDeadLetterPlanner.on(id, intent.group(), group.record(), position, deliveries, draft);
       return true;
     } catch (StoreException e) {
       if (e.category() != Category.REFUSED) {
@@ -166,6 +166,6 @@ public final class PollPlanner {
   }
 
   private void put(long position, Optional<InFlightRecord> flight) {
-    draft.add(new FlightChanged(id, intent.group(), group.record().id(), position, flight));
+    draft.add(new InFlightChanged(id, intent.group(), group.record().id(), position, flight));
   }
 }

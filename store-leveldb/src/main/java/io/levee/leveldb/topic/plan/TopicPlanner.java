@@ -19,7 +19,7 @@ import io.levee.leveldb.key.PositionRecord;
 import io.levee.leveldb.key.RepetitionRecord;
 import io.levee.leveldb.key.ScheduleRecord;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.leveldb.plan.draft.Limits;
 import io.levee.store.Bytes;
@@ -314,7 +314,7 @@ public final class TopicPlanner {
         pack.identities().entrySet().stream()
             .filter(
                 each ->
-                    Damage.passOver(() -> identity(id, each.getKey(), draft))
+                    CorruptionErrors.readUnlessCorrupt(() -> identity(id, each.getKey(), draft))
                         .filter(position(each)::equals)
                         .isPresent())
             .map(Map.Entry::getKey)
@@ -323,7 +323,8 @@ public final class TopicPlanner {
         pack.repetitions().entrySet().stream()
             .filter(
                 each ->
-                    Damage.passOver(() -> isStanding(id, each.getKey(), each.getValue(), draft))
+                    CorruptionErrors.readUnlessCorrupt(
+                            () -> isStanding(id, each.getKey(), each.getValue(), draft))
                         .orElse(false))
             .map(Map.Entry::getKey)
             .toList();

@@ -9,11 +9,11 @@ import java.util.Set;
  * What a batch collects is empty for the next one. A table that was large once is given up: it
  * would be cleared slowly ever after.
  */
-final class Emptied {
+final class BatchBuffers {
 
   private static final int LARGE = 1_000;
 
-  private Emptied() {}
+  private BatchBuffers() {}
 
   static <K, V> Map<K, V> of(Map<K, V> collected) {
     if (collected.size() > LARGE) {

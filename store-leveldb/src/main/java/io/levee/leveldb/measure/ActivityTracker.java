@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What the store is doing at this moment: one thing on the committing thread, and compactions. */
-final class Doing {
+final class ActivityTracker {
 
   private final AtomicInteger compactions = new AtomicInteger();
   private final AtomicInteger overlappingSyncs = new AtomicInteger();

@@ -7,8 +7,8 @@ import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.plan.draft.Damage;
-import io.levee.leveldb.topic.plan.OldestFirst;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
+import io.levee.leveldb.topic.plan.CompactedTopicTrimmer;
 import io.levee.leveldb.visible.VisibleTopics.View;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicOptions;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * Counts the messages of a compacted topic, where positions do not tell how many there are. It
  * costs what it counts. For any thread.
  */
-public final class HeldMessages {
+public final class RetainedMessageCounter {
 
   private static final long FIRST_SPAN = 64;
   private static final long LONGEST_SPAN = 1 << 16;
@@ -29,7 +29,7 @@ public final class HeldMessages {
   private final View view;
   private final long last;
 
-  public HeldMessages(Engine engine, View view) {
+  public RetainedMessageCounter(Engine engine, View view) {
     this.engine = engine;
     this.records = new SurvivingRecords(engine);
     this.view = view;
@@ -125,7 +125,8 @@ public final class HeldMessages {
    * are counted instead.
    */
   Beginning beginningAt(long position) {
-    return Damage.passOver(() -> without(position)).orElseGet(() -> with(position));
+    return CorruptionErrors.readUnlessCorrupt(() -> without(position))
+        .orElseGet(() -> with(position));
   }
 
   private Beginning without(long position) {
@@ -191,7 +192,7 @@ public final class HeldMessages {
     TopicRecord topic = view.record().with(options);
     Optional<Beginning> found = Optional.empty();
     while (topic.exceedsLimits() && topic.oldest() <= last) {
-      OldestFirst taken = new OldestFirst(topic);
+      CompactedTopicTrimmer taken = new CompactedTopicTrimmer(topic);
       long readable = take(topic.oldest(), taken);
       Beginning next = readable == 0 ? taken.beginning() : with(readable);
       topic = topic.from(next);
@@ -204,7 +205,7 @@ public final class HeldMessages {
    * Takes messages until there are few enough, or some cannot be read: then it answers where what
    * can be read goes on, and else 0.
    */
-  private long take(long from, OldestFirst taken) {
+  private long take(long from, CompactedTopicTrimmer taken) {
     boolean[] interrupted = {false};
     long[] readable = {0};
     records.scanAll(

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * What a commit is answered with. It can be cancelled until the committing thread takes the commit:
  * either that thread has it or nobody, so that nothing is written that was taken back.
  */
-final class Answer extends CompletableFuture<Receipt> {
+final class CommitFuture extends CompletableFuture<Receipt> {
 
   private final AtomicBoolean decided = new AtomicBoolean();
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The messages that one step of compaction removes, and all that finds them. */
-final class GoneMessages {
+final class CompactionRemovals {
 
   /** What is removed with messages that lie together. */
   private static final class Pack {
@@ -30,7 +30,7 @@ final class GoneMessages {
   private final Map<Long, Pack> packs = new TreeMap<>();
   private final Map<Bytes, byte[]> later = new HashMap<>();
 
-  GoneMessages(int topicId, TopicRecord topic, long nowMillis) {
+  CompactionRemovals(int topicId, TopicRecord topic, long nowMillis) {
     this.topicId = topicId;
     this.topic = topic;
     this.nowMillis = nowMillis;

@@ -7,7 +7,7 @@ import io.levee.leveldb.key.Beginning;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.PendingView;
 import io.levee.store.StoreException;
 import io.levee.store.topic.TopicOptions;
@@ -19,14 +19,14 @@ import java.util.Set;
  * Takes from topics what their limits do not let them keep, once for each batch: so that nobody
  * ever sees a topic above its limit, however many append at once.
  */
-public final class Trimming {
+public final class TopicTrimmer {
 
   private final int id;
   private final TopicRecord topic;
   private final long minFirst;
   private final long minBytesBefore;
 
-  private Trimming(int id, TopicRecord topic) {
+  private TopicTrimmer(int id, TopicRecord topic) {
     this.id = id;
     this.topic = topic;
     TopicOptions options = topic.options();
@@ -41,7 +41,7 @@ public final class Trimming {
           .topics()
           .find(id)
           .filter(topic -> !topic.removed() && topic.exceedsLimits())
-          .flatMap(topic -> new Trimming(id, topic).change(image, pending))
+          .flatMap(topic -> new TopicTrimmer(id, topic).change(image, pending))
           .ifPresent(change -> change.applyTo(image));
     }
   }
@@ -51,11 +51,11 @@ public final class Trimming {
     try {
       Optional<Beginning> found =
           topic.isCompacted()
-              ? Optional.of(OldestFirst.trim(id, topic, image, pending))
+              ? Optional.of(CompactedTopicTrimmer.trim(id, topic, image, pending))
               : find(image.topics().unwrittenPacks(id), pending).map(this::beginning);
       return found.map(beginning -> new TopicChanged(id, topic.from(beginning)));
     } catch (StoreException | EngineException e) {
-      if (Damage.isToldBy(e)) {
+      if (CorruptionErrors.isCorruption(e)) {
         return Optional.empty();
       }
       throw e;

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** What one poll was given by the committing thread; reads the messages to it. */
-final class HandedOut implements Intent.PollListener {
+final class PollResult implements Intent.PollListener {
 
   private record Handed(int groupId, int deliveries, long dueAtMillis) {}
 
@@ -26,7 +26,7 @@ final class HandedOut implements Intent.PollListener {
   private final List<String> warnings = new ArrayList<>(0);
   private long lapsed;
 
-  HandedOut(String topic, String group) {
+  PollResult(String topic, String group) {
     this.topic = topic;
     this.group = group;
   }

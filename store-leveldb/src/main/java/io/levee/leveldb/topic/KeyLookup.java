@@ -15,7 +15,7 @@ import java.util.Optional;
  * it a moment ago as well. Messages that a topic had before its compaction began are read from the
  * end back, until the housekeeper has made them known by their keys. For any thread.
  */
-final class NewestOfKey {
+final class KeyLookup {
 
   private static final long FIRST_SPAN = 64;
   private static final long LONGEST_SPAN = 1 << 14;
@@ -26,7 +26,7 @@ final class NewestOfKey {
   private final Bytes key;
 
   /** A search among the messages from {@code first} on. */
-  NewestOfKey(Engine engine, View view, long first, Bytes key) {
+  KeyLookup(Engine engine, View view, long first, Bytes key) {
     this.engine = engine;
     this.view = view;
     this.first = first;

@@ -4,7 +4,7 @@ package io.levee.leveldb.commit;
  * The length of one wait in the commit delay. Callers that return at once make the wait save an
  * fsync. If they do not, it only adds latency, and is skipped for exponentially more groups.
  */
-final class Patience {
+final class CommitDelayBackoff {
 
   private static final int MAX_GROUPS_LEFT_OUT = 64;
 
@@ -14,7 +14,7 @@ final class Patience {
   private int toLeaveOut;
 
   /** A wait is the previous group's time divided by {@code divisor}, at most {@code maxNanos}. */
-  Patience(int divisor, long maxNanos) {
+  CommitDelayBackoff(int divisor, long maxNanos) {
     this.divisor = divisor;
     this.maxNanos = maxNanos;
   }

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
  * The answer of a commit that appends messages, with their positions in place of the receipt. It
  * fails with the same exception, and cancelling it cancels the commit.
  */
-final class AppendAnswer extends CompletableFuture<Appended> {
+final class AppendFuture extends CompletableFuture<Appended> {
 
   private final CompletableFuture<Receipt> commit;
 
-  AppendAnswer(CompletableFuture<Receipt> commit, Appended appended) {
+  AppendFuture(CompletableFuture<Receipt> commit, Appended appended) {
     this.commit = commit;
     CompletableFuture<Receipt> unused =
         commit.whenComplete(

@@ -5,7 +5,7 @@ import io.levee.leveldb.change.Image;
 import io.levee.leveldb.key.Beginning;
 import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.PendingView;
 import io.levee.store.StoreException;
 import io.levee.store.topic.StoredTopicMessage;
@@ -15,7 +15,7 @@ import io.levee.store.topic.StoredTopicMessage;
  * it may: the sizes before a position do not tell how much is left behind it. Each message is taken
  * once, so a commit pays for what it adds; who lets a topic keep less has them counted before.
  */
-public final class OldestFirst {
+public final class CompactedTopicTrimmer {
 
   private final TopicRecord topic;
   private long count;
@@ -24,7 +24,7 @@ public final class OldestFirst {
   private long oldest;
 
   /** For a topic with the limits that it is held to; no message is taken yet. */
-  public OldestFirst(TopicRecord topic) {
+  public CompactedTopicTrimmer(TopicRecord topic) {
     this.topic = topic;
     this.count = topic.count();
     this.bytes = topic.bytes();
@@ -34,7 +34,7 @@ public final class OldestFirst {
 
   /** Where the topic begins when the batch under construction is written. */
   static Beginning trim(int id, TopicRecord topic, Image image, PendingView pending) {
-    OldestFirst taken = new OldestFirst(topic);
+    CompactedTopicTrimmer taken = new CompactedTopicTrimmer(topic);
     try {
       new PendingPacks(id, topic, image, pending)
           .scan(
@@ -45,7 +45,7 @@ public final class OldestFirst {
                 return taken.isTaking();
               });
     } catch (StoreException | EngineException e) {
-      if (!Damage.isToldBy(e)) {
+      if (!CorruptionErrors.isCorruption(e)) {
         throw e;
       }
       taken.keepRest(); // the housekeeper goes on behind it, while nobody waits

@@ -19,7 +19,7 @@ import java.util.Optional;
  * <p>Between two unreadable blocks a readable one may be stepped over when it spans fewer keys than
  * the step. It costs some hundred seeks for each place.
  */
-public final class ReadableAgain {
+public final class DamagedRangeSearch {
 
   private static final int LEAST_WIDTH = 32;
   private static final int MORE_THAN_PLACE = 16;
@@ -28,7 +28,7 @@ public final class ReadableAgain {
   private final KeyRange range;
   private final int width;
 
-  private ReadableAgain(Engine engine, KeyRange range) {
+  private DamagedRangeSearch(Engine engine, KeyRange range) {
     this.engine = engine;
     this.range = range;
     this.width = Math.max(LEAST_WIDTH, range.first().length + MORE_THAN_PLACE);
@@ -37,7 +37,7 @@ public final class ReadableAgain {
   /** The first key of {@code range} at which a scan can begin; its end when there is none. */
   public static byte[] firstFrom(Engine engine, KeyRange range) {
     return behindDamagedValue(engine, range)
-        .orElseGet(() -> new ReadableAgain(engine, range).search());
+        .orElseGet(() -> new DamagedRangeSearch(engine, range).search());
   }
 
   /** Empty also where the first record can be read: the damage is then somewhere behind it. */

@@ -6,11 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class PatienceTest {
+final class CommitDelayBackoffTest {
 
   private static final long GROUP_NANOS = 800_000;
 
-  private final Patience patience = new Patience(4, CommitQueue.MAX_DELAY_NANOS);
+  private final CommitDelayBackoff patience =
+      new CommitDelayBackoff(4, CommitQueue.MAX_DELAY_NANOS);
 
   /** How many groups are begun without a wait before the next wait. */
   private int leftOut() {

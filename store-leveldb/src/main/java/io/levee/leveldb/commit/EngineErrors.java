@@ -5,9 +5,9 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 
 /** Turns what the engine says into what the store says; the message goes along. */
-public final class Errors {
+public final class EngineErrors {
 
-  private Errors() {}
+  private EngineErrors() {}
 
   public static StoreException of(EngineException e) {
     Code code =

@@ -6,23 +6,23 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Tells stored data that cannot be read from all else that goes wrong. */
-public final class Damage {
+public final class CorruptionErrors {
 
-  private Damage() {}
+  private CorruptionErrors() {}
 
   /** Whether {@code failure} says that something stored is damaged. */
-  public static boolean isToldBy(RuntimeException failure) {
+  public static boolean isCorruption(RuntimeException failure) {
     return failure instanceof StoreException refusal
         ? refusal.code() == StoreException.Code.CORRUPT
         : failure instanceof EngineException e && e.code() == EngineException.Code.CORRUPT;
   }
 
   /** What is read; empty where that is damaged. */
-  public static <T> Optional<T> passOver(Supplier<T> reading) {
+  public static <T> Optional<T> readUnlessCorrupt(Supplier<T> reading) {
     try {
       return Optional.of(reading.get());
     } catch (StoreException | EngineException e) {
-      if (!isToldBy(e)) {
+      if (!isCorruption(e)) {
         throw e;
       }
       return Optional.empty();

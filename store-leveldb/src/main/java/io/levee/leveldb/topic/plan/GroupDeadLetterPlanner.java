@@ -4,7 +4,7 @@ import io.levee.engine.EngineException;
 import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.PackedMessages;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.store.Bytes;
 import io.levee.store.StoreException;
@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Appends a message that a group gives up on to the topic of its dead letters. */
-final class GivingUp {
+final class GroupDeadLetterPlanner {
 
-  private GivingUp() {}
+  private GroupDeadLetterPlanner() {}
 
   static void on(
       int id, String group, GroupRecord record, long position, int deliveries, Draft draft) {
@@ -50,7 +50,7 @@ final class GivingUp {
           .filter(pack -> pack.first() <= position)
           .ifPresent(pack -> pack.read(position, message -> keep(message.message(), found)));
     } catch (StoreException | EngineException e) {
-      if (!Damage.isToldBy(e)) {
+      if (!CorruptionErrors.isCorruption(e)) {
         throw e;
       }
     }

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** Three records, of which the second cannot be read. */
-final class ReadableAgainTest {
+final class DamagedRangeSearchTest {
 
   private static final byte[] READABLE = {1};
   private static final byte[] DAMAGED = {2};
@@ -56,7 +56,7 @@ final class ReadableAgainTest {
 
   private static void assertGoesOnBehindTheDamage(EngineException damage, byte[] from) {
     try (Engine engine = new DamagedEngine(damage)) {
-      byte[] found = ReadableAgain.firstFrom(engine, KeyRange.closedOpen(from, ALL.end()));
+      byte[] found = DamagedRangeSearch.firstFrom(engine, KeyRange.closedOpen(from, ALL.end()));
 
       assertThat(Arrays.compareUnsigned(found, DAMAGED)).isPositive();
       assertThat(Arrays.compareUnsigned(found, BEHIND)).isNotPositive();

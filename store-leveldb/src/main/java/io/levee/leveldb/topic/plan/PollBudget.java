@@ -3,7 +3,7 @@ package io.levee.leveldb.topic.plan;
 import io.levee.engine.EngineException;
 import io.levee.leveldb.key.MessagePack;
 import io.levee.leveldb.key.TopicRecord;
-import io.levee.leveldb.plan.draft.Damage;
+import io.levee.leveldb.plan.draft.CorruptionErrors;
 import io.levee.leveldb.plan.draft.Draft;
 import io.levee.leveldb.plan.draft.PackSearch;
 import io.levee.store.StoreException;
@@ -13,7 +13,7 @@ import java.util.Optional;
  * How much one poll hands out: its worker is given all of it at once. For a topic that holds no
  * more than that, no message is looked at.
  */
-final class PollRoom {
+final class PollBudget {
 
   private static final long MAX_BYTES = 4L << 20;
 
@@ -24,7 +24,7 @@ final class PollRoom {
   private long taken;
 
   /** Room for up to {@code limit} messages of a topic. */
-  PollRoom(int topicId, TopicRecord topic, int limit, Draft draft) {
+  PollBudget(int topicId, TopicRecord topic, int limit, Draft draft) {
     this.packs = draft.pending().packsOf(topicId);
     this.last = topic.last();
     this.bounded = limit > 1 && topic.bytes() > MAX_BYTES;
@@ -93,7 +93,7 @@ final class PollRoom {
   }
 
   private static void requireDamage(RuntimeException failure) {
-    if (!Damage.isToldBy(failure)) {
+    if (!CorruptionErrors.isCorruption(failure)) {
       throw failure;
     }
   }

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * reads through while the store is open and sound, and puts what the engine says into the store's
  * words. For any thread.
  */
-public final class Access {
+public final class StoreGateway {
 
   /** The first replication format with delayed jobs, waiting retries and unfinished runs. */
   private static final int DELAY_FORMAT = 3;
@@ -29,7 +29,7 @@ public final class Access {
   private volatile boolean uninterruptible;
 
   /** Creates the entry to a store. {@code replicationFormat} is empty unless it is replicated. */
-  public Access(Committer committer, Supplier<OptionalInt> replicationFormat) {
+  public StoreGateway(Committer committer, Supplier<OptionalInt> replicationFormat) {
     this.replicationFormat = replicationFormat;
     this.committer = committer;
   }
@@ -167,7 +167,7 @@ public final class Access {
     try {
       return read.get();
     } catch (EngineException e) {
-      throw committer.failure().map(StoreException::thrownHere).orElseGet(() -> Errors.of(e));
+      throw committer.failure().map(StoreException::thrownHere).orElseGet(() -> EngineErrors.of(e));
     }
   }
 
