@@ -39,6 +39,7 @@ import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
@@ -335,6 +336,36 @@ class RepairCasesTest {
         repair(damage -> damage.corrupt(Keys.prepared(1, 0)).corrupt(Keys.hold(1, 1)))) {
       assertThat(store.dtx().find(XID).orElseThrow().state()).isEqualTo(State.FORCED_ROLLBACK);
       assertThat(sequences(store, ORDERS)).containsExactly(1L, 2L);
+    }
+  }
+
+  @Test
+  void aPackOfADroppedTopicDoesNotReplaceAnIntactMessageOfTheNextTopicWithItsId() {
+    List<TopicMessage> intact =
+        List.of(TopicMessage.of(Bytes.utf8("a")), TopicMessage.of(Bytes.utf8("b")));
+    given(
+        store -> {
+          store.topics().create("dropped", TopicOptions.KEEP_ALL);
+          commit(store, tx -> tx.append("dropped", List.of(TopicMessage.of(Bytes.utf8("old")))));
+          store.topics().drop("dropped");
+          store.runHousekeeping();
+        });
+    original.clock.advance(Duration.ofSeconds(1));
+    given(
+        store -> {
+          store.topics().create("next", TopicOptions.KEEP_ALL);
+          commit(store, tx -> tx.append("next", intact));
+        });
+
+    try (MessageStore store =
+        repair(
+            damage ->
+                damage
+                    .undelete(Keys.packs(1, 1, Long.MAX_VALUE))
+                    .undelete(Keys.family(KeyFamily.TOPIC)))) {
+      assertThat(store.topics().get("next").read(Seek.beginning(), 10).messages())
+          .extracting(StoredTopicMessage::message)
+          .isEqualTo(intact);
     }
   }
 

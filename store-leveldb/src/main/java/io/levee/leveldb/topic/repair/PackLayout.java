@@ -29,6 +29,12 @@ final class PackLayout {
   final boolean declared;
 
   private final SourceRecords source;
+
+  /** Uncertain packs up to this time belong to an earlier topic with the same id. */
+  private final long staleThroughMillis;
+
+  private long overlappedMillis = Long.MIN_VALUE;
+  private long previousMillis = Long.MAX_VALUE; // of the previous pack, if that is uncertain
   private boolean current;
   private boolean irregular;
   private boolean ofEarlierTopic;
@@ -40,8 +46,10 @@ final class PackLayout {
   private boolean damaged;
   private long bytes;
 
-  private PackLayout(int id, Optional<TopicRecord> record, Rebuild rebuild) {
+  private PackLayout(
+      int id, Optional<TopicRecord> record, Rebuild rebuild, long staleThroughMillis) {
     this.id = id;
+    this.staleThroughMillis = staleThroughMillis;
     source = rebuild.source();
     declared = record.isPresent();
     old = record.orElseGet(() -> TopicRecord.empty("", TopicOptions.KEEP_ALL, rebuild.nowMillis()));
@@ -54,7 +62,12 @@ final class PackLayout {
 
   /** Reads the packs of a topic. {@link #finish} completes the layout. */
   static PackLayout scan(int id, Optional<TopicRecord> record, Rebuild rebuild) {
-    PackLayout layout = new PackLayout(id, record, rebuild);
+    return scan(id, record, rebuild, Long.MIN_VALUE);
+  }
+
+  private static PackLayout scan(
+      int id, Optional<TopicRecord> record, Rebuild rebuild, long staleThroughMillis) {
+    PackLayout layout = new PackLayout(id, record, rebuild, staleThroughMillis);
     rebuild
         .source()
         .scan(
@@ -65,7 +78,12 @@ final class PackLayout {
               rebuild.progress().progress("Reading log topics", layout.losses.saved(), 0);
             },
             layout::addDamaged);
-    return layout.ofEarlierTopic ? scan(id, Optional.empty(), rebuild) : layout;
+    if (layout.ofEarlierTopic) {
+      return scan(id, Optional.empty(), rebuild, staleThroughMillis);
+    }
+    return layout.overlappedMillis > staleThroughMillis
+        ? scan(id, record, rebuild, layout.overlappedMillis)
+        : layout;
   }
 
   KeyRange packs() {
@@ -79,7 +97,8 @@ final class PackLayout {
             && source.isUncertain(key)
             && !source.isUncertain(Keys.topic(id))
             && (pack.last() > old.last() || pack.appendedAtMillis() < old.createdAtMillis());
-    return pack.last() >= keepFrom && !cameBack;
+    boolean stale = pack.appendedAtMillis() <= staleThroughMillis && source.isUncertain(key);
+    return pack.last() >= keepFrom && !cameBack && !stale;
   }
 
   private void add(byte[] key, MessagePack pack) {
@@ -90,6 +109,11 @@ final class PackLayout {
     if (!accepts(key, pack)) {
       return;
     }
+    // Splitting a pack keeps its time, so two times for one position mean two topics.
+    if (pack.first() <= previous && pack.appendedAtMillis() > previousMillis) {
+      overlappedMillis = Math.max(overlappedMillis, previousMillis);
+    }
+    previousMillis = source.isUncertain(key) ? pack.appendedAtMillis() : Long.MAX_VALUE;
     if (pack.first() <= previous) { // an older version of packs that compaction has split
       irregular = true;
       sparseThrough = Math.max(sparseThrough, pack.last());
