@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
+import io.levee.store.QueueDelivery;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
+import io.levee.store.WorkQueue;
 import io.levee.testkit.generator.RandomLogs;
 import io.levee.testkit.generator.RandomPlaces;
 import io.levee.testkit.generator.RandomStep;
@@ -24,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +37,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Applies the same random operations to a store and to the {@link StoreModel}, and compares their
@@ -175,7 +181,7 @@ public final class RandomOperations {
       int millis = 1 + random.nextInt(5);
       passedMillis += millis;
       clock.advance(Duration.ofMillis(millis));
-      step(RandomLogs.look());
+      steps.afterTimePassed().forEach(this::step);
     }
     if (random.nextInt(REOPENED_ONE_IN) == 0) {
       if (random.nextBoolean()) {
@@ -206,26 +212,63 @@ public final class RandomOperations {
     assertThat(fixture.check()).as("what the check of the closed store finds").isEmpty();
     mayFail = false;
     store = fixture.open(clock);
-    Map<String, StoreModel> byText = new HashMap<>();
-    possible.forEach(each -> byText.put(text(each), each));
-    if (!byText.containsKey(text(store))) {
-      await().pollInterval(SOON).untilAsserted(() -> assertHoldsOneOf(possible));
+    Map<String, StoreModel> byText = new LinkedHashMap<>();
+    for (StoreModel each : possible) {
+      try (StoreModel copy = each.reopened()) {
+        byText.put(available(copy) + text(copy), each);
+      }
+    }
+    String available = available(store);
+    if (!byText.containsKey(available + text(store))) {
+      await()
+          .pollInterval(SOON)
+          .untilAsserted(() -> assertIsOneOf(available + text(store), byText.keySet()));
     }
     model.close();
-    model = byText.get(text(store)).reopened();
+    model = byText.get(available + text(store)).reopened();
+    appendDue(model);
     learnIds();
   }
 
-  private void assertHoldsOneOf(List<StoreModel> possible) {
-    String held = text(store);
-    List<String> texts = possible.stream().map(this::text).toList();
+  /**
+   * Lists the messages that a store without leases delivers now, and releases them. Nothing else
+   * shows whether a message waits for a retry.
+   */
+  private static String available(MessageStore of) {
+    appendDue(of);
+    StringBuilder text = new StringBuilder();
+    for (DestinationInfo info : of.destinations()) {
+      if (info.destination().kind() == Destination.Kind.QUEUE) {
+        WorkQueue queue = of.workQueue(info.destination());
+        List<QueueDelivery> deliveries =
+            Stream.generate(() -> queue.receive(0))
+                .takeWhile(Optional::isPresent)
+                .map(Optional::orElseThrow)
+                .toList();
+        text.append("available in ").append(info.destination()).append(':');
+        for (QueueDelivery delivery : deliveries) {
+          text.append(' ').append(delivery.position().sequence());
+          assertThat(queue.release(delivery, 0)).as("release of %s", delivery).isTrue();
+        }
+        text.append('\n');
+      }
+    }
+    return text.toString();
+  }
+
+  /** A commit appends the jobs that are due, so that no comparison races with the housekeeper. */
+  private static void appendDue(MessageStore to) {
+    to.begin().commit(CommitDurability.BUFFERED);
+  }
+
+  private static void assertIsOneOf(String held, Set<String> texts) {
     if (!texts.contains(held)) {
       assertSame(held, closest(held, texts));
     }
   }
 
   /** The text that has the most lines in common with {@code held}: the one to read beside it. */
-  private static String closest(String held, List<String> texts) {
+  private static String closest(String held, Set<String> texts) {
     return texts.stream()
         .min(Comparator.comparingInt(text -> added(held, text).size() + added(text, held).size()))
         .orElseThrow();
@@ -255,6 +298,8 @@ public final class RandomOperations {
 
   private void compare() {
     try {
+      appendDue(model);
+      appendDue(store);
       String expected = text(model);
       if (!text(store).equals(expected)) {
         await().pollInterval(SOON).untilAsserted(() -> assertSame(text(store), expected));

@@ -42,11 +42,14 @@ final class RandomLeases {
 
   RandomStep next() {
     int millis = random.nextInt(10);
+    int delay = random.nextBoolean() ? millis : 10 * millis; // long ones meet restarts and purges
     return switch (random.nextInt(16)) {
       case 0 -> settle("acknowledge", "true"::equals, (queue, one) -> queue.acknowledge(one));
       case 1 -> settle("extend by " + millis, RandomStep::notYet, (q, d) -> q.extend(d, millis));
-      case 2 -> settle("release for " + millis, RandomStep::notYet, (q, d) -> q.release(d, millis));
-      case 3, 4 -> settle("retry", RandomStep::notYet, (queue, one) -> queue.retry(one, "failed"));
+      case 2 -> settle("release for " + delay, RandomStep::notYet, (q, d) -> q.release(d, delay));
+      case 3 ->
+          settle("retry in " + delay, RandomStep::notYet, (q, d) -> q.retry(d, "later", delay));
+      case 4 -> settle("retry", RandomStep::notYet, (queue, one) -> queue.retry(one, "failed"));
       case 5 -> settle("reject", "true"::equals, (queue, one) -> queue.reject(one, "rejected"));
       case 6 -> commit();
       case 7 -> rollBack();
@@ -56,7 +59,7 @@ final class RandomLeases {
   }
 
   private RandomStep receive() {
-    Destination queue = places.destination();
+    Destination queue = places.queue();
     return new RandomStep(
         "receive from " + queue,
         RandomStep::notYet,

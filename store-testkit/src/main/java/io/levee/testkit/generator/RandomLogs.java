@@ -107,6 +107,10 @@ public final class RandomLogs {
         });
   }
 
+  InstantSource clock() {
+    return clock;
+  }
+
   private RandomStep cancel(String topic) {
     int which = random.nextInt(3);
     return new RandomStep(

@@ -41,6 +41,13 @@ public final class RandomPlaces {
     return anyOf(choice < 4 ? RandomVocabulary.CHANNELS : known, random);
   }
 
+  /** A queue; now and then any destination. */
+  Destination queue() {
+    List<Destination> queues =
+        known.stream().filter(each -> each.kind() == Destination.Kind.QUEUE).toList();
+    return random.nextInt(20) == 0 ? destination() : anyOf(queues, random);
+  }
+
   /** A lane of {@code destination}; now and then one that it does not have. */
   int lane(Destination destination) {
     int lanes = model.get().find(destination).map(info -> info.options().lanes()).orElse(1);

@@ -3,6 +3,7 @@ package io.levee.testkit.generator;
 import static io.levee.testkit.generator.RandomVocabulary.anyOf;
 
 import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
 import io.levee.store.ContentWriter;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
@@ -84,6 +85,26 @@ public final class RandomSteps {
     return choice < 980 ? subscription(choice) : declaration(choice);
   }
 
+  /**
+   * Returns the steps that follow a move of the clock. Log topics come first, because what a topic
+   * retains depends on whether it was compacted between two appends. The next step may share its
+   * commit with the jobs that are now due. After the last one, nothing is overdue.
+   */
+  public List<RandomStep> afterTimePassed() {
+    RandomStep appendDue =
+        new RandomStep(
+            "commit nothing",
+            RandomStep::notYet,
+            (store, at) ->
+                "outcomes " + store.begin().commit(CommitDurability.BUFFERED).outcomes());
+    return switch (random.nextInt(12)) {
+      case 0 -> List.of(RandomLogs.look(), purge(), appendDue);
+      case 1, 2, 3 -> List.of(RandomLogs.look(), transactions.next(), appendDue);
+      case 4, 5 -> List.of(RandomLogs.look(), leases.next(), appendDue);
+      default -> List.of(RandomLogs.look(), appendDue);
+    };
+  }
+
   private RandomStep purge() {
     Destination destination = places.destination();
     return new RandomStep(
@@ -95,14 +116,20 @@ public final class RandomSteps {
   private RandomStep stream() {
     Destination destination = places.destination();
     Bytes body = transactions.body();
+    int delayMillis = random.nextInt(3) == 0 ? random.nextInt(30) : 0;
     return new RandomStep(
-        "stream " + body.size() + " bytes into " + destination,
+        "stream " + body.size() + " bytes into " + destination + " after " + delayMillis,
         RandomStep::unlessRefused,
         (store, at) -> {
           try (ContentWriter writer = store.newContent()) {
             writer.write(body.toArray(), 0, body.size());
             var transaction = store.begin();
-            transaction.enqueue(destination, Message.of(Bytes.EMPTY, writer.finish()));
+            Message message = Message.of(Bytes.EMPTY, writer.finish());
+            if (delayMillis == 0) {
+              transaction.enqueue(destination, message);
+            } else {
+              transaction.enqueueAfter(destination, message, delayMillis);
+            }
             return "streamed " + transaction.commit().outcomes().get(0).status();
           }
         });

@@ -40,6 +40,7 @@ public final class RandomTransactions {
   private final long startMillis;
   private final List<MessageIdentity> identities = RandomVocabulary.identities();
   private final RandomLogs logs;
+  private final RandomDelayedJobs jobs;
   private int messages;
   private int expiring;
 
@@ -50,6 +51,7 @@ public final class RandomTransactions {
     this.places = places;
     this.limits = limits;
     this.startMillis = startMillis;
+    this.jobs = new RandomDelayedJobs(random, places, logs.clock(), limits, this::expiry);
   }
 
   RandomStep next() {
@@ -58,7 +60,7 @@ public final class RandomTransactions {
         random.nextInt(3) == 0 ? CommitDurability.SYNC : CommitDurability.BUFFERED;
     List<Operation> operations = new ArrayList<>();
     for (int i = random.nextInt(5); i >= 0; i--) {
-      operations.add(operation());
+      operations.addAll(random.nextInt(8) == 0 ? jobs.next() : List.of(operation()));
     }
     String text =
         (rolledBack ? "rolled back" : durability.toString())
@@ -88,6 +90,9 @@ public final class RandomTransactions {
               ? beside(choice)
               : choice < 60 ? enqueue() : operation(40 + random.nextInt(45)));
     }
+    if (random.nextInt(3) == 0) {
+      operations.addAll(random.nextInt(8) == 0 ? jobs.next() : List.of(jobs.delay()));
+    }
     return operations;
   }
 
@@ -102,7 +107,7 @@ public final class RandomTransactions {
       Outcome outcome = receipt.outcomes().get(i);
       text.append(outcome.status()).append(' ');
       if (operations.get(i).places() && outcome.status() != Status.ABSENT) {
-        text.append(place(store, outcome.position().orElseThrow())).append(' ');
+        text.append(outcome.position().map(at -> place(store, at)).orElse("delayed")).append(' ');
       }
     }
     return text.toString();
@@ -243,7 +248,7 @@ public final class RandomTransactions {
         (tx, at) -> tx.enqueue(destination, message, onDuplicate));
   }
 
-  private static String describe(Message message) {
+  static String describe(Message message) {
     return message.body().size()
         + " bytes, lane "
         + message.lane()
