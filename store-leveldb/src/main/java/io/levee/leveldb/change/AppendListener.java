@@ -1,14 +1,14 @@
 package io.levee.leveldb.change;
 
-/** Is told on the committing thread what became of messages for a topic, in their order. */
+/** Receives the result of each append to a log topic, in order, on the committing thread. */
 public interface AppendListener {
 
-  /** Messages came to lie from one position to another. */
+  /** Messages were appended at the positions {@code first} to {@code last}. */
   void appended(long first, long last);
 
-  /** A message was left out, for it repeats the one at {@code position}. */
+  /** A message was dropped as a duplicate of the one at {@code position}. */
   void repeated(long position);
 
-  /** The positions are final. Before this call, a failed write can still take them back. */
+  /** The positions are final. Before this call, a failed write can still revoke them. */
   default void committed() {}
 }

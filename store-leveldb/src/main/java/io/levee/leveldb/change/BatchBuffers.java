@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a batch collects is empty for the next one. A table that was large once is given up: it
- * would be cleared slowly ever after.
+ * Empties per-batch collections for reuse. One that has grown large is replaced, because clearing
+ * it would stay slow.
  */
 final class BatchBuffers {
 

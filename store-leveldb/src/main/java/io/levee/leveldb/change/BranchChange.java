@@ -47,7 +47,7 @@ public sealed interface BranchChange extends Change {
               });
     }
 
-    /** A delayed message that waits for the outcome has its number already. */
+    /** A delayed message in a prepared branch already has its id. */
     @Override
     public void applyTo(Image image) {
       image.addBranch(branch);
@@ -61,10 +61,10 @@ public sealed interface BranchChange extends Change {
   }
 
   /**
-   * A branch holds and promises nothing any more: it was committed, rolled back, or forgotten.
+   * A branch was committed, rolled back or forgotten, and its locks are released.
    *
    * @param branch the branch as it was
-   * @param remembered what stays of it until it is forgotten, when an operator ended it
+   * @param remembered the record that is kept until it is forgotten, if an operator ended it
    */
   record BranchEnded(BranchImage branch, Optional<BranchRecord> remembered)
       implements BranchChange {
@@ -86,7 +86,7 @@ public sealed interface BranchChange extends Change {
   }
 
   /**
-   * A message that was to be stored will not be; its body goes.
+   * A prepared message will not be stored, so its body is deleted.
    *
    * @param message the message
    */
@@ -99,7 +99,7 @@ public sealed interface BranchChange extends Change {
 
     @Override
     public void applyTo(Image image) {
-      // Nothing counted it yet.
+      // No counter included it yet.
     }
   }
 }

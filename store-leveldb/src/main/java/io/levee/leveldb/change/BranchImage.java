@@ -13,14 +13,13 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /**
- * A branch, as it was prepared or as an operator left it. Immutable, so that readers are shown it
- * as it is.
+ * An XA branch that is prepared, or that an operator has ended. Immutable, so readers can share it.
  *
- * @param number its place in the order of the prepares
- * @param record what is written of it
+ * @param number its rank in prepare order
+ * @param record its stored record
  * @param prepared the ordinals of the messages that it will store
- * @param holds the messages that it holds, by ordinal
- * @param promises what it will do in collections and topics, by ordinal
+ * @param holds the messages that it has locked, by ordinal
+ * @param promises its operations on collections and log topics, by ordinal
  * @param appends the callers that await positions, by ordinal; none after a restart
  */
 public record BranchImage(
@@ -32,30 +31,30 @@ public record BranchImage(
     Map<Integer, PromisedAppend> appends) {
 
   /**
-   * A message that a branch holds.
+   * A message that a branch has locked.
    *
-   * @param record where it lies, and what the commit does with it
-   * @param subscription the subscription that settles it, if it is held for one only
+   * @param record its position, and what the commit does with it
+   * @param subscription the subscription that settles it, if it is locked for only one
    */
   public record Held(HoldRecord record, Optional<SubscriptionImage> subscription) {}
 
   /**
-   * What a branch will do in a collection or in a topic that keeps its messages; the rest of it is
-   * read when it does.
+   * The summary of a prepared operation on a collection or log topic. The commit reads the rest
+   * from disk.
    *
-   * @param kind what
+   * @param kind the kind of operation
    * @param placeId the collection or the topic
-   * @param heldKeys the keys of the store that nobody else may write meanwhile; nor decide from,
-   *     unless this one only reads them as well
+   * @param heldKeys the store keys that no other transaction may write meanwhile, nor read, unless
+   *     this operation also only reads them
    */
   public record Promised(BranchOperation.Kind kind, int placeId, List<Bytes> heldKeys) {
 
-    /** Of what is written for it. */
+    /** Summarizes a stored record. */
     public static Promised of(PromiseRecord record) {
       return new Promised(record.kind(), record.placeId(), record.heldKeys());
     }
 
-    /** Whether it holds what it has decided from, and writes nothing. */
+    /** Whether it only locks what it has read, and writes nothing. */
     boolean onlyReads() {
       return kind == BranchOperation.Kind.EXPECT;
     }
@@ -85,25 +84,25 @@ public record BranchImage(
     this(number, record, prepared, holds, promises, Map.of());
   }
 
-  /** The same after an operator ended it: it holds nothing. */
+  /** Returns this branch after an operator has ended it, with no locks. */
   BranchImage forced(BranchRecord outcome) {
     return new BranchImage(number, outcome, Collections.emptySortedSet(), Map.of(), Map.of());
   }
 
-  /** Whether it will do something in a collection, or else in a topic that keeps its messages. */
+  /** Whether it has an operation on the given collection or log topic. */
   boolean needs(boolean collection, int placeId) {
     return promises.values().stream()
         .anyMatch(each -> each.placeId() == placeId && each.inCollection() == collection);
   }
 
-  /** Whether it has promised to settle something for a subscription. */
+  /** Whether it will settle a message for the subscription. */
   public boolean settlesFor(SubscriptionImage subscription) {
     return holds.values().stream()
         .flatMap(held -> held.subscription().stream())
         .anyMatch(settling -> settling.id() == subscription.id());
   }
 
-  /** Those messages that are held for everybody. */
+  /** Returns the messages that it has locked for all consumers. */
   public List<HoldRecord> heldInPlace() {
     List<HoldRecord> inPlace = new ArrayList<>(holds.size());
     for (Held held : holds.values()) {

@@ -13,9 +13,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The branches that planners decide from: by name and in the order of their prepares, what each
- * position is held by, and how many of them need each destination. Seen by the committing thread
- * only, and by recovery before that thread starts.
+ * The XA branches in the image: by id, in prepare order, by locked position, and counted per
+ * destination. Used only by the committing thread, and by recovery before that thread starts.
  */
 public final class BranchTable {
 
@@ -47,12 +46,12 @@ public final class BranchTable {
     return Optional.ofNullable(byId.get(id));
   }
 
-  /** The branch that holds the message at {@code position} for everybody. */
+  /** Returns the branch that has locked the message at {@code position} for all consumers. */
   public Optional<BranchImage> holderOf(Position position) {
     return Optional.ofNullable(holders.get(position));
   }
 
-  /** The branch that will write a key of the store, or the first that has decided from it. */
+  /** Returns the branch that will write a store key, or the first that has read it. */
   public Optional<BranchImage> holderOf(byte[] key) {
     return writerOf(key)
         .or(
@@ -69,8 +68,7 @@ public final class BranchTable {
   }
 
   /**
-   * A branch that will do something in a collection, or else in a topic that keeps its messages.
-   * Looks at all of them.
+   * Returns a branch with an operation on the given collection or log topic. Scans all branches.
    */
   public Optional<BranchImage> needing(boolean collection, int placeId) {
     return byNumber.values().stream()
@@ -84,8 +82,8 @@ public final class BranchTable {
   }
 
   /**
-   * A branch that has promised to settle something for a subscription, also when the message has
-   * gone since: the promise names the subscription until the branch ends.
+   * Returns a branch that will settle a message for the subscription, even if that message is gone.
+   * The branch refers to the subscription until it ends.
    */
   public Optional<BranchImage> settlingFor(SubscriptionImage subscription) {
     return Optional.ofNullable(settling.ceilingEntry(new Settlement(subscription.id(), 0)))

@@ -11,10 +11,10 @@ import java.util.Optional;
 public sealed interface CollectionChange extends Change {
 
   /**
-   * A collection came to be, with a fence behind it; and one before all, which is there from the
-   * first collection on.
+   * A collection was created. Writes a fence key after it, and the fence that precedes all
+   * collections.
    *
-   * @param id its number
+   * @param id its id
    * @param record its name and counters
    */
   record CollectionDeclared(int id, CollectionRecord record) implements CollectionChange {
@@ -33,7 +33,7 @@ public sealed interface CollectionChange extends Change {
   }
 
   /**
-   * A key of a collection got a value, or lost it.
+   * A key of a collection was set or deleted.
    *
    * @param collectionId the collection
    * @param userKey the key
@@ -58,13 +58,13 @@ public sealed interface CollectionChange extends Change {
   }
 
   /**
-   * A collection has no name and no items any more; they are erased later.
+   * A collection was removed. Its name is free at once, and its items are erased later.
    *
-   * @param id its number
+   * @param id its id
    */
   record CollectionRemoved(int id) implements CollectionChange {
 
-    /** Its counters say it all. */
+    /** Only its counters change. */
     @Override
     public void writeTo(WriteSet out) {}
 
@@ -75,7 +75,7 @@ public sealed interface CollectionChange extends Change {
   }
 
   /**
-   * An item of a removed collection is gone from disk; it was not counted any more.
+   * An item of a removed collection was erased from disk. The counters already exclude it.
    *
    * @param collectionId the collection
    * @param userKey the key
@@ -92,9 +92,9 @@ public sealed interface CollectionChange extends Change {
   }
 
   /**
-   * The last trace of a removed collection is gone.
+   * The last records of a removed collection were erased.
    *
-   * @param id its number
+   * @param id its id
    */
   record CollectionForgotten(int id) implements CollectionChange {
 

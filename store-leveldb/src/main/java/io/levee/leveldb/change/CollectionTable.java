@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The collections that planners decide from, with their counters; never their items. Seen by the
- * committing thread only, and by recovery before that thread starts.
+ * The collections in the image, with their counters but not their items. Used only by the
+ * committing thread, and by recovery before that thread starts.
  */
 public final class CollectionTable {
 
@@ -25,12 +25,14 @@ public final class CollectionTable {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** Whether there is a collection of that number, also one that was removed and not yet erased. */
+  /** Whether there is a collection with this id, also one that was removed and not yet erased. */
   public boolean contains(int id) {
     return byId.containsKey(id);
   }
 
-  /** The number of the next collection: above all that are stored, and all of this session. */
+  /**
+   * Returns the next collection id, which is above all that are stored or were used since the open.
+   */
   public int nextId() {
     return nextId;
   }
@@ -73,14 +75,16 @@ public final class CollectionTable {
     return !touched.isEmpty();
   }
 
-  /** All there are, by their numbers, as {@link #writeTouched} answers those that changed. */
+  /** Returns all topics by id, in the form that {@link #writeTouched} uses. */
   Map<Integer, Optional<CollectionRecord>> all() {
     Map<Integer, Optional<CollectionRecord>> all = new LinkedHashMap<>();
     byId.forEach((id, record) -> all.put(id, Optional.of(record)));
     return all;
   }
 
-  /** Writes what changed since the last call; answers it, empty for what is gone. */
+  /**
+   * Writes and returns the collections changed since the last call. An erased one maps to empty.
+   */
   Map<Integer, Optional<CollectionRecord>> writeTouched(WriteSet out) {
     Map<Integer, Optional<CollectionRecord>> changed = new LinkedHashMap<>();
     for (int id : touched) {

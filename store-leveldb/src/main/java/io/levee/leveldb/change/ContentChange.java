@@ -12,7 +12,7 @@ public sealed interface ContentChange extends Change {
   /**
    * A large body that was in memory was cut into chunks.
    *
-   * @param contentId the number of the body
+   * @param contentId the id of the body
    * @param body the whole body
    * @param chunkBytes the bytes in each chunk but the last
    */
@@ -35,10 +35,9 @@ public sealed interface ContentChange extends Change {
   }
 
   /**
-   * A body that will be streamed got its number. Until a message takes it, its key says that its
-   * chunks belong to nothing.
+   * A streamed body was given its id. Until a message claims it, a key marks its chunks as unowned.
    *
-   * @param contentId the number of the body
+   * @param contentId the id of the body
    * @param chunkBytes the bytes in each chunk but the last
    */
   record ContentOpened(long contentId, int chunkBytes) implements ContentChange {
@@ -59,7 +58,7 @@ public sealed interface ContentChange extends Change {
   /**
    * A piece of a streamed body was written.
    *
-   * @param contentId the number of the body
+   * @param contentId the id of the body
    * @param ordinal the number of the piece, from 0
    * @param bytes the piece; may be empty when it is the last
    * @param last whether the body ends with it
@@ -91,7 +90,7 @@ public sealed interface ContentChange extends Change {
   /**
    * A streamed body belongs to a message now.
    *
-   * @param contentId the number of the body
+   * @param contentId the id of the body
    */
   record ContentTaken(long contentId) implements ContentChange {
 
@@ -107,9 +106,9 @@ public sealed interface ContentChange extends Change {
   }
 
   /**
-   * A streamed body that no message took is gone.
+   * A streamed body that no message claimed was deleted.
    *
-   * @param contentId the number of the body
+   * @param contentId the id of the body
    * @param chunkCount how many chunks it has
    */
   record ContentAbandoned(long contentId, int chunkCount) implements ContentChange {

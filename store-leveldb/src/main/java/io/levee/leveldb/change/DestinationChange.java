@@ -13,7 +13,7 @@ import java.util.Optional;
 public sealed interface DestinationChange extends Change {
 
   /**
-   * A destination came to be, with a fence at the end of each lane.
+   * A destination was created, with a fence key at the end of each lane.
    *
    * @param destination its kind and name
    * @param record its number and options
@@ -38,7 +38,7 @@ public sealed interface DestinationChange extends Change {
   }
 
   /**
-   * All messages of a destination are gone: its watermarks passed them. Erasing follows.
+   * A destination was purged by raising its low watermarks. The messages are erased later.
    *
    * @param destinationId the destination
    */
@@ -64,7 +64,7 @@ public sealed interface DestinationChange extends Change {
   /**
    * A destination is gone; its messages wait to be erased.
    *
-   * @param destination what it was
+   * @param destination its last state
    */
   record DestinationRemoved(DestinationImage destination) implements DestinationChange {
 
@@ -81,9 +81,9 @@ public sealed interface DestinationChange extends Change {
   }
 
   /**
-   * The last traces of a removed destination are gone.
+   * The last records of a removed destination were erased.
    *
-   * @param destination what it was
+   * @param destination its last state
    * @param leftOverKeys keys that were found under its number, such as the fences of origins
    */
   record DestinationForgotten(DestinationImage destination, List<Bytes> leftOverKeys)
@@ -109,11 +109,11 @@ public sealed interface DestinationChange extends Change {
   }
 
   /**
-   * Erasing of purged messages came further in a lane.
+   * The erasing of purged messages advanced in a lane.
    *
    * @param destinationId the destination
    * @param lane the lane
-   * @param nextFrom where to go on
+   * @param nextFrom where to resume
    * @param done whether nothing is left below {@code scannedLow}
    * @param scannedLow the low watermark when the lane was scanned
    */
@@ -122,7 +122,7 @@ public sealed interface DestinationChange extends Change {
 
     @Override
     public void writeTo(WriteSet out) {
-      // The place to go on from is part of the counters.
+      // The resume position is stored with the counters.
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.levee.store.DestinationOptions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The working state of a destination; seen and changed by the committing thread only. */
+/** The mutable state of a destination. Used only by the committing thread. */
 public final class DestinationImage {
 
   private final Destination destination;
@@ -64,7 +64,7 @@ public final class DestinationImage {
     return options;
   }
 
-  /** Whether its messages stand in the order of expiries. */
+  /** Whether its messages are indexed by expiry time. */
   public boolean expiryIndexed() {
     return options.expiry() != DestinationOptions.Expiry.KEEP
         && destination.kind() != Destination.Kind.DEAD_LETTER_CHANNEL;
@@ -80,12 +80,12 @@ public final class DestinationImage {
     return lanes.get(lane).low();
   }
 
-  /** The highest sequence given in that lane. */
+  /** The highest sequence assigned in that lane. */
   public long tail(int lane) {
     return lanes.get(lane).tail();
   }
 
-  /** The highest sequence given. */
+  /** The highest sequence assigned. */
   public long lastSequence() {
     return lastSequence;
   }
@@ -150,20 +150,22 @@ public final class DestinationImage {
     retained = false;
   }
 
-  /** A subscription is gone: all messages are to be looked at, whether anyone waits for them. */
+  /**
+   * Starts a sweep after a subscription was removed, to find the messages that no other one needs.
+   */
   void sweep() {
     sweepFrom = lanes.get(0).low();
     sweepGeneration++;
   }
 
-  /** A batch was looked at; not counted when a subscription went since the looking began. */
+  /** Records the progress of a sweep, unless another subscription was removed since it began. */
   void sweptThrough(long nextFrom, long generation) {
     if (generation == sweepGeneration) {
       sweepFrom = nextFrom;
     }
   }
 
-  /** Which sweep is due: another one when another subscription went. */
+  /** Identifies the current sweep. Changes whenever a subscription is removed. */
   public long sweepGeneration() {
     return sweepGeneration;
   }

@@ -13,11 +13,11 @@ import io.levee.store.Position;
 public sealed interface EntryChange extends Change {
 
   /**
-   * A message came to lie at a position.
+   * A message was stored at a position.
    *
-   * @param position where
+   * @param position its position
    * @param entry the message
-   * @param expiryIndexed whether its destination keeps its messages in the order of expiries
+   * @param expiryIndexed whether its destination indexes its messages by expiry time
    */
   record EntryAdded(Position position, EntryRecord entry, boolean expiryIndexed)
       implements EntryChange {
@@ -50,13 +50,13 @@ public sealed interface EntryChange extends Change {
   }
 
   /**
-   * A message left its position, for good or for another one.
+   * A message was removed from its position, permanently or to be moved.
    *
-   * @param position where it lay
+   * @param position its former position
    * @param outline the message
-   * @param expiryIndexed whether its destination keeps its messages in the order of expiries
+   * @param expiryIndexed whether its destination indexes its messages by expiry time
    * @param redelivered whether it has a count of redeliveries
-   * @param keepChunks whether its body lives on in another place
+   * @param keepChunks whether its body is kept for another position
    */
   record EntryRemoved(
       Position position,
@@ -96,12 +96,12 @@ public sealed interface EntryChange extends Change {
   }
 
   /**
-   * The bytes of a message that was purged before are gone; it was not counted any more.
+   * A purged message was erased from disk. The counters already exclude it.
    *
-   * @param position where it lay
+   * @param position its former position
    * @param entry the message
-   * @param ownsIdentity whether the place of its identity still names this position, and not that
-   *     of a message that came later under the same identity
+   * @param ownsIdentity whether its identity key still points to this position, and not to a later
+   *     message with the same identity
    */
   record EntryErased(Position position, EntryRecord entry, boolean ownsIdentity)
       implements EntryChange {
@@ -120,14 +120,14 @@ public sealed interface EntryChange extends Change {
 
     @Override
     public void applyTo(Image image) {
-      // The counters left it out when it was purged.
+      // The purge has already updated the counters.
     }
   }
 
   /**
-   * A message got another header in its place.
+   * A message's header was replaced, at the same position.
    *
-   * @param position where it lies
+   * @param position its position
    * @param entry the message with the new header
    * @param addedBytes by how much it grew; negative when it shrank
    */
@@ -183,7 +183,7 @@ public sealed interface EntryChange extends Change {
   }
 
   /**
-   * Where a dead letter came from, and why, was recorded; the fence of its origin is there.
+   * The origin and reason of a dead letter were recorded, with the fence key of that origin.
    *
    * @param channelId the dead-letter channel
    * @param originId the destination it came from

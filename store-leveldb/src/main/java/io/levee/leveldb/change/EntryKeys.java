@@ -4,12 +4,12 @@ import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.store.Position;
 
-/** The keys of a message that can be computed from it, so that nothing is read to be deleted. */
+/** Derives a message's keys from the message, so that deleting them needs no read. */
 final class EntryKeys {
 
   private EntryKeys() {}
 
-  /** Deletes the message and what points at it by expiry and by origin. */
+  /** Deletes the message and its index keys by expiry and by origin. */
   static void delete(Position position, EntryRecord entry, boolean expiryIndexed, WriteSet out) {
     out.delete(Keys.entry(position));
     if (expiryIndexed && entry.expiresAtMillis() != 0) {

@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * The outlines of messages that were stored or read a short while ago. They are the ones that are
- * acknowledged next, and then nothing has to be looked up: in a store of a million messages a
- * look-up is the dearest part of an acknowledgement.
+ * A cache of the outlines of recently stored or read messages. These are acknowledged next, and
+ * then need no lookup, which in a store of a million messages is the most expensive part of an
+ * acknowledgement.
  *
- * <p>The committing thread finds only what is true. It notes what each batch changed before it
- * plans the next one; and what a reader brings is not taken when a batch that the reader may not
- * have seen has changed that place since. So a place remembers, beside an outline, the last batch
- * that changed any message of this place.
+ * <p>The committing thread never finds a stale entry. It records each batch's changes before it
+ * plans the next. A reader's entry is rejected if a batch that the reader may not have seen has
+ * changed the slot. Each slot therefore also stores the last batch that changed any message that
+ * maps to it.
  */
 public final class EntryOutlines {
 
@@ -30,7 +30,7 @@ public final class EntryOutlines {
    */
   private static final int MAX_PRODUCER_BYTES = 512;
 
-  /** What is known in one place; without a position when it is only that something was changed. */
+  /** One slot. It has no position if it only records that something changed. */
   private record Known(Position position, EntryOutline outline, long changedBy) {}
 
   private final AtomicReferenceArray<Known> places = new AtomicReferenceArray<>(PLACES);
@@ -40,12 +40,12 @@ public final class EntryOutlines {
 
   // For readers, on any thread.
 
-  /** How many batches a scan that begins now will see at least. */
+  /** Returns the number of batches that a scan starting now is certain to see. */
   public long batches() {
     return batches.get();
   }
 
-  /** Notes a live message that a scan found which began after {@code seen} batches. */
+  /** Caches a live message found by a scan that began after {@code seen} batches. */
   public void read(Position position, EntryRecord entry, long seen) {
     int place = place(position);
     Known before = places.get(place);
@@ -58,8 +58,8 @@ public final class EntryOutlines {
   // For the committing thread.
 
   /**
-   * The outline of the message at {@code position}, as the last batch left it; empty when it is not
-   * known, be the message there or not.
+   * Returns the outline at {@code position} as of the last batch. Empty means not cached: the
+   * message may still exist.
    */
   public Optional<EntryOutline> find(Position position) {
     Known known = places.get(place(position));
@@ -68,7 +68,7 @@ public final class EntryOutlines {
         : Optional.empty();
   }
 
-  /** The batch under construction stores this message, or stores it anew. */
+  /** Records that the pending batch stores or rewrites this message. */
   void stored(Position position, EntryRecord entry) {
     if (isSmall(entry) && stored.size() < PLACES) {
       stored.put(position, EntryOutline.of(entry));
@@ -84,7 +84,7 @@ public final class EntryOutlines {
         .isEmpty();
   }
 
-  /** The batch that was written last had this key. */
+  /** Records a key of the batch that was written last. */
   public void written(byte[] key, boolean deleted) {
     if (key[0] != KeyFamily.ENTRY.tag() || Keys.sequenceOf(key) == Keys.FENCE) {
       return;
@@ -101,12 +101,12 @@ public final class EntryOutlines {
     writtenBatches++;
   }
 
-  /** Call once for each ended batch, when scans see it. For any thread. */
+  /** Call once for each ended batch, when scans see it. Thread-safe. */
   public void batchVisible() {
     batches.incrementAndGet();
   }
 
-  /** Neighbours have places of their own. */
+  /** Consecutive messages map to different slots. */
   private static int place(Position position) {
     long mixed = position.sequence() + position.destinationId() * 0x9E3779B1L;
     return (int) mixed & (PLACES - 1);

@@ -13,13 +13,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A group and what it has handed out, at most 10,000 messages, by position and by the instant at
- * which they are due again. Seen by the committing thread only, and by recovery before that thread
- * starts.
+ * A consumer group and its in-flight messages (at most 10,000), indexed by position and by
+ * redelivery time. Used only by the committing thread, and by recovery before that thread starts.
  */
 public final class GroupImage {
 
-  /** So many are sorted; of more, all in flight are looked at in their order. */
+  /**
+   * Up to this many due messages are sorted. With more, all in-flight ones are scanned in order.
+   */
   private static final int FEW = 100;
 
   private record Due(long atMillis, long position) implements Comparable<Due> {
@@ -31,11 +32,11 @@ public final class GroupImage {
   }
 
   /**
-   * A group as readers are shown it.
+   * The state of a group that readers see.
    *
    * @param inFlight how many messages are not settled
-   * @param committed the last message below and with which all are settled
-   * @param nextDueAtMillis when the first of those in flight is due again
+   * @param committed the position up to which all messages are settled
+   * @param nextDueAtMillis the earliest redelivery time of a message in flight
    */
   public record State(
       GroupRecord record, int inFlight, long committed, OptionalLong nextDueAtMillis) {}
@@ -48,7 +49,7 @@ public final class GroupImage {
     this.record = record;
   }
 
-  /** Its options, place and counters. */
+  /** Its options, position and counters. */
   public GroupRecord record() {
     return record;
   }
@@ -57,12 +58,12 @@ public final class GroupImage {
     record = newRecord;
   }
 
-  /** How many messages are handed out and not settled. */
+  /** How many messages are dispatched and not settled. */
   public int inFlight() {
     return inFlight.size();
   }
 
-  /** A message that is handed out and not settled. */
+  /** A message that is dispatched and not settled. */
   public Optional<InFlightRecord> find(long position) {
     return Optional.ofNullable(inFlight.get(position));
   }
@@ -77,12 +78,12 @@ public final class GroupImage {
     return new ArrayList<>(inFlight.headMap(first).keySet());
   }
 
-  /** The last message below and with which all are settled. */
+  /** The position up to which all messages are settled. */
   public long committed() {
     return inFlight.isEmpty() ? record.position() : inFlight.firstKey() - 1;
   }
 
-  /** The positions of those that are due again, in order. Who wants few does not pay for many. */
+  /** Returns the positions due for redelivery, in order. Lazy, so that taking a few is cheap. */
   public Iterable<Long> dueAt(long nowMillis) {
     NavigableSet<Due> passed = due.headSet(new Due(nowMillis, Long.MAX_VALUE), true);
     List<Long> few = passed.stream().limit(FEW).map(Due::position).sorted().toList();

@@ -24,11 +24,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
- * The small state in memory that planners decide from: destinations, subscriptions, producers,
- * streamed bodies, collections, topics, the next numbers. Never one entry for each stored message.
+ * The in-memory state that planners use: destinations, subscriptions, producers, streamed bodies,
+ * collections, log topics and the next ids. It has no entry per stored message.
  *
- * <p>Seen and changed by the committing thread only, and by recovery before that thread starts. It
- * runs ahead of the disk by the batch that is being made, and by those whose sync is running.
+ * <p>Used only by the committing thread, and by recovery before that thread starts. It is ahead of
+ * the disk by the pending batch, and by those whose sync is running.
  */
 public final class Image {
 
@@ -51,7 +51,7 @@ public final class Image {
   private HeadRecord head;
 
   /**
-   * A streamed body that no message has taken.
+   * A streamed body that no message has claimed.
    *
    * @param size the bytes so far
    * @param chunkBytes the bytes in each chunk but the last
@@ -69,7 +69,7 @@ public final class Image {
     this.producers = new ProducerTable<>(producerCapacity);
   }
 
-  // What planners ask.
+  // Reads, for planners.
 
   /** The numbers that the next commit starts from. */
   public HeadRecord head() {
@@ -81,7 +81,7 @@ public final class Image {
     return Optional.ofNullable(byName.get(destination));
   }
 
-  /** The destination of that number, also one that was removed and not yet erased. */
+  /** The destination with this id, also one that was removed and not yet erased. */
   public Optional<DestinationImage> destination(int id) {
     return Optional.ofNullable(byId.get(id));
   }
@@ -103,7 +103,7 @@ public final class Image {
     return ofTopic != null && ofTopic.any(wanted);
   }
 
-  /** What is known of messages without looking them up; readers add to it. */
+  /** The cache of message outlines. Readers add to it too. */
   public EntryOutlines outlines() {
     return outlines;
   }
@@ -118,20 +118,17 @@ public final class Image {
     return queueSchedules;
   }
 
-  /** The collections of programs' own keys and values. */
+  /** The key-value collections. */
   public CollectionTable collections() {
     return collections;
   }
 
-  /** The topics that keep their messages. */
+  /** The log topics. */
   public TopicTable topics() {
     return topics;
   }
 
-  /**
-   * A number for a body; may be called from any thread. A number whose transaction is refused is
-   * not used.
-   */
+  /** Allocates an id for a body. Thread-safe. The id of a rejected transaction stays unused. */
   public long takeContentId() {
     return nextContentId.getAndIncrement();
   }
@@ -141,12 +138,12 @@ public final class Image {
     return producers.find(Bytes.wrap(Keys.producer(producer)));
   }
 
-  /** A streamed body that no message has taken. */
+  /** A streamed body that no message has claimed. */
   public Optional<UnfinishedContent> unfinished(long contentId) {
     return unfinished.find(contentId);
   }
 
-  // What changes and recovery do.
+  // Updates, for changes and recovery.
 
   void declare(Destination destination, DestinationRecord record) {
     DestinationImage image = new DestinationImage(destination, record);
@@ -184,7 +181,9 @@ public final class Image {
     forgottenDestinations.add(destinationId);
   }
 
-  /** The destination of that number, to be changed: its counters are written with this batch. */
+  /**
+   * Returns a destination for modification, and marks its counters to be written with this batch.
+   */
   DestinationImage change(int destinationId) {
     touch(destinationId);
     return byId.get(destinationId);
@@ -234,7 +233,9 @@ public final class Image {
     remembered.ifPresent(record -> addBranch(branch.forced(record)));
   }
 
-  /** So that readers are shown how much of them is held. */
+  /**
+   * Marks the subscriptions as changed, so that readers see their new counts of locked messages.
+   */
   private void touchSubscriptionsOf(BranchImage branch) {
     branch.holds().values().forEach(held -> held.subscription().ifPresent(this::touch));
   }
@@ -250,17 +251,17 @@ public final class Image {
         new ProducerRecord(lastSequence, head.commitNumber() + 1, complete));
   }
 
-  /** Adds a streamed body that was read from disk: nothing will finish it. */
+  /** Adds a streamed body that was read from disk. It can no longer be finished. */
   public void restoreUnfinished(long contentId, int chunkBytes) {
     unfinished.put(contentId, new UnfinishedContent(0, chunkBytes, 0, false));
   }
 
-  /** The numbers of streamed bodies that no message has taken. */
+  /** The numbers of streamed bodies that no message has claimed. */
   public List<Long> unfinishedContents() {
     return unfinished.ids();
   }
 
-  /** The streamed bodies that no message has taken; their totals are for any thread. */
+  /** The streamed bodies that no message has claimed; their totals are for any thread. */
   public UnfinishedContents unfinished() {
     return unfinished;
   }
@@ -281,9 +282,9 @@ public final class Image {
     head = head.withSubscription(id);
   }
 
-  // What the committer and recovery do once for each batch.
+  // Called once per batch, by the committer and by recovery.
 
-  /** Everything there is, as if one batch had changed it: what readers are shown at open. */
+  /** Returns the whole state as if one batch had changed it, to publish to readers at open. */
   public Touched everything() {
     List<SubscriptionImage> allSubscriptions =
         subscriptions.values().stream().flatMap(ofTopic -> ofTopic.all().stream()).toList();
@@ -300,16 +301,15 @@ public final class Image {
   }
 
   /**
-   * What a batch changed that readers are shown after the write.
+   * What a batch changed, to publish to readers after the write.
    *
    * @param destinations those whose counters changed
-   * @param forgottenDestinations the numbers of those whose last trace is gone
-   * @param subscriptions those that were made or moved
-   * @param removedSubscriptions those that are gone
-   * @param branches by their numbers those that were prepared or ended by an operator; empty for
-   *     one that is gone
-   * @param collections by their numbers those whose counters changed; empty for one that is gone
-   * @param topics by their numbers those that were changed, or whose readers were
+   * @param forgottenDestinations the ids of those that are completely erased
+   * @param subscriptions those that were created or advanced
+   * @param removedSubscriptions those that were removed
+   * @param branches those that were prepared or ended by an operator, by number; empty if removed
+   * @param collections those whose counters changed, by id; empty if erased
+   * @param topics those that changed or whose readers did, by id
    */
   public record Touched(
       List<DestinationImage> destinations,
@@ -320,12 +320,12 @@ public final class Image {
       Map<Integer, Optional<CollectionRecord>> collections,
       Map<Integer, TopicTable.Touched> topics) {
 
-    /** What a batch that was not needed changed. */
+    /** The result when no batch had to be written. */
     public static final Touched NOTHING =
         new Touched(List.of(), List.of(), List.of(), List.of(), Map.of(), Map.of(), Map.of());
   }
 
-  /** Whether a change was applied whose absolute numbers are not written yet. */
+  /** Whether an applied change has counters or other shared values that are not written yet. */
   public boolean isTouched() {
     return !(touchedDestinations.isEmpty()
         && forgottenDestinations.isEmpty()
@@ -337,7 +337,7 @@ public final class Image {
         && !topics.isTouched());
   }
 
-  /** Counts the batch, and writes the absolute numbers of everything it touched. */
+  /** Counts the batch, and writes the counters and other shared values that it changed. */
   public Touched writeTouched(WriteSet out) {
     List<DestinationImage> destinations = new ArrayList<>(touchedDestinations.size());
     for (int id : touchedDestinations) {

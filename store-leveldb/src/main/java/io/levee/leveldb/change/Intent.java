@@ -27,10 +27,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
-/** What was asked, undecided. A planner turns it into {@link Change}s or refuses it. */
+/**
+ * A requested operation, not yet validated. A planner turns it into {@link Change}s or rejects it.
+ */
 public sealed interface Intent {
 
-  /** Whether granting it takes disk space for good, so that the disk reserve refuses it. */
+  /** Whether it increases disk usage permanently, so that the disk reserve applies to it. */
   default boolean grows() {
     return false;
   }
@@ -40,7 +42,7 @@ public sealed interface Intent {
     return 128;
   }
 
-  /** Whether one of them takes disk space for good. */
+  /** Whether any of them increases disk usage permanently. */
   static boolean anyGrows(List<Intent> intents) {
     for (Intent intent : intents) {
       if (intent.grows()) {
@@ -59,7 +61,10 @@ public sealed interface Intent {
     return sum;
   }
 
-  /** Declare a destination; {@code implied} by another that needs it, and then in any case. */
+  /**
+   * Declare a destination. If {@code implied} by an operation that needs it, the disk reserve does
+   * not apply.
+   */
   record Declare(Destination destination, DestinationOptions options, boolean implied)
       implements Intent {
     @Override
@@ -71,7 +76,7 @@ public sealed interface Intent {
   /** Remove a destination. */
   record Remove(Destination destination) implements Intent {}
 
-  /** Drop all messages of a destination; {@code counted} is told how many there were. */
+  /** Drop all messages of a destination; {@code counted} receives how many there were. */
   record Purge(Destination destination, LongConsumer counted) implements Intent {}
 
   /** Store a message. */
@@ -133,10 +138,10 @@ public sealed interface Intent {
   record EraseDelayedEntries(int queueId, int generation, List<DelayedEntry> entries, boolean done)
       implements Intent {}
 
-  /** Note how far a producer has got, without a message. */
+  /** Record a producer's last sequence without storing a message. */
   record Remember(MessageIdentity identity) implements Intent {}
 
-  /** Remove a message for good; one that must be there refuses the transaction when it is not. */
+  /** Remove a message permanently. If it is required and absent, the transaction is rejected. */
   record Acknowledge(Position position, boolean required) implements Intent {
     public Acknowledge(Position position) {
       this(position, false);
@@ -190,13 +195,13 @@ public sealed interface Intent {
     }
   }
 
-  /** Promise what was asked for, under the name of a branch. */
+  /** Prepare these intents as an XA branch. */
   record Prepare(BranchId branch, List<Intent> work) implements Intent {
     public Prepare {
       work = List.copyOf(work);
     }
 
-    /** Not when it only holds messages: taking must work on a full disk, in branches too. */
+    /** False if it only locks messages: consuming must work on a full disk, in branches too. */
     @Override
     public boolean grows() {
       return anyGrows(work);
@@ -208,10 +213,10 @@ public sealed interface Intent {
     }
   }
 
-  /** Do what a branch promised; {@code forced} by an operator, it is remembered. */
+  /** Commit a prepared branch. If {@code forced} by an operator, the outcome is remembered. */
   record CommitBranch(BranchId branch, boolean forced, long weightBytes) implements Intent {}
 
-  /** Give back what a branch holds; {@code forced} by an operator, it is remembered. */
+  /** Roll back a prepared branch. If {@code forced} by an operator, the outcome is remembered. */
   record RollbackBranch(BranchId branch, boolean forced) implements Intent {}
 
   /** Forget a branch that an operator ended. */
@@ -267,7 +272,7 @@ public sealed interface Intent {
     }
   }
 
-  /** Go on only if the value of a key is still the one that was read; empty for none. */
+  /** Reject the transaction unless a key still has the value that was read; empty means absent. */
   record Expect(String collection, Bytes key, Optional<Bytes> value) implements Intent {
     @Override
     public long weightBytes() {
@@ -275,7 +280,7 @@ public sealed interface Intent {
     }
   }
 
-  /** Make a topic; when it must be {@code absent}, refuse it where there is one. */
+  /** Create a log topic. With {@code absent}, reject the transaction if it exists. */
   record CreateTopic(String name, TopicOptions options, boolean absent) implements Intent {
     @Override
     public boolean grows() {
@@ -283,7 +288,7 @@ public sealed interface Intent {
     }
   }
 
-  /** Give a topic other options. */
+  /** Change the options of a log topic. */
   record AlterTopic(String name, TopicOptions options) implements Intent {}
 
   /** Advance a topic past positions that retention or compaction removed in another store. */
@@ -310,19 +315,21 @@ public sealed interface Intent {
     }
   }
 
-  /** Let a topic begin further on; {@code counted} is told how many messages went. */
+  /**
+   * Advance the beginning of a log topic. {@code counted} receives the number of messages removed.
+   */
   record Trim(int topicId, Beginning beginning, LongConsumer counted) implements Intent {}
 
-  /** Go on only if a topic still ends with that position. */
+  /** Reject the transaction unless the topic still ends at this position. */
   record ExpectLast(String topic, long position) implements Intent {}
 
-  /** Store the place of a named reader behind what it has read, if it is still where it was. */
+  /** Advance a named reader past what it has read, provided that it has not moved since. */
   record AdvanceReader(int topicId, String name, OptionalLong from, long to) implements Intent {}
 
-  /** Store another place of a named reader; empty to forget it. */
+  /** Set the position of a named reader, or remove the reader if empty. */
   record PlaceReader(int topicId, String name, OptionalLong to) implements Intent {}
 
-  /** Make a group; when it must be {@code absent}, refuse it where there is one. */
+  /** Create a consumer group. With {@code absent}, reject the transaction if it exists. */
   record CreateGroup(String topic, String name, GroupOptions options, boolean absent)
       implements Intent {
     @Override
@@ -331,18 +338,18 @@ public sealed interface Intent {
     }
   }
 
-  /** Give a group other options. */
+  /** Change the options of a consumer group. */
   record AlterGroup(String topic, String name, GroupOptions options) implements Intent {}
 
-  /** Let a group go on behind a position, and forget what is in flight. */
+  /** Make a group continue after a position, and clear its in-flight messages. */
   record PlaceGroup(int topicId, String name, long position) implements Intent {}
 
   /** Remove a group. */
   record DropGroup(String topic, String name) implements Intent {}
 
   /**
-   * Hand out messages of a group that are not before {@code first}; the topic has let go {@code
-   * lapsed} messages before that.
+   * Dispatch messages at or after {@code first} to a group. Retention has removed {@code lapsed}
+   * messages before that.
    */
   record Poll(int topicId, String group, int limit, long first, long lapsed, PollListener handedOut)
       implements Intent {
@@ -352,12 +359,12 @@ public sealed interface Intent {
     }
   }
 
-  /** Is told what a group hands out. */
+  /** Receives the results of a poll. */
   interface PollListener {
-    /** One message that the group of that number hands out. */
+    /** A message was dispatched to the group with this id. */
     void handedOut(int groupId, long position, int deliveries, long dueAtMillis);
 
-    /** Messages whose turn it was, and that the topic does not hold any more. */
+    /** Messages were next to be dispatched, but the topic no longer has them. */
     void lapsed(long messages);
 
     /** A message that has reached the group's delivery limit, and is removed from the group. */
@@ -367,24 +374,24 @@ public sealed interface Intent {
     void notGivenUp(long position, String refusal);
   }
 
-  /** What becomes of a message that was handed out. */
+  /** How a dispatched message is settled. */
   enum Settling {
-    /** It is done. */
+    /** It was processed. */
     ACKNOWLEDGE,
-    /** It is due again after a delay. */
+    /** It is redelivered after a delay. */
     RETRY,
-    /** It is given up on. */
+    /** It is not redelivered, and goes to the dead-letter topic if there is one. */
     REJECT
   }
 
   /**
-   * Settle messages that a group has handed out.
+   * Settle messages that were dispatched to a group.
    *
-   * @param groupId only if a group of that number handed them out; 0 for any
-   * @param deliveries only if they were handed out so often; 0 for however often
-   * @param strict whether to refuse everything when one is not in flight any more
-   * @param delayMillis when those are due again that are given back; negative for the group's own
-   * @param counted is told how many were in flight
+   * @param groupId the required id of the group; 0 for any
+   * @param deliveries the required delivery count; 0 for any
+   * @param strict whether to reject the transaction if a message is no longer in flight
+   * @param delayMillis the delay before a retry; negative for the group's own backoff
+   * @param counted receives how many were in flight
    */
   record SettleDeliveries(
       String topic,
@@ -420,14 +427,14 @@ public sealed interface Intent {
     }
   }
 
-  /** Take back a delayed message. */
+  /** Cancel a delayed message. */
   record CancelDelayed(String topic, Due due) implements Intent {}
 
-  /** A delayed message, and its place among those of its topic. */
+  /** A delayed message and its place in the topic's schedule. */
   record DueMessage(Due due, TopicMessage message) {}
 
   /**
-   * Append delayed messages; {@code next} is where the others begin. The first thing in its batch.
+   * Append due messages. The rest of the schedule starts at {@code next}. Comes first in its batch.
    */
   record AppendDue(int topicId, List<DueMessage> messages, Due next) implements Intent {
     public AppendDue {
@@ -443,9 +450,8 @@ public sealed interface Intent {
   }
 
   /**
-   * Erase these messages that a topic does not hold any more; nothing is left below {@code from}.
-   * With the last of a topic that was {@code dropped} before, and has nothing else left, goes its
-   * number.
+   * Erase packs that the topic no longer retains; none is left below {@code from}. If the topic was
+   * already {@code dropped} and has no other records, its id is erased with the last pack.
    */
   record ErasePacks(int topicId, List<ErasedPack> packs, long from, boolean dropped)
       implements Intent {
@@ -455,12 +461,12 @@ public sealed interface Intent {
   }
 
   /**
-   * Messages that were found on disk.
+   * A pack that was found on disk.
    *
-   * @param last the position of the last of them
-   * @param identities their names, with their positions
+   * @param last the position of its last message
+   * @param identities the messages' identities, with their positions
    * @param repetitions their deduplication keys, with their positions
-   * @param keys where a compacted topic finds them by their own keys
+   * @param keys their entries in a compacted topic's key index
    */
   record ErasedPack(
       long last, Map<String, Long> identities, Map<Bytes, Long> repetitions, List<Bytes> keys) {
@@ -470,8 +476,8 @@ public sealed interface Intent {
   }
 
   /**
-   * Let the messages of a topic from {@code from} to before {@code until} be found by their {@code
-   * keys}, if those from {@code until} on are.
+   * Add the messages from {@code from} to {@code until} (exclusive) to the key index, provided that
+   * the index starts at {@code until}.
    */
   record IndexKeys(int topicId, long from, long until, List<Bytes> keys) implements Intent {
     public IndexKeys {
@@ -480,14 +486,14 @@ public sealed interface Intent {
   }
 
   /**
-   * Let compaction come further in a topic.
+   * Advance the compaction of a topic.
    *
-   * @param through how far it has come
+   * @param through the position that compaction has reached
    * @param oldest no message is left before this position
-   * @param removed the messages that go, with their sizes
-   * @param packs those that go, or are written anew
-   * @param kept the messages of those packs that stay, as they are stored now
-   * @param later what goes later, as it is stored
+   * @param removed the messages to remove, with their sizes
+   * @param packs the packs to delete or rewrite
+   * @param kept the surviving messages of those packs, in their new stored form
+   * @param later the deferred removals, in their stored form
    */
   record CompactTopic(
       int topicId,
@@ -499,14 +505,16 @@ public sealed interface Intent {
       Map<Bytes, byte[]> later)
       implements Intent {}
 
-  /** Forget what was to be removed from a topic later, and the deduplication keys among it. */
+  /** Delete a topic's deferred removals, and the deduplication keys that they name. */
   record EndRemovals(int topicId, List<Removal> removals) implements Intent {
     public EndRemovals {
       removals = List.copyOf(removals);
     }
   }
 
-  /** What was to be removed: the deduplication key of a message, or with an empty one itself. */
+  /**
+   * A deferred removal of a message's deduplication key, or of the message if that key is empty.
+   */
   record Removal(long dueAtMillis, long position, Bytes deduplicationKey) {}
 
   /** Note that a body will be streamed under that number. */
@@ -543,13 +551,13 @@ public sealed interface Intent {
     }
   }
 
-  /** Give up a streamed body with that many chunks. */
+  /** Discard a streamed body with that many chunks. */
   record AbandonContent(long contentId, int chunkCount) implements Intent {}
 
-  /** Give up a finished body that no message will take. */
+  /** Discard a finished body that no message will claim. */
   record DiscardContent(Content content) implements Intent {}
 
-  /** Create a subscription; one that {@code replaces} ends the one of its name, if there is one. */
+  /** Create a subscription. With {@code replaces}, first remove any subscription of that name. */
   record Subscribe(Destination topic, Bytes name, Bytes data, Start start, boolean replaces)
       implements Intent {
     @Override
@@ -570,8 +578,8 @@ public sealed interface Intent {
   record Settle(Destination topic, Bytes subscription, long sequence) implements Intent {}
 
   /**
-   * Remove those messages of a topic that every subscription has settled; everything below {@code
-   * nextFrom} was looked at in the sweep {@code generation}, all of the topic when that is 0.
+   * Remove the messages of a JMS topic that every subscription has settled. The sweep {@code
+   * generation} has scanned everything below {@code nextFrom}, or the whole topic if that is 0.
    */
   record Sweep(int topicId, List<Long> candidates, long nextFrom, long generation)
       implements Intent {
@@ -581,8 +589,8 @@ public sealed interface Intent {
   }
 
   /**
-   * Erase what was purged: these messages, found below the low watermark of their lane; and when
-   * {@code done}, note that nothing is left below {@code scannedLow}.
+   * Erase purged messages that were found below their lane's low watermark. If {@code done}, record
+   * that nothing is left below {@code scannedLow}.
    */
   record Erase(
       int destinationId,
@@ -603,7 +611,7 @@ public sealed interface Intent {
   /** A purged message that was found on disk. */
   record Erased(Position position, EntryRecord entry) {}
 
-  /** Erase the last traces of a removed destination whose messages are erased. */
+  /** Erase the last records of a removed destination whose messages are erased. */
   record Forget(int destinationId, List<Bytes> leftOverKeys) implements Intent {
     public Forget {
       leftOverKeys = List.copyOf(leftOverKeys);

@@ -5,13 +5,13 @@ import io.levee.leveldb.key.CountersRecord;
 /**
  * One lane of a destination: where its live messages start and end, and how many there are.
  *
- * <p>The low watermark moves over what is removed at the head. What is removed behind the head is
- * remembered as ranges, so that the watermark can jump when it gets there; the ranges are a hint in
- * memory, bounded; what is forgotten of them is found again by one seek, at open and in upkeep.
+ * <p>The low watermark advances as messages are removed at the head. Removals after the head are
+ * kept as ranges, so that the watermark can jump over them. The ranges are a bounded hint in
+ * memory. One seek, at open and in housekeeping, makes up for those that were dropped.
  */
 final class LaneImage {
 
-  /** So many gaps are remembered; beyond, the highest is forgotten and costs a seek later. */
+  /** The most gaps that are kept. Beyond it, the highest is dropped and costs a seek later. */
   private static final int MAX_GAPS = 50_000;
 
   private final SequenceRanges removedAhead = new SequenceRanges();
@@ -84,9 +84,9 @@ final class LaneImage {
   }
 
   /**
-   * Erasing came as far as {@code nextFrom}; when {@code done}, everything below {@code
-   * scannedLow}, the watermark at the time of the scan, is erased. A purge since then has left more
-   * above it.
+   * Records that erasing reached {@code nextFrom}. If {@code done}, everything below {@code
+   * scannedLow}, the watermark at the time of the scan, is erased. A later purge leaves more to
+   * erase above it.
    */
   void erasedThrough(long nextFrom, boolean done, long scannedLow) {
     if (!done) {

@@ -16,10 +16,9 @@ import java.util.List;
 public sealed interface LogTopicChange extends Change {
 
   /**
-   * A topic came to be, with a fence behind it; and one before all, which is there from the first
-   * topic on.
+   * A log topic was created. Writes a fence key after it, and the fence that precedes all topics.
    *
-   * @param id its number
+   * @param id its id
    * @param record its name and options
    */
   record TopicCreated(int id, TopicRecord record) implements LogTopicChange {
@@ -38,10 +37,10 @@ public sealed interface LogTopicChange extends Change {
   }
 
   /**
-   * A topic has other options, begins elsewhere, or was dropped.
+   * A log topic was altered, trimmed or dropped.
    *
-   * @param id its number
-   * @param record the topic from now on
+   * @param id its id
+   * @param record the topic's new record
    */
   record TopicChanged(int id, TopicRecord record) implements LogTopicChange {
 
@@ -56,14 +55,14 @@ public sealed interface LogTopicChange extends Change {
   }
 
   /**
-   * Messages came to lie at the end of a topic.
+   * Messages were appended to a log topic.
    *
-   * @param id the topic's number
+   * @param id the topic's id
    * @param before the topic without them
    * @param after the topic with them
    * @param messages the messages
-   * @param nowMillis when; the topic's own instant does not go back when the clock does
-   * @param appended is told where they lie when nothing refuses them any more
+   * @param nowMillis the time of the append; the topic's own time never goes back with the clock
+   * @param appended receives their positions once the transaction can no longer be rejected
    */
   record MessagesAppended(
       int id,
@@ -91,7 +90,7 @@ public sealed interface LogTopicChange extends Change {
       }
     }
 
-    /** Nothing is read for it: what it costs does not grow with the keys that there are. */
+    /** Needs no read, so its cost does not grow with the number of keys. */
     private void findByKey(Keyed keyed, WriteSet out) {
       byte[] key = Keys.topicKey(id, keyed.key(), before.last() + 1 + keyed.ordinal());
       out.put(key, Marker.toBytes(key));
@@ -110,10 +109,10 @@ public sealed interface LogTopicChange extends Change {
   }
 
   /**
-   * A message was left out of a topic, for it repeats another.
+   * A message was not appended, because it is a duplicate.
    *
-   * @param position where that one lies, or lay
-   * @param listener is told when nothing refuses the transaction any more
+   * @param position the position of the original, which may be gone
+   * @param listener notified once the transaction can no longer be rejected
    */
   record MessageRepeated(long position, AppendListener listener) implements LogTopicChange {
 
@@ -148,13 +147,13 @@ public sealed interface LogTopicChange extends Change {
   }
 
   /**
-   * Messages that a topic does not hold any more are gone from disk.
+   * A pack that the topic no longer retains was erased from disk.
    *
    * @param topicId the topic
-   * @param last the position of the last of them
-   * @param identities those of their names that no later message has
-   * @param repetitions those deduplication keys that no later message has
-   * @param keys where a compacted topic found them by their own keys
+   * @param last the position of its last message
+   * @param identities the messages' identities that no later message has
+   * @param repetitions the deduplication keys that no later message has
+   * @param keys their entries in a compacted topic's key index
    */
   record PackErased(
       int topicId, long last, List<String> identities, List<Bytes> repetitions, List<Bytes> keys)
@@ -173,9 +172,9 @@ public sealed interface LogTopicChange extends Change {
   }
 
   /**
-   * The last trace of a dropped topic is gone.
+   * The last records of a dropped log topic were erased.
    *
-   * @param id its number
+   * @param id its id
    */
   record TopicForgotten(int id) implements LogTopicChange {
 

@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The last sequence of the producers that stored last, by their keys, the longest silent first.
- * What was pushed out is forgotten on disk in the same batch.
+ * The last sequence of each recently active producer, by key, in least recently used order. An
+ * evicted producer is deleted from disk in the same batch.
  */
 final class ProducerTable<R extends RememberedProducer> {
 
@@ -54,7 +54,7 @@ final class ProducerTable<R extends RememberedProducer> {
     return !touched.isEmpty();
   }
 
-  /** Writes those that changed since the last call; whether it forgot any to make room. */
+  /** Writes the producers changed since the last call. Returns whether any was evicted. */
   boolean writeTouched(WriteSet out) {
     boolean full = byKey.size() > capacity;
     while (byKey.size() > capacity) {

@@ -17,9 +17,9 @@ public final class SequenceRanges {
   private final NavigableMap<Long, Long> lastByFirst = new TreeMap<>();
 
   /**
-   * Adds all sequences from {@code first} to {@code last} and joins them with their neighbours.
+   * Adds all sequences from {@code first} to {@code last}, and merges adjacent ranges.
    *
-   * @param touched is given the first sequence of every range that came, grew or went
+   * @param touched receives the first sequence of every range that was added, extended or removed
    */
   public void add(long first, long last, LongConsumer touched) {
     long from = first;
@@ -46,7 +46,7 @@ public final class SequenceRanges {
     return lower != null && lower.getValue() >= sequence;
   }
 
-  /** Takes one sequence out; its range may fall in two. */
+  /** Removes one sequence, which may split its range. */
   public void remove(long sequence) {
     Map.Entry<Long, Long> lower = lastByFirst.floorEntry(sequence);
     if (lower == null || lower.getValue() < sequence) {
@@ -68,11 +68,10 @@ public final class SequenceRanges {
   }
 
   /**
-   * Takes out the ranges that start at or below {@code next}, one after the other while they follow
-   * each other.
+   * Removes consecutive ranges, starting with those at or below {@code next}.
    *
-   * @param touched is given the first sequence of every range that went
-   * @return the sequence after them, or {@code next} when there was none
+   * @param touched receives the first sequence of every removed range
+   * @return the sequence after them, or {@code next} if there was none
    */
   long skipFrom(long next, LongConsumer touched) {
     long result = next;
@@ -91,7 +90,7 @@ public final class SequenceRanges {
     return lastByFirst.getOrDefault(first, 0L);
   }
 
-  /** Forgets the range that lies highest. */
+  /** Drops the highest range. */
   void dropHighest() {
     lastByFirst.pollLastEntry();
   }

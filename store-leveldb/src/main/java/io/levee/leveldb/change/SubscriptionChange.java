@@ -6,10 +6,10 @@ import io.levee.leveldb.key.SubscriptionRecord;
 public sealed interface SubscriptionChange extends Change {
 
   /**
-   * A subscription came to be.
+   * A subscription was created.
    *
    * @param topicId its topic
-   * @param id its number
+   * @param id its id
    * @param record its name, data and start
    */
   record SubscriptionAdded(int topicId, int id, SubscriptionRecord record)
@@ -28,18 +28,18 @@ public sealed interface SubscriptionChange extends Change {
   }
 
   /**
-   * A subscription does not wait for a message any more.
+   * A subscription has settled a message.
    *
    * @param subscription the subscription
    * @param sequence the message's sequence in the topic
-   * @param bytes what the message counts for
+   * @param bytes the message's size in the counters
    */
   record MessageSettled(SubscriptionImage subscription, long sequence, long bytes)
       implements SubscriptionChange {
 
     @Override
     public void writeTo(WriteSet out) {
-      // Written once for each batch, as the ranges that came of it.
+      // Written once per batch, as the resulting ranges.
     }
 
     @Override
@@ -51,9 +51,9 @@ public sealed interface SubscriptionChange extends Change {
   }
 
   /**
-   * A subscription is gone; what nobody waits for any more has to be swept out.
+   * A subscription was removed. A sweep must remove the messages that only it needed.
    *
-   * @param subscription what it was
+   * @param subscription its last state
    */
   record SubscriptionRemoved(SubscriptionImage subscription) implements SubscriptionChange {
 
@@ -71,17 +71,17 @@ public sealed interface SubscriptionChange extends Change {
   }
 
   /**
-   * Sweeping out what every subscription has settled came further in a topic.
+   * The sweep of a JMS topic for fully settled messages advanced.
    *
    * @param topicId the topic
-   * @param nextFrom where to go on; 0 when all of it was looked at
+   * @param nextFrom where to resume; 0 if the sweep is complete
    * @param generation which sweep it was
    */
   record TopicSwept(int topicId, long nextFrom, long generation) implements SubscriptionChange {
 
     @Override
     public void writeTo(WriteSet out) {
-      // The place to go on from is part of the counters.
+      // The resume position is stored with the counters.
     }
 
     @Override

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The working state of a subscription. Changed by the committing thread; {@link #isSettled} and
- * {@link #nextPending} may be asked by readers, who at worst are not given a message whose settling
- * is being written.
+ * The mutable state of a subscription. Only the committing thread changes it. Readers may call
+ * {@link #isSettled} and {@link #nextPending}; at worst they skip a message whose settlement is
+ * still being written.
  */
 public final class SubscriptionImage {
 
@@ -59,12 +59,12 @@ public final class SubscriptionImage {
     return topicId == other.topicId && name.equals(other.name);
   }
 
-  /** It waits for no message up to this one. */
+  /** Every message up to this sequence is settled. */
   public synchronized long settledThrough() {
     return settledThrough;
   }
 
-  /** Whether it does not wait for the message of that sequence, or not any more. */
+  /** Whether the subscription has settled this message, or never needed it. */
   public synchronized boolean isSettled(long sequence) {
     return ended || sequence <= settledThrough || settledAhead.contains(sequence);
   }
@@ -91,12 +91,15 @@ public final class SubscriptionImage {
     return heldBytesBySequence.size();
   }
 
-  /** The bytes of those. */
+  /** The bytes of the messages that prepared branches will settle. */
   public synchronized long heldBytes() {
     return heldBytes;
   }
 
-  /** A prepared branch will settle a message, unless it was taken from everybody since. */
+  /**
+   * Locks a message that a prepared branch will settle, unless it was since removed for all
+   * subscriptions.
+   */
   synchronized void hold(long sequence, long bytes) {
     if (isSettled(sequence)) {
       return;
@@ -105,7 +108,7 @@ public final class SubscriptionImage {
     heldBytes += bytes;
   }
 
-  /** The branch that was to settle a message was ended. */
+  /** Unlocks a message, because its branch has ended. */
   synchronized void release(long sequence) {
     Long bytes = heldBytesBySequence.remove(sequence);
     heldBytes -= bytes == null ? 0 : bytes;
@@ -116,9 +119,11 @@ public final class SubscriptionImage {
     settledAhead.add(first, last, touched -> {});
   }
 
-  /** Settles one message; what lies below the topic's low watermark is gone for everybody. */
+  /**
+   * Settles one message. Everything below the topic's low watermark is gone for all subscriptions.
+   */
   synchronized void settle(long sequence, long bytes, long topicLow) {
-    release(sequence); // what was taken from all of them is held for none
+    release(sequence); // a message removed for all subscriptions is not locked
     settledCount++;
     settledBytes += bytes;
     if (topicLow - 1 > settledThrough) {
@@ -146,7 +151,7 @@ public final class SubscriptionImage {
     settledBytes += delta;
   }
 
-  /** It was removed: who still sees it must not take it for one that waits. */
+  /** Marks it as removed, so that a reader that still has it sees no pending messages. */
   synchronized void end() {
     ended = true;
   }
@@ -171,7 +176,7 @@ public final class SubscriptionImage {
   synchronized void deleteFrom(WriteSet out) {
     out.delete(Keys.subscription(topicId, id));
     settledAhead.forEachFirst(first -> out.delete(Keys.settled(topicId, id, first)));
-    // Of ranges that this batch ended or joined, too: nobody writes them any more.
+    // Also the ranges that this batch removed or merged: nothing else will write them.
     touchedFirsts.forEach(first -> out.delete(Keys.settled(topicId, id, first)));
   }
 

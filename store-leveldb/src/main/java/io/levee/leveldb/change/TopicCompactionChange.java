@@ -12,11 +12,11 @@ import java.util.Map;
 public sealed interface TopicCompactionChange extends Change {
 
   /**
-   * Messages that a topic had when its compaction began are found by their own keys.
+   * Messages from before compaction was enabled were added to the key index.
    *
-   * @param id its number
-   * @param record the topic from now on
-   * @param keys the keys of the store that find them
+   * @param id its id
+   * @param record the topic's new record
+   * @param keys their entries in the key index
    */
   record KeysIndexed(int id, TopicRecord record, List<Bytes> keys)
       implements TopicCompactionChange {
@@ -36,12 +36,12 @@ public sealed interface TopicCompactionChange extends Change {
   }
 
   /**
-   * Compaction came further in a topic.
+   * The compaction of a log topic advanced.
    *
-   * @param id its number
-   * @param record the topic from now on
-   * @param kept messages that have a pack of their own from now on, as they are stored
-   * @param later what goes later, as it is stored
+   * @param id its id
+   * @param record the topic's new record
+   * @param kept surviving messages that now have their own pack, in their stored form
+   * @param later the deferred removals, in their stored form
    */
   record TopicCompacted(
       int id, TopicRecord record, Map<Long, byte[]> kept, Map<Bytes, byte[]> later)
@@ -60,11 +60,11 @@ public sealed interface TopicCompactionChange extends Change {
   }
 
   /**
-   * What was to be removed from a topic later is gone.
+   * Deferred removals of a log topic were deleted.
    *
    * @param topicId the topic
-   * @param removals what it was
-   * @param repetitions those of its deduplication keys that no later message has
+   * @param removals the removals
+   * @param repetitions their deduplication keys that no later message has
    */
   record RemovalsEnded(int topicId, List<Removal> removals, List<Bytes> repetitions)
       implements TopicCompactionChange {

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 public sealed interface TopicConsumerChange extends Change {
 
   /**
-   * A named reader of a topic has another place, or is forgotten.
+   * A named reader of a log topic was moved or removed.
    *
    * @param topicId the topic
    * @param name the reader
@@ -35,12 +35,12 @@ public sealed interface TopicConsumerChange extends Change {
   }
 
   /**
-   * A group came to be, goes on elsewhere or otherwise, or was dropped. Before all that any group
-   * has in flight lies a fence, from the first group on.
+   * A consumer group was created, repositioned, altered or dropped. From the first group on, a
+   * fence key precedes all in-flight records.
    *
    * @param topicId the topic
    * @param name the group
-   * @param record the group from now on; empty when it was dropped
+   * @param record the group's new record; empty when it was dropped
    */
   record GroupChanged(int topicId, String name, Optional<GroupRecord> record)
       implements TopicConsumerChange {
@@ -60,13 +60,13 @@ public sealed interface TopicConsumerChange extends Change {
   }
 
   /**
-   * A group handed out a message, or it was settled.
+   * A consumer group dispatched or settled a message.
    *
    * @param topicId the topic
    * @param group the group's name
-   * @param groupId its number
+   * @param groupId its id
    * @param position the message
-   * @param flight how it is handed out; empty when it is settled
+   * @param flight its delivery state; empty when it is settled
    */
   record InFlightChanged(
       int topicId, String group, int groupId, long position, Optional<InFlightRecord> flight)

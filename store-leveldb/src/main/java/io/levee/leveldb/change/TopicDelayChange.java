@@ -12,10 +12,10 @@ import java.util.Optional;
 public sealed interface TopicDelayChange extends Change {
 
   /**
-   * A topic will have a message when it is due.
+   * A message was scheduled to be appended to a log topic when it is due.
    *
    * @param topicId the topic
-   * @param due its place among those that are delayed
+   * @param due its place in the schedule
    * @param message the message
    */
   record MessageDelayed(int topicId, Due due, PackedMessages message) implements TopicDelayChange {
@@ -40,11 +40,11 @@ public sealed interface TopicDelayChange extends Change {
   }
 
   /**
-   * A message is not delayed any more.
+   * A message is no longer delayed.
    *
    * @param topicId its topic
-   * @param due its place among those that were delayed
-   * @param free its identity, when it was not appended; empty for none
+   * @param due its place in the schedule
+   * @param free the identity to release, if the message was not appended and has one
    */
   record DelayEnded(int topicId, Due due, Optional<String> free) implements TopicDelayChange {
 
@@ -59,10 +59,10 @@ public sealed interface TopicDelayChange extends Change {
   }
 
   /**
-   * A topic has other delayed messages.
+   * The totals of a log topic's delayed messages changed.
    *
    * @param topicId the topic
-   * @param schedule how many there are now, and from when on
+   * @param schedule their number and earliest due time
    */
   record ScheduleChanged(int topicId, ScheduleRecord schedule) implements TopicDelayChange {
 

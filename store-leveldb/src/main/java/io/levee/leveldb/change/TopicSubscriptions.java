@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The subscriptions of one topic. Each settled message raises the question whether anybody else
- * waits for it. The answer is nearly always given by the one that gave it last, so that one is
- * asked first and the search goes on from there: over the life of a message each is asked about
- * once, however many there are. Seen by the committing thread only.
+ * The subscriptions of one JMS topic. Each settlement must find out whether another subscription
+ * still needs the message. The one that matched last time nearly always matches again, so the
+ * search starts there. Over a message's life, each subscription is then checked about once, however
+ * many there are. Used only by the committing thread.
  */
 final class TopicSubscriptions {
 

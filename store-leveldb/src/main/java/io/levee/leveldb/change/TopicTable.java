@@ -22,19 +22,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The topics that planners decide from: where their messages begin and end, and where their readers
- * and groups are; never their messages. Seen by the committing thread only, and by recovery before
- * that thread starts.
+ * The log topics in the image: their first and last positions, readers and groups, but not their
+ * messages. Used only by the committing thread, and by recovery before that thread starts.
  */
 public final class TopicTable {
 
   /**
-   * What a batch changed of one topic that readers are shown.
+   * What a batch changed in one topic, to publish to readers.
    *
-   * @param record the topic; empty when its last trace is gone
-   * @param readers by their names those that were moved; empty for one that is gone
-   * @param groups by their names those that changed; empty for one that is gone
-   * @param schedule its delayed messages, together
+   * @param record the topic; empty if it is completely erased
+   * @param readers the readers that moved, by name; empty if removed
+   * @param groups the groups that changed, by name; empty if removed
+   * @param schedule the totals of its delayed messages
    */
   public record Touched(
       Optional<TopicRecord> record,
@@ -42,7 +41,7 @@ public final class TopicTable {
       Map<String, Optional<GroupImage.State>> groups,
       ScheduleRecord schedule) {}
 
-  /** What the batch under construction changes of one topic. */
+  /** What the pending batch changes of one topic. */
   private static final class Changed {
     private final Map<String, OptionalLong> readers = new LinkedHashMap<>();
     private final Set<String> groups = new LinkedHashSet<>();
@@ -68,7 +67,7 @@ public final class TopicTable {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** The topic of that number, also one that was dropped and not yet erased. */
+  /** The topic with this id, also one that was dropped and not yet erased. */
   public Optional<TopicRecord> find(int id) {
     return Optional.ofNullable(byId.get(id));
   }
@@ -104,22 +103,24 @@ public final class TopicTable {
     return schedules;
   }
 
-  /** The number of the next topic: above all that are stored, and all of this session. */
+  /** Returns the next topic id, which is above all that are stored or were used since the open. */
   public int nextId() {
     return nextId;
   }
 
-  /** The number of the next group, or of one that starts elsewhere; as {@link #nextId}. */
+  /** Returns the next id for a new or repositioned group, like {@link #nextId}. */
   public int nextGroupId() {
     return nextGroupId;
   }
 
-  /** Has the next group take no number below {@code id}: a group that is gone may have had it. */
+  /**
+   * Keeps new group ids at or above {@code id}, because a dropped group may have used a lower one.
+   */
   void groupsFrom(int id) {
     nextGroupId = Math.max(nextGroupId, id);
   }
 
-  /** The topics that the batch under construction changes. */
+  /** The topics that the pending batch changes. */
   public List<Integer> changed() {
     return List.copyOf(changed.keySet());
   }
@@ -229,7 +230,7 @@ public final class TopicTable {
     return !changed.isEmpty();
   }
 
-  /** All there are, by their numbers, as {@link #writeTouched} answers those that changed. */
+  /** Returns all topics by id, in the form that {@link #writeTouched} uses. */
   Map<Integer, Touched> all() {
     Map<Integer, Touched> all = new LinkedHashMap<>();
     byId.forEach(
@@ -253,7 +254,7 @@ public final class TopicTable {
     return states;
   }
 
-  /** Writes the topics that changed since the last call, and answers what did. */
+  /** Writes and returns the topics changed since the last call. */
   Map<Integer, Touched> writeTouched(WriteSet out) {
     producers.writeTouched(out);
     Map<Integer, Touched> touched = new LinkedHashMap<>();

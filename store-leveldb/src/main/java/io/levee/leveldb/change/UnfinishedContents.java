@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The streamed bodies that no message has taken, by their numbers. Seen by the committing thread
- * only, but for the totals.
+ * The streamed bodies that no message has claimed, by id. Used only by the committing thread,
+ * except for the totals.
  */
 public final class UnfinishedContents {
 
@@ -48,7 +48,7 @@ public final class UnfinishedContents {
     return count.get();
   }
 
-  /** Their bytes so far; those of an earlier opening count for nothing until they are erased. */
+  /** Their bytes so far. Bodies from before the last open count as 0 until they are erased. */
   public long bytes() {
     return bytes.get();
   }

@@ -6,6 +6,6 @@ public interface WriteSet {
   /** Puts a sealed value. */
   void put(byte[] key, byte[] sealed);
 
-  /** Deletes a key; that it is not there is not an error. */
+  /** Deletes a key. An absent key is not an error. */
   void delete(byte[] key);
 }

@@ -97,7 +97,7 @@ final class BatchWriter {
 
   /**
    * A result can depend on an unsynced write, such as a buffered acknowledgement, so a group that
-   * changes nothing may still need a sync. On a full disk, those who asked for it are refused.
+   * changes nothing may still need a sync. On a full disk, the commits that need it are rejected.
    */
   private WrittenGroup writeNothing(List<PlannedCommit> planned, boolean sync, boolean pipelined) {
     PendingWrite write = CONFIRMED;

@@ -10,14 +10,14 @@ import java.util.function.Consumer;
 /**
  * One transaction on its way through the committer.
  *
- * @param intents what was asked, in order
- * @param durability what it has to survive before it is answered
+ * @param intents the requested operations, in order
+ * @param durability which failures it must survive once it completes
  * @param beforeVisible called after the write and before readers see it
- * @param answer completed with the receipt, or with the refusal
- * @param grows whether it takes disk space for good
- * @param usesReserve whether it may take that from the reserve
+ * @param answer completed with the receipt, or with the rejection
+ * @param grows whether it increases disk usage permanently
+ * @param usesReserve whether that space may come from the disk reserve
  * @param weightBytes about how many bytes it adds to a batch
- * @param begunNanos when it was handed over ({@link System#nanoTime})
+ * @param begunNanos when it was submitted ({@link System#nanoTime})
  */
 public record Commit(
     List<Intent> intents,

@@ -19,7 +19,7 @@ final class CommitDelayBackoff {
     this.maxNanos = maxNanos;
   }
 
-  /** How long to wait after a group that took {@code tookNanos}; 0 for not at all. */
+  /** Returns how long to wait after a group that took {@code tookNanos}, or 0 to skip the wait. */
   long nanos(long tookNanos) {
     if (toLeaveOut > 0) {
       toLeaveOut--;
@@ -33,7 +33,9 @@ final class CommitDelayBackoff {
     return toLeaveOut > 0;
   }
 
-  /** Learns from a wait: it has paid when half of those came that were missing, or more. */
+  /**
+   * Records the result of a wait. It was useful if at least half of the missing commits arrived.
+   */
   void waited(int missing, int came) {
     if (2 * came >= missing) {
       leftOut = 0;

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * What a commit is answered with. It can be cancelled until the committing thread takes the commit:
- * either that thread has it or nobody, so that nothing is written that was taken back.
+ * The result of a commit. It can be cancelled until the committing thread takes the commit. Only
+ * one of the two succeeds, so a cancelled commit is never written.
  */
 final class CommitFuture extends CompletableFuture<Receipt> {
 
@@ -20,7 +20,9 @@ final class CommitFuture extends CompletableFuture<Receipt> {
    */
   private final AtomicReference<List<Runnable>> delegated = new AtomicReference<>();
 
-  /** Whether the commit goes on. Asked once, by the committing thread. */
+  /**
+   * Claims the commit, or returns false if it was cancelled. Called once, by the committing thread.
+   */
   boolean begin() {
     return decided.compareAndSet(false, true);
   }
@@ -35,7 +37,7 @@ final class CommitFuture extends CompletableFuture<Receipt> {
     }
   }
 
-  /** Whether a thread is in {@link #awaitUninterruptibly}. Such an answer has no callbacks. */
+  /** Whether a thread is in {@link #awaitUninterruptibly}. Such a future has no callbacks. */
   boolean isAwaited() {
     return delegated.get() != null;
   }

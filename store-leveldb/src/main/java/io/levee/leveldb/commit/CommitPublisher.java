@@ -32,7 +32,7 @@ final class CommitPublisher {
     this.commitNumber = image.head().commitNumber();
   }
 
-  /** The number of the last confirmed batch. For any thread. */
+  /** The number of the last confirmed batch. Thread-safe. */
   long commitNumber() {
     return commitNumber;
   }

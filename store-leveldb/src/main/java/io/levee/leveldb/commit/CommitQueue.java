@@ -11,8 +11,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The transactions that wait for the committing thread. Bounded by their bytes: who brings more
- * waits, so that a burst of asynchronous commits cannot fill the memory.
+ * The transactions that wait for the committing thread. The queue is bounded in bytes and blocks
+ * callers when full, so that a burst of asynchronous commits cannot exhaust the heap.
  */
 final class CommitQueue {
 
@@ -36,13 +36,13 @@ final class CommitQueue {
   private final CommitDelayBackoff forAll;
   private final StallRecorder full;
   private int wanted; // how many SYNC commits must wait before the committing thread is woken
-  private boolean taken; // what was taken is not answered yet
-  private boolean passing; // by a caller that commits himself, and will wake the committing thread
-  private int expected; // how many SYNC commits were answered together, and may come back together
-  private long tookNanos; // how long they took
+  private boolean taken; // the last group taken has not completed yet
+  private boolean passing; // a caller bypasses the queue, and wakes the writer afterwards
+  private int expected; // SYNC commits that completed together; their callers may return together
+  private long tookNanos; // how long that group took
   private StoreException refusal;
 
-  /** An empty queue; {@code full} is told of those who wait to bring more. */
+  /** Creates an empty queue. {@code full} records how long callers block on a full queue. */
   CommitQueue(StallRecorder full, long maxDelayNanos) {
     this.full = full;
     this.forSecond = new CommitDelayBackoff(1, maxDelayNanos);
@@ -50,10 +50,10 @@ final class CommitQueue {
   }
 
   /**
-   * Adds a transaction; waits while too many bytes wait, unless {@code unbounded}: the committing
-   * thread would wait for itself.
+   * Adds a transaction, and blocks while the queue is full. The committing thread passes {@code
+   * unbounded} to skip that wait, because it would wait for itself.
    *
-   * @throws StoreException when the queue was ended, or the wait was interrupted
+   * @throws StoreException if the queue was ended, or the wait was interrupted
    */
   void add(Commit commit, boolean unbounded) {
     lock.lock();
@@ -132,9 +132,9 @@ final class CommitQueue {
   }
 
   /**
-   * Lets a caller go past the queue, when nobody is in it, nobody is worked for, and nobody is
-   * waited for: those who were answered together come back together, and the first of them shall
-   * not begin a group of its own. Who comes meanwhile waits until {@link #answered}.
+   * Lets a caller bypass the queue if it is empty, no group is in progress, and no further commits
+   * are expected. Callers that completed together tend to return together, and the first of them
+   * must not start a group alone. Commits that arrive during a bypass wait until {@link #answered}.
    */
   boolean pass() {
     lock.lock();
@@ -151,10 +151,10 @@ final class CommitQueue {
   }
 
   /**
-   * Notes that whoever was taken, or has passed, has got an answer.
+   * Records that the last group, or the commit that bypassed the queue, has completed.
    *
-   * @param size how many {@code SYNC} commits are likely to come back at once
-   * @param nanos how long they took
+   * @param size how many {@code SYNC} commits are likely to follow immediately
+   * @param nanos how long the group took
    */
   void answered(int size, long nanos) {
     lock.lock();
@@ -172,7 +172,7 @@ final class CommitQueue {
     }
   }
 
-  /** Whether the queue was ended and everything was taken. */
+  /** Whether the queue was ended and is empty. */
   boolean isDrained() {
     lock.lock();
     try {
@@ -182,7 +182,7 @@ final class CommitQueue {
     }
   }
 
-  /** What was taken back drops out here. */
+  /** Drops cancelled commits. */
   private List<Commit> takeWaiting() {
     List<Commit> group = new ArrayList<>();
     long bytes = 0;
@@ -232,14 +232,14 @@ final class CommitQueue {
         left = notEmpty.awaitNanos(left);
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // nobody interrupts it; then it does not wait
+      Thread.currentThread().interrupt(); // not expected; it only ends the delay
     } finally {
       wanted = 0;
       patience.waited(count - before, waitingSyncs - before);
     }
   }
 
-  /** Refuses every later transaction with {@code reason}; those that wait are still taken. */
+  /** Rejects every later transaction with {@code reason}. Queued ones are still processed. */
   void end(StoreException reason) {
     lock.lock();
     try {

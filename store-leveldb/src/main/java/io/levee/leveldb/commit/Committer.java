@@ -49,7 +49,7 @@ public final class Committer implements Runnable {
   private static final Runnable NOTHING = () -> {};
   private static final String AGAIN = " Close the store and reopen it.";
 
-  /** So long others wait for delayed messages that are due at once. */
+  /** The longest that a group waits while a backlog of due messages is written. */
   private static final long MAX_DUE_NANOS = 200_000_000L;
 
   private final InstantSource clock;
@@ -113,7 +113,7 @@ public final class Committer implements Runnable {
     BatchWriter.writeFirst(engine, format);
   }
 
-  /** Whether the calling thread is the committing one, which must not wait for itself. */
+  /** Whether the caller is the committing thread, which must not wait for itself. */
   boolean isCurrentThread() {
     return Thread.currentThread() == thread
         || pipeline.isTurnOfCurrentThread()
@@ -121,11 +121,11 @@ public final class Committer implements Runnable {
   }
 
   /**
-   * Commits a transaction on the calling thread, if nobody else commits or is about to.
+   * Commits a transaction on the calling thread, if no other commit is running or expected.
    *
    * @param interruptible whether the caller must stay out of a pipeline that has other groups,
    *     because waiting for those ignores interrupts
-   * @return whether it was answered; else nothing was done
+   * @return true if the commit was completed; false if nothing was done
    */
   boolean commitHere(Commit commit, boolean interruptible) {
     if (!flushing.isFreeFor(commit.durability()) || !committing.tryLock()) {
@@ -145,12 +145,12 @@ public final class Committer implements Runnable {
     return true;
   }
 
-  /** Hands a transaction over; its future is completed by the committing thread. */
+  /** Queues a transaction. The committing thread completes its future. */
   void submit(Commit commit) {
     queue.add(commit, isCurrentThread());
   }
 
-  /** Refuses what comes from now on, answers what waits, and returns when that is done. */
+  /** Rejects new commits, and returns when the queued ones have completed. */
   public void stop() {
     queue.end(closed());
     visible.listener().ifPresent(QueueListener::storeStopped);
@@ -167,7 +167,7 @@ public final class Committer implements Runnable {
     }
   }
 
-  /** Why everything is refused, or empty while all is well. */
+  /** Returns the failure that stopped the store, or empty if there is none. */
   public Optional<StoreException> failure() {
     return Optional.ofNullable(failure.get());
   }
@@ -204,7 +204,10 @@ public final class Committer implements Runnable {
     }
   }
 
-  /** A clean close leaves nothing to a power cut, unless the disk has no room for a sync. */
+  /**
+   * Syncs buffered writes, so that a power cut after a clean close loses nothing, unless the disk
+   * is too full for a sync.
+   */
   private void syncAtTheEnd() {
     try {
       writer.syncBuffered();
@@ -216,7 +219,7 @@ public final class Committer implements Runnable {
     }
   }
 
-  /** Nothing waits for ever, whatever ended the thread. */
+  /** Fails the remaining commits, so that no caller waits forever, whatever ended the thread. */
   private void refuseWhatIsLeft() {
     StoreException reason = failure().orElseGet(Committer::closed);
     queue.end(reason);
@@ -231,7 +234,7 @@ public final class Committer implements Runnable {
     return new StoreException(Code.STORE_CLOSED, "The store is closed. Reopen it before use.");
   }
 
-  /** The work is in a method of its own, because the JIT compiles a loop that never ends late. */
+  /** The loop body is a separate method, because the JIT is late to compile an endless loop. */
   private void takeGroups() {
     boolean open = true;
     while (open) {
@@ -245,7 +248,7 @@ public final class Committer implements Runnable {
     if (!arrived && queue.isDrained()) {
       return false;
     }
-    pipeline.awaitRoom(); // first, so that the group has all that arrives meanwhile
+    pipeline.awaitRoom(); // first, so that the group includes what arrives meanwhile
     List<Commit> group = arrived ? queue.takeGroup() : List.of();
     Runnable rest = NOTHING;
     committing.lock();
@@ -293,15 +296,16 @@ public final class Committer implements Runnable {
     dueMessages.pauseQueues();
   }
 
-  /** When nothing came in time, what was written is forced. */
+  /** Syncs buffered writes if the flush interval has passed without a new commit. */
   private List<Commit> flushWhatIsDue() {
     flushing.putOff(System.nanoTime());
     return List.of(new Commit(List.of(), CommitDurability.SYNC));
   }
 
   /**
-   * Returns what is left to do without the lock. That holds a slot of the pipeline, so the caller
-   * must run it, and must do nothing before that can fail.
+   * Plans and writes a group, and returns the work that remains to be done without the lock. That
+   * task holds a slot of the pipeline, so the caller must run it, and must do nothing before it
+   * that can fail.
    */
   private Runnable process(List<Commit> group) {
     try {
@@ -317,8 +321,8 @@ public final class Committer implements Runnable {
       return enterPipeline(unconfirmed, large);
     } catch (RuntimeException | Error e) {
       failAfter(e);
-      pipeline.awaitEmpty(); // answers keep their order
-      // Those that were answered keep their answer: completing again does nothing.
+      pipeline.awaitEmpty(); // commits complete in order
+      // Completing a future again does nothing, so earlier results stand.
       group.forEach(commit -> commit.answer().completeExceptionally(failure.get()));
       return NOTHING;
     }
@@ -333,10 +337,10 @@ public final class Committer implements Runnable {
   }
 
   /**
-   * Due messages come before all that is asked for now. What does not fit into a batch with that is
-   * written before it; but where very many are due at once, the rest comes with the next groups, so
-   * that nobody waits for all of them. Queues get one batch per group, because their workers commit
-   * too.
+   * Plans the due messages, which precede the group's own commits. Those that do not fit into the
+   * group's batch are written before it. A large backlog is spread over the following groups, so
+   * that no caller waits for all of it. Queues get one batch per group, because their workers
+   * commit too.
    */
   private List<PlannedCommit> planDue(long now) {
     List<PlannedCommit> planned = new ArrayList<>();
@@ -401,7 +405,7 @@ public final class Committer implements Runnable {
     }
   }
 
-  /** Stops the store, unless it has stopped before. */
+  /** Stops the store, unless it has already failed. */
   private void failAfter(Throwable e) {
     try {
       fail(

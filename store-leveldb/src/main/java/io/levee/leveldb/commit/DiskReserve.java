@@ -14,7 +14,9 @@ final class DiskReserve {
     this.floorBytes = floorBytes;
   }
 
-  /** What is left of {@code usable} after so many bytes; refuses them when that is too little. */
+  /**
+   * Returns what is left of {@code usable} after {@code bytes}, or throws if that is too little.
+   */
   long require(Commit commit, long bytes, long usable) {
     long left = usable - 2 * bytes; // in the commit log, and perhaps in the index
     if (commit.grows() && left < keptFrom(commit)) {

@@ -144,7 +144,7 @@ final class DueMessages {
           if (!DamagedMessages.isDamage(e)) {
             throw e;
           }
-          KeyRange unread = keysFrom.apply(next); // what was taken is not taken again
+          KeyRange unread = keysFrom.apply(next); // skip the messages already read
           log.warn(SKIPPED, errors.ofScan(e, unread.first()).getMessage());
           byte[] readable = DamagedRangeSearch.firstFrom(engine, unread);
           more = unread.contains(readable);

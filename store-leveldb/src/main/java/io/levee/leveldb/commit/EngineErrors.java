@@ -4,7 +4,7 @@ import io.levee.engine.EngineException;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 
-/** Turns what the engine says into what the store says; the message goes along. */
+/** Translates engine exceptions into store exceptions, and keeps their messages. */
 public final class EngineErrors {
 
   private EngineErrors() {}

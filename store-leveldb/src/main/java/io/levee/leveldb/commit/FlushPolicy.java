@@ -4,8 +4,8 @@ import io.levee.store.CommitDurability;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much a power cut may take: so many commits, and those of so much time. Used by the committing
- * thread.
+ * Limits what a power cut can lose, by the number and the age of unsynced commits. Used by the
+ * committing thread.
  */
 final class FlushPolicy {
 
@@ -20,27 +20,30 @@ final class FlushPolicy {
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
   }
 
-  /** Whether any thread may commit so: what waits to be forced needs the committing thread. */
+  /**
+   * Whether a caller may run such a commit on its own thread. A write that waits for a timed sync
+   * needs the committing thread.
+   */
   boolean isFreeFor(CommitDurability durability) {
     return intervalNanos == 0 || durability == CommitDurability.SYNC;
   }
 
-  /** Whether so many more commits have to be forced, and all before them. */
+  /** Whether {@code more} further commits make a sync due. It also covers all earlier ones. */
   boolean isDueWith(int more, long nowNanos) {
     return (commits > 0 && since + more >= commits) || nanosUntilDue(nowNanos) <= 0;
   }
 
-  /** How much longer what was written may wait to be forced. */
+  /** Returns the time until the buffered writes must be synced. */
   long nanosUntilDue(long nowNanos) {
     return intervalNanos > 0 && buffered ? intervalNanos - (nowNanos - firstNanos) : Long.MAX_VALUE;
   }
 
-  /** Lets what was written wait once more for as long: a full disk may refuse to force it. */
+  /** Postpones the sync by another interval, because it can fail on a full disk. */
   void putOff(long nowNanos) {
     firstNanos = nowNanos;
   }
 
-  /** Notes a write. */
+  /** Records a write. */
   void wrote(int more, boolean forced, long nowNanos) {
     since = forced ? 0 : since + more;
     if (!buffered && !forced) {

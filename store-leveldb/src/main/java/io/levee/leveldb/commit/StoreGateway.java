@@ -14,9 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * The one way into an open store: hands transactions to the committer and waits for them, lets
- * reads through while the store is open and sound, and puts what the engine says into the store's
- * words. For any thread.
+ * The only entry to an open store. Submits transactions to the committer and waits for them, admits
+ * reads while the store is open and has not failed, and translates engine exceptions into store
+ * exceptions. Thread-safe.
  */
 public final class StoreGateway {
 
@@ -54,7 +54,9 @@ public final class StoreGateway {
     return commit(new Commit(intents, durability));
   }
 
-  /** Waits for a transaction, or does the work itself when nobody else is committing. */
+  /**
+   * Commits and waits for the result. Runs on the calling thread if no other commit is in progress.
+   */
   public Receipt commit(Commit commit) {
     if (uninterruptible) {
       return commitThroughInterrupts(commit);
@@ -72,8 +74,8 @@ public final class StoreGateway {
   }
 
   /**
-   * Waits for a transaction whatever interrupts the thread: for who would lose what he was given.
-   * The thread is interrupted again afterwards.
+   * Commits and waits, ignoring interrupts, for a caller that would otherwise lose the messages
+   * dispatched to it. Restores the interrupt flag afterwards.
    */
   public Receipt executeThroughInterrupts(List<Intent> intents, CommitDurability durability) {
     return commitThroughInterrupts(new Commit(intents, durability));
@@ -118,7 +120,7 @@ public final class StoreGateway {
     committer.submit(commit);
   }
 
-  /** Hands a transaction to the committer; a refusal comes through the future too. */
+  /** Submits a transaction to the committer. A rejection is also reported through the future. */
   public CompletableFuture<Receipt> submit(Commit commit) {
     try {
       handOver(commit);
@@ -133,7 +135,7 @@ public final class StoreGateway {
     return !committer.isCurrentThread();
   }
 
-  /** Refuses to wait where waiting would never end; asked before anything is handed over. */
+  /** Throws if waiting on this thread would deadlock. Call before anything is submitted. */
   public void requireMayWait() {
     if (committer.isCurrentThread()) {
       throw new IllegalStateException(
@@ -161,7 +163,7 @@ public final class StoreGateway {
 
   // Reading.
 
-  /** Reads, and says what the engine says in the store's words. */
+  /** Runs a read, and translates engine exceptions into store exceptions. */
   public <T> T reading(Supplier<T> read) {
     requireOpen();
     try {
@@ -188,7 +190,7 @@ public final class StoreGateway {
   }
 
   /**
-   * Lets no new call in. Commits that were handed over before are still answered.
+   * Rejects new calls. Commits that were already submitted still complete.
    *
    * @return whether it was open
    */

@@ -26,7 +26,7 @@ import io.levee.store.StoreException.Code;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Ends a prepared branch: all that it promised, or nothing of it. */
+/** Commits or rolls back a prepared XA branch, atomically. */
 final class BranchCommitPlanner {
 
   private BranchCommitPlanner() {}
@@ -64,7 +64,7 @@ final class BranchCommitPlanner {
         .orElseThrow(() -> Seal.corrupt(key, "it is missing"));
   }
 
-  /** An identity that came to be stored since the prepare is that of the same message. */
+  /** If the identity was stored since the prepare, it is the same message: a duplicate. */
   private static void store(PreparedRecord message, Draft draft) {
     DestinationImage destination = destination(message.destinationId(), draft);
     EntryRecord entry = message.entry();
@@ -95,7 +95,7 @@ final class BranchCommitPlanner {
           default -> relocate(held, position, draft);
         };
     if (!there) {
-      draft.outcome(Status.ABSENT, position); // a topic lets go what nobody waits for
+      draft.outcome(Status.ABSENT, position); // a JMS topic drops unneeded messages
     }
   }
 
@@ -139,7 +139,7 @@ final class BranchCommitPlanner {
     return true;
   }
 
-  /** It cannot have gone: a destination that a branch needs is not removed. */
+  /** The destination must exist, because one that a branch needs cannot be removed. */
   private static DestinationImage destination(int id, Draft draft) {
     return draft
         .image()
@@ -150,7 +150,9 @@ final class BranchCommitPlanner {
                     Keys.counters(id), "it is missing, but a prepared XA branch refers to it"));
   }
 
-  /** Of a message that cannot be read the body may stay; else nobody could end the branch. */
+  /**
+   * The body of an unreadable message may be left on disk. Otherwise the branch could never end.
+   */
   static void rollback(Intent.RollbackBranch intent, Draft draft) {
     BranchImage branch = requirePrepared(intent.branch(), draft);
     draft.keepPromise();

@@ -34,8 +34,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Prepares a branch: everything that can fail is tried now, bodies are written where they stay, and
- * messages that the commit will take are held where they lie.
+ * Prepares an XA branch. Makes every check that can fail, writes bodies to their final keys, and
+ * locks the messages that the commit will remove or move.
  */
 final class BranchPlanner {
 
@@ -60,7 +60,7 @@ final class BranchPlanner {
     this.others = new PromisePlanner(draft);
   }
 
-  /** {@link Status#ABSENT} when nothing is left to be promised. */
+  /** The outcome is {@link Status#ABSENT} if the branch has nothing to commit. */
   static void prepare(Intent.Prepare intent, Draft draft) {
     draft
         .image()
@@ -108,14 +108,14 @@ final class BranchPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
-  /** Values that were read and lead to nothing need not stay as they are. */
+  /** A branch that has only read values and writes nothing need not lock them. */
   private boolean promisesNothing() {
     return promises.values().stream().allMatch(promise -> promise.kind() == Kind.EXPECT);
   }
 
   /**
-   * Adds what the commit writes for a message. One that gets a new place is written once more, but
-   * for its chunks, which stay where they are; of one that goes the keys are deleted.
+   * Counts the bytes that the commit will write for a message. A message that gets a new position
+   * is rewritten, except for its chunks. For a removed message, only its keys are deleted.
    */
   private void countCommit(EntryOutline message, boolean placed) {
     EntryRecord entry = message.entry();
@@ -181,7 +181,7 @@ final class BranchPlanner {
     QueuePlanner.check(destination, message, draft);
     Optional<Original> stored =
         IdentityPlanner.stored(message.identity(), destination, draft)
-            .filter(original -> !taken.contains(original.position())); // gone when this one comes
+            .filter(original -> !taken.contains(original.position())); // removed earlier
     boolean first =
         message
             .identity()
@@ -202,7 +202,7 @@ final class BranchPlanner {
     messages.put(ordinal, new PreparedRecord(destination.id(), message.lane(), entry, dueAtMillis));
   }
 
-  /** Answers whether the message is there to be held. */
+  /** Locks a message for the branch. Returns false if it does not exist. */
   private boolean hold(
       Kind kind, Position position, Optional<DestinationImage> target, String reason) {
     Optional<EntryOutline> message = draft.outline(position);
@@ -211,7 +211,7 @@ final class BranchPlanner {
     }
     requireNoTopic(position);
     draft.requireFree(position);
-    if (target.isPresent()) { // the commit writes all of it anew, and has to be able to read it
+    if (target.isPresent()) { // The commit rewrites the whole message, so it must be readable.
       Optional<EntryRecord> unused = draft.entry(position);
     }
     taken.add(position);
@@ -225,7 +225,7 @@ final class BranchPlanner {
     return true;
   }
 
-  /** Of a topic each subscription decides for itself. */
+  /** Rejects a JMS topic's message: each subscription settles it separately. */
   private void requireNoTopic(Position position) {
     Destination place =
         draft.image().destination(position.destinationId()).orElseThrow().destination();

@@ -49,7 +49,7 @@ final class CollectionPlanner {
     put(id, intent.key(), intent.value(), draft);
   }
 
-  /** The collection, if the item can be put there. */
+  /** Checks that the item can be put, and returns the collection's id. */
   static int check(Intent.Put intent, Draft draft) {
     final int id = require(intent.collection(), draft);
     draft.limits().checkLength("collection key", intent.key());
@@ -67,7 +67,7 @@ final class CollectionPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
-  /** Refuses to change an item that a prepared branch holds. */
+  /** Throws if a prepared branch has locked the item. */
   private static void requireFree(int id, String collection, Bytes key, Draft draft) {
     draft.requireFree(Keys.item(id, key), "key " + key + " of collection " + collection);
   }
@@ -85,7 +85,7 @@ final class CollectionPlanner {
     delete(check(intent, draft), intent.key(), draft);
   }
 
-  /** The collection, if an item of it can be deleted. */
+  /** Checks that the item can be deleted, and returns the collection's id. */
   static int check(Intent.Delete intent, Draft draft) {
     int id = require(intent.collection(), draft);
     requireFree(id, intent.collection(), intent.key(), draft);
@@ -100,10 +100,7 @@ final class CollectionPlanner {
     draft.outcome(before > 0 ? Status.APPLIED : Status.ABSENT, null);
   }
 
-  /**
-   * What was decided from a value holds only as long as that is the value. A read has no outcome of
-   * its own.
-   */
+  /** Throws if a value that the transaction read has changed. A read has no outcome of its own. */
   static int expect(Intent.Expect intent, Draft draft) {
     int id = require(intent.collection(), draft);
     byte[] key = Keys.item(id, intent.key());
@@ -141,12 +138,12 @@ final class CollectionPlanner {
                     "Collection " + collection + " does not exist. Create it first."));
   }
 
-  /** Whoever replaces an item has to know what it counts for. */
+  /** Replacing an item needs its old size, so the item must be readable. */
   static void requireReadable(int id, Bytes key, Draft draft) {
     long unused = storedBytes(id, key, draft);
   }
 
-  /** The counted bytes of the item that is there; 0 when there is none, for a key has some. */
+  /** Returns the counted bytes of the stored item. 0 means absent, because a key always counts. */
   private static long storedBytes(int id, Bytes userKey, Draft draft) {
     byte[] key = Keys.item(id, userKey);
     return draft.get(key).map(stored -> ItemRecord.countedBytes(key, stored)).orElse(0L);

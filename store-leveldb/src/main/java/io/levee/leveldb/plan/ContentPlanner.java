@@ -17,15 +17,18 @@ import io.levee.store.StoreException.Code;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Bodies that are too large to lie with their header: cut into chunks, or streamed before. */
+/**
+ * Plans bodies that are too large to store with their header. They are split into chunks, or were
+ * streamed earlier.
+ */
 final class ContentPlanner {
 
-  /** Where a body lies: here, or in chunks. */
+  /** Where a body is stored: inline or in chunks. */
   record Placed(Bytes inline, long contentId, int chunkBytes) {}
 
   private ContentPlanner() {}
 
-  /** Decides where the body of a message lies. */
+  /** Decides where the body of a message is stored. */
   static Placed place(Message.Body body, Draft draft) {
     if (body instanceof Content content) {
       return take(content, draft);
@@ -37,7 +40,7 @@ final class ContentPlanner {
     return cut(bytes, draft);
   }
 
-  /** Puts a body where it stays, apart from its message, which will be written once more. */
+  /** Stores a body at its final keys, apart from its message, which will be rewritten. */
   static Placed placeApart(Message.Body body, Draft draft) {
     if (body instanceof Content content) {
       return take(content, draft);
@@ -66,7 +69,7 @@ final class ContentPlanner {
     return new Placed(Bytes.EMPTY, content.contentId(), content.chunkBytes());
   }
 
-  /** Whether a body is finished, and the one that {@code content} names. */
+  /** Matches a finished body that is the one {@code content} refers to. */
   private static Predicate<UnfinishedContent> is(Content content) {
     return streamed ->
         streamed.finished()
@@ -137,9 +140,9 @@ final class ContentPlanner {
   }
 
   /**
-   * A message is not stored, and its streamed body with it.
+   * Discards the streamed body of a message that will not be stored.
    *
-   * @return whether there was one that no message has taken
+   * @return whether there was a body that no message had claimed
    */
   static boolean abandon(Message.Body body, Draft draft) {
     if (!(body instanceof Content content)) {

@@ -16,10 +16,10 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.Optional;
 
-/** Messages that are given up on: into a channel with where they came from and why, and back. */
+/** Moves messages to a dead-letter channel, with their origin and the reason, and restores them. */
 final class DeadLetterPlanner {
 
-  /** Where a message came from first, however often it was moved between channels. */
+  /** The original destination of a message, however often it was moved between channels. */
   private record Origin(int id, DeadLetterRecord record) {}
 
   private DeadLetterPlanner() {}
@@ -83,7 +83,7 @@ final class DeadLetterPlanner {
     draft.outcome(Status.APPLIED, restored);
   }
 
-  /** Where a dead letter is to be restored. */
+  /** Returns the destination to which a dead letter is restored. */
   static DestinationImage target(Intent.Restore intent, EntryRecord entry, Draft draft) {
     if (intent.target().isPresent()) {
       if (intent.target().get().kind() == Destination.Kind.DEAD_LETTER_CHANNEL) {

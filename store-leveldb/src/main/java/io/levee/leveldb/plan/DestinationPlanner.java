@@ -18,7 +18,7 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.Optional;
 
-/** Destinations: declared, removed, emptied. */
+/** Declares, removes and purges destinations. */
 final class DestinationPlanner {
 
   private DestinationPlanner() {}
@@ -71,7 +71,7 @@ final class DestinationPlanner {
       return;
     }
     requireNoBranch(existing.get(), draft);
-    draft.keepPromise(); // it works whatever its subscriptions have settled
+    draft.keepPromise(); // no size limit, however many settled ranges there are
     draft
         .image()
         .subscriptions(existing.get().id())
@@ -80,7 +80,9 @@ final class DestinationPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
-  /** What a branch has promised can be kept: its messages and its destinations stay. */
+  /**
+   * A prepared branch must be able to commit, so its messages and destinations cannot be removed.
+   */
   private static void requireNoBranch(DestinationImage destination, Draft draft) {
     BranchTable branches = draft.image().branches();
     branches

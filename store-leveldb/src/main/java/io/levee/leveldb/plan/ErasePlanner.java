@@ -15,7 +15,7 @@ import io.levee.store.Position;
 import io.levee.store.Receipt.Status;
 import java.util.Optional;
 
-/** Giving back the disk space of what was purged or removed before, and where scans start. */
+/** Erases purged and removed messages to reclaim disk space, and advances the start of scans. */
 final class ErasePlanner {
 
   private ErasePlanner() {}

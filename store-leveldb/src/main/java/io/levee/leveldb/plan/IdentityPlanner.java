@@ -14,8 +14,8 @@ import io.levee.store.Receipt.Status;
 import java.util.Optional;
 
 /**
- * Whether a message of an identity is stored. A producer that counts up costs no read: what is
- * above its last sequence cannot be stored.
+ * Detects duplicates by message identity. A sequence above the producer's last one cannot be stored
+ * yet, so a producer with increasing sequences needs no read.
  */
 final class IdentityPlanner {
 
@@ -49,7 +49,9 @@ final class IdentityPlanner {
     return above && (known.isPresent() || neverStored(identity.producer(), draft));
   }
 
-  /** A producer that is not remembered may have been forgotten with messages stored. */
+  /**
+   * An unknown producer may have been evicted from the table while its messages are still stored.
+   */
   private static boolean neverStored(Bytes producer, Draft draft) {
     return !draft.image().head().producersForgotten()
         || !draft.pending().anyStored(Keys.identitiesOf(producer));
@@ -61,7 +63,7 @@ final class IdentityPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
-  /** Notes a stored message's sequence as its producer's last. */
+  /** Records a stored message's sequence as its producer's last. */
   static void advance(Optional<MessageIdentity> identity, Draft draft) {
     if (identity.isEmpty()) {
       return;
@@ -77,7 +79,10 @@ final class IdentityPlanner {
     draft.add(new ProducerAdvanced(producer, highest, complete));
   }
 
-  /** The identity, unless another message has it in {@code target}: then the moved one loses it. */
+  /**
+   * Returns the identity that a moved message keeps: none if another message in {@code target} has
+   * it.
+   */
   static Optional<MessageIdentity> freeIn(
       Optional<MessageIdentity> identity, DestinationImage target, Draft draft) {
     return identity.filter(id -> locate(id, target, draft).isEmpty());

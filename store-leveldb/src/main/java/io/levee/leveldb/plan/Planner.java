@@ -12,8 +12,8 @@ import io.levee.leveldb.topic.plan.TopicPlanner;
 import io.levee.store.StoreException;
 
 /**
- * Turns what was asked into changes, or refuses it with a {@link StoreException}. It reads the
- * draft and adds to it; it writes nothing. Each feature's rules are in its own planner.
+ * Turns an intent into changes, or rejects it with a {@link StoreException}. It reads the draft and
+ * adds to it, and writes nothing. Each feature's rules are in its own planner.
  */
 public final class Planner {
 

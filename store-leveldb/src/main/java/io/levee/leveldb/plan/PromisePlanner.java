@@ -40,8 +40,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * What a branch does in collections and in topics that keep their messages. Promising it tries
- * everything that can fail; until the outcome is known others may not write the same keys.
+ * Prepares and commits an XA branch's operations on collections and log topics, called promises.
+ * The prepare makes every check that can fail, and locks the keys until the branch ends.
  */
 final class PromisePlanner {
 
@@ -56,12 +56,15 @@ final class PromisePlanner {
     this.draft = draft;
   }
 
-  /** The appends that were promised so far, by ordinal. */
+  /** Returns the appends prepared so far, by ordinal. */
   Map<Integer, PromisedAppend> appends() {
     return appends;
   }
 
-  /** What is written of an operation; empty for one that is none of these. */
+  /**
+   * Returns the record to store for an operation, or empty if it is not on a collection or log
+   * topic.
+   */
   Optional<PromiseRecord> promise(int ordinal, Intent intent) {
     if (intent instanceof Intent.Put put) {
       int id = CollectionPlanner.check(put, draft);
@@ -105,7 +108,7 @@ final class PromisePlanner {
         Kind.APPEND_LATER, id, intent.due(), Optional.of(intent.message()));
   }
 
-  /** It is taken out now, so that it is not due before the outcome is known. */
+  /** Removes the message now, so that it cannot become due before the branch ends. */
   private PromiseRecord cancel(Intent.CancelDelayed intent) {
     int id = draft.topics().require(intent.topic());
     Optional<PackedMessages> taken =
@@ -121,7 +124,9 @@ final class PromisePlanner {
     return PromiseRecord.acknowledge(id, settle.group(), group.record().id(), position);
   }
 
-  /** Repetitions are left out now: later they might be too old to be recognized. */
+  /**
+   * Drops duplicates now, because at the commit the originals might be too old to be recognized.
+   */
   private PromiseRecord append(int ordinal, Intent.Append append) {
     int id = draft.topics().require(append.topic());
     List<PackedMessages> kept = new ArrayList<>();
@@ -168,7 +173,7 @@ final class PromisePlanner {
         .map(Original.ByKey::new);
   }
 
-  /** Two messages of one name in one branch: the second would be refused when it is too late. */
+  /** Rejects a repeated identity within the branch now, because the commit must not fail. */
   private void requireNew(int id, String name) {
     if (!names.add(Bytes.wrap(Keys.topicIdentity(id, name)))) {
       throw new StoreException(
@@ -179,9 +184,9 @@ final class PromisePlanner {
     }
   }
 
-  // Keeping it.
+  // Commit and rollback.
 
-  /** Does what was promised. A read has no outcome of its own. */
+  /** Applies one prepared operation. A read has no outcome of its own. */
   static void keep(BranchImage branch, int ordinal, Draft draft) {
     Promised promised = branch.promises().get(ordinal);
     PromiseRecord record = record(branch, ordinal, draft);
@@ -219,8 +224,8 @@ final class PromisePlanner {
   }
 
   /**
-   * Gives back what the branch has taken out. What cannot be read is lost, which only an operator
-   * may decide.
+   * Restores the delayed messages that the branch cancelled. An unreadable one would be lost, so
+   * only a forced rollback skips it.
    */
   static void giveBack(BranchImage branch, boolean forced, Draft draft) {
     branch
@@ -241,14 +246,17 @@ final class PromisePlanner {
     record.packs().forEach(message -> DelayPlanner.put(id, record.due(), message, draft));
   }
 
-  /** One that the branch itself has appended for later is there only now. */
+  /** A message that the branch itself delayed did not exist at the prepare, and is removed now. */
   private static void cancel(int id, PromiseRecord record, Draft draft) {
     boolean there =
         !record.packs().isEmpty() || DelayPlanner.remove(id, record.due(), draft).isPresent();
     draft.outcome(there ? Status.APPLIED : Status.ABSENT, null);
   }
 
-  /** Of a delayed message that was due meanwhile one may be the repetition: nothing held it off. */
+  /**
+   * A message may duplicate a delayed one that became due since the prepare, which no lock
+   * prevents.
+   */
   private static void append(
       int id, PromiseRecord record, PromisedAppend caller, long preparedAtMillis, Draft draft) {
     AppendListener listener = caller.listener();
@@ -299,7 +307,9 @@ final class PromisePlanner {
         .orElse(0L);
   }
 
-  /** The topic may have let the message go meanwhile, and then the group may have gone too. */
+  /**
+   * Retention may have removed the message meanwhile, and the group may then have been dropped too.
+   */
   private static void acknowledge(int id, PromiseRecord record, Draft draft) {
     boolean there =
         draft

@@ -23,7 +23,7 @@ import io.levee.store.StoreTransaction.OnDuplicate;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Messages in destinations: added at the end, removed, moved, counted, given another header. */
+/** Enqueues, removes and moves messages, counts redeliveries, and replaces headers. */
 final class QueuePlanner {
 
   private QueuePlanner() {}
@@ -72,7 +72,7 @@ final class QueuePlanner {
             .formatted(intent.destination(), intent.message().identity().orElseThrow(), original));
   }
 
-  /** Refuses what {@code destination} does not take. */
+  /** Throws if {@code destination} does not accept the message. */
   static void check(DestinationImage destination, Message message, Draft draft) {
     if (destination.destination().kind() == Destination.Kind.DEAD_LETTER_CHANNEL) {
       throw new StoreException(
@@ -157,7 +157,7 @@ final class QueuePlanner {
             .formatted(intent.position()));
   }
 
-  /** Refuses to go on without a message that another has taken. */
+  /** Throws if the transaction requires a message that another one has removed. */
   static void requireOptional(Intent.Acknowledge intent) {
     if (intent.required()) {
       throw new StoreException(
@@ -179,7 +179,7 @@ final class QueuePlanner {
     move(intent.position(), entry.get(), target, draft);
   }
 
-  /** Where a message is to be moved. */
+  /** Returns the destination of a move. */
   static DestinationImage target(Intent.Move intent, Draft draft) {
     if (intent.target().kind() == Destination.Kind.DEAD_LETTER_CHANNEL) {
       throw new StoreException(
@@ -200,7 +200,7 @@ final class QueuePlanner {
     draft.outcome(Status.APPLIED, moved);
   }
 
-  /** Takes a message out of its place and puts it at the end of {@code target}. */
+  /** Removes a message from its position and appends it to {@code target}. */
   static Position relocate(
       Position position,
       EntryRecord entry,
@@ -221,13 +221,13 @@ final class QueuePlanner {
     return moved;
   }
 
-  /** Removes a message for everybody. */
+  /** Removes a message for all consumers and subscriptions. */
   static void remove(Position position, EntryOutline outline, boolean keepChunks, Draft draft) {
     SubscriptionPlanner.settleForAll(position, outline, draft);
     draft.add(removal(position, outline, keepChunks, draft));
   }
 
-  /** A message leaves its place, with all keys that only that place has. */
+  /** Returns the change that deletes a message's position and the keys that belong only to it. */
   static EntryRemoved removal(
       Position position, EntryOutline outline, boolean keepChunks, Draft draft) {
     boolean expiryIndexed =

@@ -13,7 +13,7 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.Optional;
 
-/** The retained last value of a destination: one, read as a whole. */
+/** Plans the retained last value of a destination. There is one, and it is read as a whole. */
 final class RetainedPlanner {
 
   private RetainedPlanner() {}

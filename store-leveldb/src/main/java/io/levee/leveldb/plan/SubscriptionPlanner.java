@@ -21,8 +21,8 @@ import io.levee.store.Subscriptions.Start;
 import java.util.Optional;
 
 /**
- * Durable subscriptions. A message of a topic is stored once and goes when the last subscription
- * settles it; what waits for a subscription is a difference of two counters, so that storing a
+ * Plans durable subscriptions. A JMS topic's message is stored once, and removed when the last
+ * subscription settles it. A subscription's backlog is the difference of two counters, so storing a
  * message touches no subscription.
  */
 final class SubscriptionPlanner {
@@ -53,12 +53,12 @@ final class SubscriptionPlanner {
     }
     former.ifPresent(replaced -> requireNotNeeded(replaced, draft));
     if (former.isPresent()) {
-      draft.keepPromise(); // it works whatever the subscription has settled
+      draft.keepPromise(); // no size limit, however many settled ranges there are
       draft.add(new SubscriptionRemoved(former.get()));
     }
     boolean only = draft.image().subscriptions(topic.id()).size() == (former.isPresent() ? 1 : 0);
     if (only && intent.start() == Start.AFTER_LAST) {
-      // Whatever is stored lies before the start of every subscription there is.
+      // Every stored message is before the start of every subscription.
       draft.add(new DestinationPurged(topic.id()));
     }
     int id = draft.image().head().nextSubscriptionId();
@@ -88,7 +88,7 @@ final class SubscriptionPlanner {
       return;
     }
     requireNotNeeded(subscription.get(), draft);
-    draft.keepPromise(); // it works whatever the subscription has settled
+    draft.keepPromise(); // no size limit, however many settled ranges there are
     boolean last = draft.image().subscriptions(topic.get().id()).size() == 1;
     draft.add(new SubscriptionRemoved(subscription.get()));
     if (last) {
@@ -141,7 +141,9 @@ final class SubscriptionPlanner {
     draft.outcome(Status.APPLIED, position);
   }
 
-  /** Refuses to settle what a prepared branch will settle, or holds for everybody. */
+  /**
+   * Throws if a prepared branch will settle the message, or has locked it for all subscriptions.
+   */
   static void requireFree(SubscriptionImage subscription, Position position, Draft draft) {
     draft.requireFree(position);
     if (subscription.isHeld(position.sequence())) {
@@ -166,7 +168,7 @@ final class SubscriptionPlanner {
     }
   }
 
-  /** A message of a topic is removed whoever waits for it: nobody waits for it any more. */
+  /** Settles a message for every subscription that waits for it, because it is being removed. */
   static void settleForAll(Position position, EntryOutline outline, Draft draft) {
     for (SubscriptionImage each : draft.image().subscriptions(position.destinationId())) {
       if (!draft.isSettled(each, position.sequence())) {
@@ -180,7 +182,7 @@ final class SubscriptionPlanner {
       draft.outcome(Status.ABSENT, null);
       return;
     }
-    draft.keepPromise(); // nobody can ask for less
+    draft.keepPromise(); // no size limit: no caller can split a sweep
     long settledByAll =
         draft.image().subscriptions(intent.topicId()).stream()
             .mapToLong(SubscriptionImage::settledThrough)

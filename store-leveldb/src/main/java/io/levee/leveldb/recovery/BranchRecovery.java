@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The branches that were prepared before: every hold is in force again before anybody reads.
- * Subscriptions are in the image already.
+ * Loads the prepared XA branches, so that their locks are back in force before the first read. The
+ * subscriptions must already be in the image.
  */
 final class BranchRecovery {
 
@@ -36,7 +36,7 @@ final class BranchRecovery {
     this.engine = engine;
   }
 
-  /** The branches in the order of their prepares; {@code image} is looked into only. */
+  /** Returns the branches in prepare order. Does not modify {@code image}. */
   List<BranchImage> load(Image image) {
     engine.scan(
         Keys.branches(KeyFamily.BRANCH),

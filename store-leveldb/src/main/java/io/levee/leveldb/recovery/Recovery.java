@@ -40,8 +40,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Disk to image. Reads the small records and one message of each lane, so that opening costs what
- * there is of destinations, subscriptions and gaps, and not what is stored in them.
+ * Rebuilds the image from disk. Reads only the metadata records and one message per lane, so the
+ * time to open depends on the number of destinations, subscriptions and gaps, and not on the number
+ * of messages.
  */
 public final class Recovery {
 
@@ -53,7 +54,7 @@ public final class Recovery {
     this.producerCapacity = producerCapacity;
   }
 
-  /** The format of the store, or empty when nothing was ever written to it. */
+  /** Returns the format of the store, or empty if nothing was ever written to it. */
   public Optional<FormatRecord> format() {
     byte[] key = Keys.store(FormatRecord.NAME);
     Optional<FormatRecord> format =
@@ -65,7 +66,7 @@ public final class Recovery {
     return format;
   }
 
-  /** Refuses a store that a later version of Levee has written. */
+  /** Throws if a later version of Levee wrote the store. */
   public static void requireKnown(FormatRecord format) {
     if (format.version() > FormatRecord.VERSION) {
       throw new StoreException(
@@ -87,7 +88,7 @@ public final class Recovery {
         });
   }
 
-  /** The image of a store that has a format record. */
+  /** Loads the image. The store must have a format record. */
   public Image load() {
     refuseUnknownFamilies();
     byte[] headKey = Keys.store(HeadRecord.NAME);
@@ -174,7 +175,10 @@ public final class Recovery {
         Destination.queue("(removed " + id + ")"), new DestinationRecord(id, options, 0), counters);
   }
 
-  /** What was removed behind the head before is found by one seek, so that no reader walks it. */
+  /**
+   * Seeks to the first live message of each lane, so that readers need not scan the messages that
+   * were removed out of order before the restart.
+   */
   private void findFirstLive(DestinationImage destination) {
     List<CountersRecord.Lane> lanes = destination.toRecord().lanes();
     for (int i = 0; i < lanes.size(); i++) {
@@ -197,7 +201,7 @@ public final class Recovery {
       if (!DamagedMessages.isDamage(e)) {
         throw e;
       }
-      // A message that cannot be read is for its readers; all others shall be there for theirs.
+      // Reading the damaged message reports it. The other messages must stay available.
     }
   }
 
@@ -302,7 +306,7 @@ public final class Recovery {
         Keys.family(KeyFamily.IN_FLIGHT),
         (key, value) -> {
           GroupImage group = byId.get(List.of(Keys.idOf(key), Keys.groupOf(key)));
-          if (group != null) { // else it is the fence, or left for the check of the store
+          if (group != null) { // otherwise a fence key, or an orphan for StoreCheck to report
             InFlightRecord flight = InFlightRecord.fromBytes(key, value);
             group.put(Keys.positionOfFlight(key), Optional.of(flight));
           }
@@ -310,7 +314,7 @@ public final class Recovery {
         });
   }
 
-  /** Streamed bodies that no message took before the store was closed or died. */
+  /** Loads the streamed bodies that no message had claimed when the store closed or crashed. */
   private void loadUnfinished(Image image) {
     engine.scan(
         Keys.family(KeyFamily.UNFINISHED),

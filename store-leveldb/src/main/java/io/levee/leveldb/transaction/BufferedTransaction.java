@@ -38,7 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Gathers what is asked for until the commit; holds nothing of the store. */
+/** Buffers operations until the commit. Holds no locks or other resources of the store. */
 public final class BufferedTransaction implements StoreTransaction {
 
   private static final int MAX_REASON_CHARACTERS = 1024;
@@ -343,7 +343,8 @@ public final class BufferedTransaction implements StoreTransaction {
   }
 
   /**
-   * What was read comes first: it is compared with what others left, not with what is written here.
+   * Returns all intents. The read checks come first, because they must be compared with what other
+   * transactions committed, and not with this transaction's writes.
    */
   private List<Intent> everything() {
     if (expectations.isEmpty()) {
@@ -353,7 +354,7 @@ public final class BufferedTransaction implements StoreTransaction {
     return expectations;
   }
 
-  /** Ends the transaction and hands over what was asked for, to be promised by {@code owner}. */
+  /** Ends the transaction and returns its intents, for {@code owner} to prepare as an XA branch. */
   public List<Intent> endForPrepare(StoreGateway owner) {
     if (owner != access) {
       throw new IllegalArgumentException("The transaction belongs to another store");

@@ -11,7 +11,7 @@ import io.levee.store.StoreException.Code;
 import java.util.List;
 import java.util.Objects;
 
-/** Sends a body into the store one chunk at a time; holds one chunk in memory. */
+/** Streams a body into the store, with one chunk in memory at a time. */
 public final class StreamingContentWriter implements ContentWriter {
 
   private final StoreGateway access;
@@ -22,7 +22,7 @@ public final class StreamingContentWriter implements ContentWriter {
   private int chunkCount;
   private long size;
   private boolean ended;
-  private boolean sending; // stays set when that failed: part of what was given is gone
+  private boolean sending; // stays set after a failed write, which loses part of the body
 
   public StreamingContentWriter(
       StoreGateway access, long contentId, int chunkBytes, long maxBytes) {
@@ -56,7 +56,9 @@ public final class StreamingContentWriter implements ContentWriter {
     size += length;
   }
 
-  /** Buffered: the sync of the message that takes the body covers all that was written before. */
+  /**
+   * Commits without a sync. The sync of the message that claims the body covers all earlier writes.
+   */
   private void execute(Intent intent) {
     access.execute(List.of(intent), CommitDurability.BUFFERED);
   }

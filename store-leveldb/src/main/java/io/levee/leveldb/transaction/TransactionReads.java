@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What one transaction has read so far. Its commit expects that nobody has changed it since. Not
- * thread-safe.
+ * The read set of one transaction. Its commit fails if another transaction has changed any of it.
+ * Not thread-safe.
  */
 final class TransactionReads {
 
@@ -38,7 +38,10 @@ final class TransactionReads {
   private final Set<Settled> settled = new HashSet<>();
   private int writesSeen;
 
-  /** Nothing was read; {@code expectations} is told what the commit has to look at first. */
+  /**
+   * Creates an empty read set. {@code expectations} receives the checks that the commit must make
+   * first.
+   */
   TransactionReads(StoredTopics topics, Collections collections, Consumer<Intent> expectations) {
     this.topics = topics;
     this.collections = collections;
@@ -55,8 +58,8 @@ final class TransactionReads {
   }
 
   /**
-   * What settles those of these messages that are in flight now, and that {@code writes} do not
-   * settle.
+   * Returns the intents that settle the given messages, except those that are not in flight or that
+   * {@code writes} already settle.
    */
   List<Intent.SettleDeliveries> inFlight(
       String topic, String group, List<Long> positions, List<Intent> writes) {
@@ -79,7 +82,7 @@ final class TransactionReads {
         });
   }
 
-  /** As it was handed out when this was asked for. */
+  /** Returns an intent that applies only to the delivery that is in flight now. */
   private static Intent.SettleDeliveries settling(
       String topic, String group, int groupId, long position, InFlightRecord now) {
     return new Intent.SettleDeliveries(
@@ -94,7 +97,7 @@ final class TransactionReads {
         counted -> {});
   }
 
-  /** The value of a key after {@code writes}, which are those of the transaction so far. */
+  /** Returns the value of a key after {@code writes}, the transaction's writes so far. */
   Optional<Bytes> get(String collection, Bytes key, List<Intent> writes) {
     follow(writes);
     return values.computeIfAbsent(new Key(collection, key), this::read);

@@ -5,19 +5,19 @@ import io.levee.store.StoreException;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Tells stored data that cannot be read from all else that goes wrong. */
+/** Distinguishes corrupt stored data from all other failures. */
 public final class CorruptionErrors {
 
   private CorruptionErrors() {}
 
-  /** Whether {@code failure} says that something stored is damaged. */
+  /** Whether {@code failure} reports corrupt stored data. */
   public static boolean isCorruption(RuntimeException failure) {
     return failure instanceof StoreException refusal
         ? refusal.code() == StoreException.Code.CORRUPT
         : failure instanceof EngineException e && e.code() == EngineException.Code.CORRUPT;
   }
 
-  /** What is read; empty where that is damaged. */
+  /** Returns the result of {@code reading}, or empty if the data is corrupt. */
   public static <T> Optional<T> readUnlessCorrupt(Supplier<T> reading) {
     try {
       return Optional.of(reading.get());

@@ -29,8 +29,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What one transaction has decided so far, on top of the image and of the batch under construction.
- * Dropped when the transaction is refused: until it is complete it alters neither.
+ * The changes that one transaction has planned so far, on top of the image and the pending batch.
+ * It modifies neither until it is accepted, and is discarded if the transaction is rejected.
  */
 public final class Draft implements WriteSet {
 
@@ -57,7 +57,7 @@ public final class Draft implements WriteSet {
 
   private record Settlement(int subscriptionId, long sequence) {}
 
-  /** An empty draft at the instant {@code nowMillis}. */
+  /** Creates an empty draft at the time {@code nowMillis}. */
   public Draft(Image image, PendingView pending, Limits limits, long nowMillis) {
     this.image = image;
     this.pending = pending;
@@ -65,7 +65,7 @@ public final class Draft implements WriteSet {
     this.nowMillis = nowMillis;
   }
 
-  // What planners ask.
+  // Reads, for planners.
 
   public Image image() {
     return image;
@@ -79,12 +79,12 @@ public final class Draft implements WriteSet {
     return nowMillis;
   }
 
-  /** The instant so long from now; the last one there is where that is beyond it. */
+  /** Returns the time {@code millis} from now, or the largest time if that overflows. */
   public long inMillis(long millis) {
     return nowMillis > Long.MAX_VALUE - millis ? Long.MAX_VALUE : nowMillis + millis;
   }
 
-  /** The declared destination, or a refusal that names it. */
+  /** Returns the declared destination, or throws an error that names it. */
   public DestinationImage require(Destination destination) {
     return image
         .destination(destination)
@@ -94,7 +94,7 @@ public final class Draft implements WriteSet {
                     destination, image.topics().find(destination.name()).isPresent()));
   }
 
-  /** The sealed value of a key as this transaction, and those before it, leave it. */
+  /** Returns the sealed value of a key, including the writes of this and earlier transactions. */
   public Optional<byte[]> get(byte[] key) {
     Optional<byte[]> own = writes.get(Bytes.wrap(key));
     return own != null ? own : pending.get(key);
@@ -113,7 +113,10 @@ public final class Draft implements WriteSet {
     return get(key).map(stored -> EntryRecord.fromBytes(key, stored));
   }
 
-  /** The same without its bytes, for whoever removes it: often nothing is read for that. */
+  /**
+   * Returns the message without header and body, which is enough to remove it and often needs no
+   * read.
+   */
   public Optional<EntryOutline> outline(Position position) {
     if (!isInside(position)) {
       return Optional.empty();
@@ -124,7 +127,7 @@ public final class Draft implements WriteSet {
     return known.isPresent() ? known : entry(key).map(EntryOutline::of);
   }
 
-  /** Refuses to touch a message that a prepared branch holds. */
+  /** Throws if a prepared branch has locked the message. */
   public void requireFree(Position position) {
     image
         .branches()
@@ -135,7 +138,7 @@ public final class Draft implements WriteSet {
             });
   }
 
-  /** Refuses to write a key that a prepared branch will write, or has decided from. */
+  /** Throws if a prepared branch will write the key, or has read it. */
   public void requireFree(byte[] key, String what) {
     image
         .branches()
@@ -146,7 +149,9 @@ public final class Draft implements WriteSet {
             });
   }
 
-  /** Refuses to decide from a key that a prepared branch will write. */
+  /**
+   * Throws if a prepared branch will write the key, so that no transaction depends on its value.
+   */
   public void requireUnwritten(byte[] key, String what) {
     image
         .branches()
@@ -157,7 +162,9 @@ public final class Draft implements WriteSet {
             });
   }
 
-  /** Refuses to let a collection, or a topic that keeps its messages, go before a branch. */
+  /**
+   * Throws if a prepared branch needs the collection or log topic, which then cannot be removed.
+   */
   public void requireUnneeded(boolean collection, int placeId, String what) {
     image
         .branches()
@@ -172,7 +179,7 @@ public final class Draft implements WriteSet {
             });
   }
 
-  /** The refusal for what {@code holder} holds. */
+  /** Returns the error for something that {@code holder} has locked. */
   public static StoreException held(String what, BranchImage holder) {
     return new StoreException(
         StoreException.Code.MESSAGE_HELD,
@@ -181,7 +188,10 @@ public final class Draft implements WriteSet {
             .formatted(holder.record().id(), what));
   }
 
-  /** Whether a message can be live there: what was purged is still stored, below the watermark. */
+  /**
+   * Whether the position can hold a live message. Purged messages are still stored, below the low
+   * watermark.
+   */
   private boolean isInside(Position position) {
     Optional<DestinationImage> found = image.destination(position.destinationId());
     int lane = position.lane();
@@ -208,7 +218,7 @@ public final class Draft implements WriteSet {
                 .filter(destination -> destination.redelivered() > 0)
                 .isPresent();
     if (!any) {
-      return RedeliveryRecord.NONE; // a look-up of what is not there is the dearest one
+      return RedeliveryRecord.NONE; // looking up an absent key is the most expensive read
     }
     return get(key)
         .map(stored -> RedeliveryRecord.fromBytes(key, stored))
@@ -229,14 +239,14 @@ public final class Draft implements WriteSet {
     add(new ScheduleSet(queueId, schedule));
   }
 
-  /** The next position at the end of a lane; given away by this call. */
+  /** Allocates the next position at the end of a lane. */
   public Position nextPosition(DestinationImage destination, int lane) {
     long sequence = lastSequences.getOrDefault(destination.id(), destination.lastSequence()) + 1;
     lastSequences.put(destination.id(), sequence);
     return new Position(destination.id(), lane, sequence);
   }
 
-  /** What a message at {@code position} records as its previous one; the lane ends with it now. */
+  /** Makes {@code position} the end of its lane, and returns the link to the previous message. */
   public long linkToPrevious(DestinationImage destination, Position position) {
     if (destination.laneCount() == 1) {
       return EntryRecord.DENSE;
@@ -246,12 +256,12 @@ public final class Draft implements WriteSet {
     return previous != null ? previous : destination.tail(position.lane());
   }
 
-  /** A number for a body; given away by this call. */
+  /** Allocates an id for a body. */
   public long nextContentId() {
     return image.takeContentId();
   }
 
-  /** The highest sequence of a producer that this transaction stored; negative when none. */
+  /** Returns the highest sequence of a producer that this transaction stored; negative if none. */
   public long producerSequence(Bytes producer) {
     return producers.getOrDefault(producer, -1L);
   }
@@ -269,24 +279,24 @@ public final class Draft implements WriteSet {
     settled.add(new Settlement(subscription.id(), sequence));
   }
 
-  /** Whether this is the first message of the transaction to take that streamed body. */
+  /** Claims a streamed body. Returns false if another message of this transaction already has. */
   public boolean takeContent(long contentId) {
     return takenContents.add(contentId);
   }
 
   /** The topics as this transaction leaves them so far. */
   public TopicDraft topics() {
-    if (topics == null) { // most transactions have nothing to do with any
+    if (topics == null) { // most transactions use no log topic
       topics = new TopicDraft(image.topics(), other -> image.destination(other).isPresent());
     }
     return topics;
   }
 
-  // What planners answer.
+  // Results, from planners.
 
   /**
-   * Its size refuses it no more. It does what a branch has promised, which was held to the limit
-   * then; or it removes what nobody could ask for in parts.
+   * Exempts this transaction from the size limit. Either it commits a branch, which was checked at
+   * the prepare, or it removes something that the caller cannot remove in parts.
    */
   public void keepPromise() {
     promised = true;
@@ -301,7 +311,7 @@ public final class Draft implements WriteSet {
     }
   }
 
-  /** Refuses a transaction that writes so much, now or when it keeps a promise. */
+  /** Throws if {@code bytes}, written now or at a branch's commit, exceed the transaction limit. */
   public void requireWithinLimit(long bytes) {
     if (bytes > limits.maxPlannedBytes()) {
       throw new StoreException(
@@ -312,12 +322,12 @@ public final class Draft implements WriteSet {
     }
   }
 
-  /** What the commit of a branch will write has to have room on the disk now. */
+  /** Counts bytes that a branch's commit will write. The disk must have room for them now. */
   public void promiseBytes(long bytes) {
     promisedBytes += bytes;
   }
 
-  /** About how many bytes this transaction needs on the disk, now and for what it promises. */
+  /** Estimates the disk space that this transaction needs, including a branch's later commit. */
   public long diskBytes() {
     return plannedBytes + promisedBytes;
   }
@@ -343,14 +353,14 @@ public final class Draft implements WriteSet {
     writes.put(Bytes.wrap(key), Optional.empty());
   }
 
-  // What the committer takes.
+  // For the committer.
 
   /** One outcome for each operation so far. */
   public List<Outcome> outcomes() {
     return outcomes;
   }
 
-  /** Makes the image and the batch follow everything that was decided. */
+  /** Applies the planned changes to the image and the pending batch. */
   public void accept() {
     changes.forEach(change -> change.applyTo(image));
     pending.absorb(writes);

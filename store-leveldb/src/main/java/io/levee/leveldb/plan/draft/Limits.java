@@ -5,9 +5,9 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 
 /**
- * The sizes that planners hold requests to.
+ * The size limits that planners enforce.
  *
- * @param inlineBytes bodies up to this size lie with their header
+ * @param inlineBytes bodies up to this size are stored with their header
  * @param chunkBytes the bytes in each chunk of a larger body
  * @param maxHeaderBytes the largest header
  * @param maxBodyBytes the largest body
@@ -26,7 +26,7 @@ public record Limits(
     int maxValueBytes,
     long maxPlannedBytes) {
 
-  /** Refuses a name that is too long; {@code what} says whose it is. */
+  /** Throws if a name is too long. {@code what} describes the name in the error. */
   public void checkLength(String what, Bytes name) {
     if (name.size() > maxNameBytes) {
       String start = name.toUtf8();

@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Finds packs of a topic by what only grows with their positions: the instant of the append, the
- * bytes before them. It needs no index, and reads few packs: the logarithm of how far from the
- * beginning the answer lies.
+ * Searches the packs of a log topic by a value that grows with the position: append time or
+ * cumulative bytes. It needs no index. The number of reads is logarithmic in the result's distance
+ * from the beginning.
  */
 public final class PackSearch {
 
@@ -25,18 +25,18 @@ public final class PackSearch {
   }
 
   /**
-   * The first pack that {@code reached} holds for, and then for all behind it.
+   * Returns the first pack that matches {@code reached}, which must also match all later packs.
    *
    * @param first a position that is stored
-   * @param last the last one to look at
+   * @param last the last position to search
    */
   public Optional<MessagePack> first(long first, long last, Predicate<MessagePack> reached) {
     return search(first, last, reached).pack();
   }
 
   /**
-   * The position behind all packs that {@code reached} does not hold for: that of a message that is
-   * lost, or was erased since, if there is one between them and the others.
+   * Returns the position after all packs that do not match {@code reached}. If messages between
+   * those and the matching packs are lost or erased, it is the position of such a message.
    */
   public long begin(long first, long last, Predicate<MessagePack> reached) {
     return search(first, last, reached).from();
@@ -44,7 +44,7 @@ public final class PackSearch {
 
   private record Found(long from, Optional<MessagePack> pack) {}
 
-  /** Each turn leaves less to look at, also where a position is missing. */
+  /** Each iteration narrows the range, even if a position is missing. */
   private Found search(long first, long last, Predicate<MessagePack> reached) {
     Optional<MessagePack> found = Optional.empty();
     long from = first;
@@ -65,8 +65,8 @@ public final class PackSearch {
   }
 
   /**
-   * The last pack that ends before a position and not before {@code first}. Looks back in
-   * stretches, for there may be no message for long; what lies in one is read in its order.
+   * Returns the last pack that ends before {@code position} and not before {@code first}. Searches
+   * backwards in ranges, because gaps can be long, and scans each range forwards.
    */
   public Optional<MessagePack> before(long position, long first) {
     MessagePack[] found = new MessagePack[1];
@@ -84,9 +84,7 @@ public final class PackSearch {
     return Optional.ofNullable(found[0]);
   }
 
-  /**
-   * The pack that has the message at a position, or else the next one; none behind {@code last}.
-   */
+  /** Returns the pack that contains {@code position}, or else the next one, up to {@code last}. */
   public Optional<MessagePack> at(long position, long last) {
     MessagePack[] found = new MessagePack[1];
     engine.scan(

@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Point reads that see the batch under construction: what a transaction of the group decided is
- * there for those after it, though nothing is written yet. Without it two acknowledgements of one
- * message in one group would both count.
+ * Point reads that include the pending batch, so that a transaction sees the unwritten changes of
+ * earlier ones in its group. Without it, two acknowledgements of one message in the same group
+ * would both count.
  */
 public final class PendingView implements WriteSet {
 
-  /** Is told every key that is handed over to be written. */
+  /** Receives every key that is moved into a batch. */
   @FunctionalInterface
   public interface KeyObserver {
     /** One key, and whether it is deleted. */
@@ -39,12 +39,12 @@ public final class PendingView implements WriteSet {
     return pending != null ? pending : engine.get(key);
   }
 
-  /** Whether any key of {@code range} is stored; what is pending is not looked at. */
+  /** Whether any key of {@code range} is stored. Ignores the pending batch. */
   public boolean anyStored(KeyRange range) {
     return !engine.scan(range, (key, value) -> false);
   }
 
-  /** Visits what is stored; what is pending is not looked at. */
+  /** Scans the stored keys. Ignores the pending batch. */
   public boolean scanStored(KeyRange range, ScanVisitor visitor) {
     return engine.scan(range, visitor);
   }
@@ -54,7 +54,7 @@ public final class PendingView implements WriteSet {
     return written.containsKey(Bytes.wrap(key));
   }
 
-  /** Searches the messages of a topic; what is pending is not looked at. */
+  /** Searches the stored messages of a log topic. Ignores the pending batch. */
   public PackSearch packsOf(int topicId) {
     return new PackSearch(engine, topicId);
   }
@@ -78,7 +78,7 @@ public final class PendingView implements WriteSet {
     written.put(Bytes.wrap(key), Optional.empty());
   }
 
-  /** Whether nothing was decided that has to be written. */
+  /** Whether there is nothing to write. */
   public boolean isEmpty() {
     return written.isEmpty();
   }
@@ -103,8 +103,8 @@ public final class PendingView implements WriteSet {
           .getValue()
           .ifPresentOrElse(bytes -> batch.putShared(key, bytes), () -> batch.delete(key));
       observer.written(key, entry.getValue().isEmpty());
-      entries.remove(); // a large transaction is not held twice
+      entries.remove(); // so a large transaction is not in memory twice
     }
-    written = new LinkedHashMap<>(); // a large one would be cleared slowly ever after
+    written = new LinkedHashMap<>(); // clearing a map that was once large stays slow
   }
 }

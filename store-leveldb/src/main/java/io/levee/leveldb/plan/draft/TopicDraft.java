@@ -18,7 +18,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The topics and their readers as one transaction leaves them so far. */
+/** The log topics and their readers, including this transaction's changes so far. */
 public final class TopicDraft {
 
   private record Named(int topicId, String name) {}
@@ -39,7 +39,7 @@ public final class TopicDraft {
     this.topics = topics;
   }
 
-  /** The number of the topic of that name, or a refusal that says it. */
+  /** Returns the id of the topic, or throws an error that names it. */
   public int require(String name) {
     return topics.find(name).orElseThrow(() -> UnknownNames.logTopic(name, isDeclared));
   }
@@ -48,7 +48,7 @@ public final class TopicDraft {
     return new StoreException(Code.NOT_A_TOPIC, what + " Create it first.");
   }
 
-  /** The topic of that number, or a refusal when it was dropped. */
+  /** Returns the topic with this id, or throws if it was dropped. */
   public TopicRecord require(int id) {
     return topics
         .find(id)
@@ -57,7 +57,7 @@ public final class TopicDraft {
         .orElseThrow(() -> notThere("The topic was dropped."));
   }
 
-  /** The group of that name as it was before this transaction, or a refusal that says it. */
+  /** Returns the group as it was before this transaction, or throws an error that names it. */
   public GroupImage group(int topicId, String name) {
     return topics
         .group(topicId, name)
@@ -69,7 +69,7 @@ public final class TopicDraft {
                         .formatted(require(topicId).name(), name)));
   }
 
-  /** A group's place and counters as this transaction leaves them so far. */
+  /** Returns a group's position and counters, including this transaction's changes so far. */
   public GroupRecord record(GroupImage group) {
     return groups.getOrDefault(group, group.record());
   }
@@ -78,7 +78,7 @@ public final class TopicDraft {
     groups.put(group, record);
   }
 
-  /** Whether a transaction settles a message for the first time. */
+  /** Marks a message as settled. Returns false if this transaction has already settled it. */
   public boolean settle(GroupImage group, long position) {
     return settled.add(new Settled(group, position));
   }

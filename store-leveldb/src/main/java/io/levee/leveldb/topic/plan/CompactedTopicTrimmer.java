@@ -11,9 +11,10 @@ import io.levee.store.StoreException;
 import io.levee.store.topic.StoredTopicMessage;
 
 /**
- * Takes the oldest messages of a compacted topic, one after the other, until it holds no more than
- * it may: the sizes before a position do not tell how much is left behind it. Each message is taken
- * once, so a commit pays for what it adds; who lets a topic keep less has them counted before.
+ * Removes the oldest messages of a compacted topic one by one, until it is within its limits. After
+ * compaction, the cumulative size at a position does not tell how much remains after it. Each
+ * message is visited once, so a commit's cost follows what it appends. A caller that lowers a limit
+ * counts the messages beforehand.
  */
 public final class CompactedTopicTrimmer {
 
@@ -23,7 +24,7 @@ public final class CompactedTopicTrimmer {
   private long first;
   private long oldest;
 
-  /** For a topic with the limits that it is held to; no message is taken yet. */
+  /** Starts with no message removed. {@code topic} has the limits to enforce. */
   public CompactedTopicTrimmer(TopicRecord topic) {
     this.topic = topic;
     this.count = topic.count();
@@ -32,7 +33,7 @@ public final class CompactedTopicTrimmer {
     this.oldest = topic.last() + 1;
   }
 
-  /** Where the topic begins when the batch under construction is written. */
+  /** Returns the topic's new beginning once the pending batch is written. */
   static Beginning trim(int id, TopicRecord topic, Image image, PendingView pending) {
     CompactedTopicTrimmer taken = new CompactedTopicTrimmer(topic);
     try {
@@ -48,12 +49,12 @@ public final class CompactedTopicTrimmer {
       if (!CorruptionErrors.isCorruption(e)) {
         throw e;
       }
-      taken.keepRest(); // the housekeeper goes on behind it, while nobody waits
+      taken.keepRest(); // the housekeeper continues, without blocking commits
     }
     return taken.beginning();
   }
 
-  /** Takes the next message if it has to go; whether it has. */
+  /** Removes the next message if the limits require it, and returns whether they did. */
   public boolean take(StoredTopicMessage message) {
     boolean kept = isEnough();
     if (kept) {
@@ -66,22 +67,22 @@ public final class CompactedTopicTrimmer {
     return !kept;
   }
 
-  /** Whether no other has to go. */
+  /** Whether no further message has to be removed. */
   public boolean isEnough() {
     return !topic.exceedsLimits(count, bytes);
   }
 
-  /** Takes no more; whatever comes next stays. */
+  /** Stops, and keeps all remaining messages. */
   public void keepRest() {
     oldest = first;
   }
 
-  /** Whether all had to go so far. */
+  /** Whether every message so far had to be removed. */
   public boolean isTaking() {
     return oldest > topic.last();
   }
 
-  /** Where the topic begins without those that were taken. */
+  /** Returns the topic's beginning after the removed messages. */
   public Beginning beginning() {
     return new Beginning(first, oldest, topic.last() - count, topic.bytesEver() - bytes);
   }

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Topics that keep the newest message of each key. What goes was found by the housekeeper. */
+/** Plans the compaction of log topics by key. The housekeeper finds the messages to remove. */
 public final class CompactionPlanner {
 
   private CompactionPlanner() {}
 
-  /** Nothing when the topic was dropped meanwhile, or is to keep everything. */
+  /** Returns empty if the topic was dropped meanwhile, or is no longer compacted. */
   private static Optional<TopicRecord> compacting(int id, Draft draft) {
     return draft
         .image()
@@ -30,7 +30,7 @@ public final class CompactionPlanner {
   public static void index(Intent.IndexKeys intent, Draft draft) {
     Optional<TopicRecord> found =
         compacting(intent.topicId(), draft).filter(topic -> topic.indexedFrom() == intent.until());
-    draft.keepPromise(); // the keys of messages that are there, whatever their number
+    draft.keepPromise(); // no size limit: these messages are already stored
     found.ifPresent(
         topic ->
             draft.add(
@@ -52,7 +52,7 @@ public final class CompactionPlanner {
     draft.outcome(found.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
-  /** What the topic has let go meanwhile was counted then. */
+  /** Messages that retention removed meanwhile have already been counted. */
   private static TopicRecord compacted(TopicRecord topic, Intent.CompactTopic intent) {
     long count = 0;
     long bytes = 0;

@@ -16,12 +16,12 @@ import io.levee.store.topic.TopicMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** Messages that topics will have later. */
+/** Plans the delayed messages of log topics. */
 public final class DelayPlanner {
 
   private DelayPlanner() {}
 
-  /** All that a topic could refuse is tried now: when the message is due nobody is there. */
+  /** Makes every check now, because there is no caller to report to when the message is due. */
   public static void delay(Intent.Delay intent, Draft draft) {
     int id = draft.topics().require(intent.topic());
     check(id, intent.message(), draft);
@@ -52,14 +52,14 @@ public final class DelayPlanner {
     draft.outcome(there ? Status.APPLIED : Status.ABSENT, null);
   }
 
-  /** Takes a message out of the delayed ones; empty when it is not there, or not any more. */
+  /** Removes a delayed message and returns it, or empty if it does not exist. */
   public static Optional<TopicMessage> take(int id, Due due, Draft draft) {
     byte[] key = Keys.delayed(id, due);
     draft.requireFree(key, "the delayed message " + due);
     return remove(id, due, draft);
   }
 
-  /** The same for the branch that holds it. */
+  /** Like {@link #take}, for the branch that has locked the message. */
   public static Optional<TopicMessage> remove(int id, Due due, Draft draft) {
     byte[] key = Keys.delayed(id, due);
     Optional<TopicMessage> message =
@@ -74,8 +74,8 @@ public final class DelayPlanner {
   }
 
   /**
-   * Gives the messages their positions, but for repetitions. They are the first thing in their
-   * batch, so that none of them can have been cancelled.
+   * Appends the due messages, except duplicates. They come first in their batch, so none of them
+   * can have been cancelled.
    */
   public static void appendDue(Intent.AppendDue intent, Draft draft) {
     int id = intent.topicId();
@@ -90,7 +90,7 @@ public final class DelayPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
-  /** One that may be a repetition has a pack of its own. */
+  /** A message that may be a duplicate gets its own pack. */
   private static void place(
       int id, List<DueMessage> messages, List<PackedMessages> packs, Draft draft) {
     int placed = 0;

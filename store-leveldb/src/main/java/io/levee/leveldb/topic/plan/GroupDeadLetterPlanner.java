@@ -12,7 +12,7 @@ import io.levee.store.topic.TopicMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** Appends a message that a group gives up on to the topic of its dead letters. */
+/** Appends a message that a consumer group has given up on to the group's dead-letter topic. */
 final class GroupDeadLetterPlanner {
 
   private GroupDeadLetterPlanner() {}
@@ -36,8 +36,8 @@ final class GroupDeadLetterPlanner {
   }
 
   /**
-   * What was appended in the same batch is not in flight yet. What cannot be read cannot become a
-   * letter; it would keep its group from everything else if it were refused for that.
+   * Reads only stored packs, because a message appended in this batch cannot be in flight yet. An
+   * unreadable message gets no dead letter: failing here would block the whole group.
    */
   private static Optional<TopicMessage> find(
       int id, TopicRecord topic, long position, Draft draft) {
@@ -62,7 +62,7 @@ final class GroupDeadLetterPlanner {
     return false;
   }
 
-  /** Where it comes from is told by headers. */
+  /** Adds headers that record the message's origin. */
   private static TopicMessage letter(
       TopicMessage message, String topic, String group, long position, int deliveries) {
     return message

@@ -18,7 +18,7 @@ import io.levee.store.topic.GroupOptions;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Groups of workers, and what becomes of the messages that they were given. */
+/** Plans consumer groups, and the settlement of the messages dispatched to them. */
 public final class GroupPlanner {
 
   private GroupPlanner() {}
@@ -37,7 +37,7 @@ public final class GroupPlanner {
     draft.outcome(exists ? Status.ABSENT : Status.APPLIED, null);
   }
 
-  /** The refusal for a name that is a group's. */
+  /** Returns the error for a name that a group already uses. */
   static StoreException exists(String topic, String name) {
     return new StoreException(
         Code.GROUP_EXISTS,
@@ -95,7 +95,7 @@ public final class GroupPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
-  /** Forgets everything in flight. */
+  /** Clears all of the group's in-flight messages. */
   private static void land(int id, String name, GroupImage group, Draft draft) {
     for (long position : group.positions()) {
       requireFree(id, name, group, position, draft);
@@ -116,7 +116,7 @@ public final class GroupPlanner {
     draft.outcome(found.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
-  /** Refuses to settle, or to forget, what a prepared branch will settle. */
+  /** Throws if a prepared branch will settle the message. Nothing else may settle or clear it. */
   private static void requireFree(
       int id, String name, GroupImage group, long position, Draft draft) {
     draft.requireFree(
@@ -124,13 +124,15 @@ public final class GroupPlanner {
         "the message at position %d, in flight in group %s".formatted(position, name));
   }
 
-  /** Removes a group and all that it has in flight. */
+  /** Removes a group and its in-flight records. */
   static void drop(int id, String name, GroupImage group, Draft draft) {
     land(id, name, group, draft);
     draft.add(new GroupChanged(id, name, Optional.empty()));
   }
 
-  /** The group, if it has handed out a message by just that delivery and nobody has settled it. */
+  /**
+   * Returns the group, or throws unless exactly this delivery of the message is still in flight.
+   */
   public static GroupImage requireHandedOut(
       int id, Intent.SettleDeliveries intent, long position, Draft draft) {
     GroupImage group = draft.topics().group(id, intent.group());
@@ -212,6 +214,6 @@ public final class GroupPlanner {
         intent.delayMillis() < 0
             ? group.record().options().backoffMillis(flight.deliveries())
             : intent.delayMillis();
-    return delay == 0 ? 0 : draft.inMillis(delay); // at once, also when the clock goes back
+    return delay == 0 ? 0 : draft.inMillis(delay); // 0 is due even if the clock goes back
   }
 }

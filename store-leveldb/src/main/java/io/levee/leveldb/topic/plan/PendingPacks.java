@@ -9,8 +9,8 @@ import io.levee.leveldb.plan.draft.PendingView;
 import java.util.NavigableSet;
 
 /**
- * The packs of a compacted topic as the batch under construction leaves them: compaction may remove
- * and write packs anywhere in it, while others append and take.
+ * The packs of a compacted topic, including the pending batch. Compaction can delete and rewrite
+ * packs anywhere in the topic while other transactions append and poll.
  */
 final class PendingPacks {
 
@@ -28,7 +28,7 @@ final class PendingPacks {
     this.pending = pending;
   }
 
-  /** As {@link Engine#scan} of the packs that end with one position to another. */
+  /** Like {@link Engine#scan}, for the packs that end between {@code from} and {@code through}. */
   boolean scan(long from, long through, ScanVisitor visitor) {
     long[] next = {from};
     boolean exhausted =
@@ -56,21 +56,21 @@ final class PendingPacks {
     return true;
   }
 
-  /** Whether there is a message at a position that the topic holds. */
+  /** Whether a position within the topic's retained range has a message. */
   boolean has(long position) {
     return position > topic.compacted().sparseThrough()
         || pending.get(Keys.pack(topicId, position)).isPresent();
   }
 
-  /** Is given a position that has a message, and about how many bytes that takes. */
+  /** Receives the position of a message and its approximate size. */
   interface Taker {
     void take(long position, int bytes);
   }
 
   /**
-   * Hands out the positions of the next messages behind one as far as compaction has come, at most
-   * {@code count}, and fewer where much would be read for it. Answers the position that it has come
-   * to; behind compaction every position has its message.
+   * Reports up to {@code count} messages after {@code position} within the compacted range, or
+   * fewer if that would read too much. Returns the position reached. After the compacted range,
+   * every position has a message.
    */
   long next(long position, int count, Taker taker) {
     long passed = topic.compacted().sparseThrough();

@@ -10,8 +10,8 @@ import io.levee.store.StoreException;
 import java.util.Optional;
 
 /**
- * How much one poll hands out: its worker is given all of it at once. For a topic that holds no
- * more than that, no message is looked at.
+ * Limits the size of one poll, because the worker receives all of it at once. If the whole topic is
+ * within the limit, no message is read.
  */
 final class PollBudget {
 
@@ -23,19 +23,19 @@ final class PollBudget {
   private Optional<MessagePack> lookedAt = Optional.empty();
   private long taken;
 
-  /** Room for up to {@code limit} messages of a topic. */
+  /** Creates a budget for up to {@code limit} messages of a topic. */
   PollBudget(int topicId, TopicRecord topic, int limit, Draft draft) {
     this.packs = draft.pending().packsOf(topicId);
     this.last = topic.last();
     this.bounded = limit > 1 && topic.bytes() > MAX_BYTES;
   }
 
-  /** Whether another message may be handed out. */
+  /** Whether another message may be dispatched. */
   boolean isLeft() {
     return taken < MAX_BYTES;
   }
 
-  /** Counts a message; one that cannot be read takes none. */
+  /** Counts a message. An unreadable one uses no bytes. */
   void take(long position) {
     if (bounded) {
       try {
@@ -46,7 +46,7 @@ final class PollBudget {
     }
   }
 
-  /** Counts a message of so many bytes. */
+  /** Counts a message of the given size. */
   void take(int bytes) {
     taken += bytes;
   }
@@ -68,9 +68,9 @@ final class PollBudget {
   }
 
   /**
-   * The last of the messages from {@code first} to {@code through} that there is room for, at least
-   * one unless others were taken. Behind what is not written yet, or cannot be read, the next poll
-   * goes on.
+   * Returns the last position from {@code first} to {@code through} that fits. At least one message
+   * fits, unless others were already counted. The next poll continues after a message that is
+   * unwritten or unreadable.
    */
   long fitting(long first, long through) {
     if (!bounded || first > through) {

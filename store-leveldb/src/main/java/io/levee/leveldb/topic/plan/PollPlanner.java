@@ -16,12 +16,12 @@ import io.levee.store.topic.GroupOptions;
 import java.util.Optional;
 
 /**
- * Hands out messages of a group: those that are due again, then the next ones of the topic. Costs
- * what it hands out, however many are in flight.
+ * Dispatches messages to a consumer group: first those due for redelivery, then the next ones of
+ * the topic. The cost depends on the number dispatched, not on the number in flight.
  */
 public final class PollPlanner {
 
-  /** What a poll gives up on beyond that is left for the next one. */
+  /** Dead letters beyond this size are left for the next poll. */
   private static final long MAX_LETTERS_BYTES = 1 << 20;
 
   private final Intent.Poll intent;
@@ -57,7 +57,7 @@ public final class PollPlanner {
   }
 
   private void run() {
-    draft.keepPromise(); // it is held to its numbers, and each dead letter to the limit
+    draft.keepPromise(); // a poll has its own limits, and each dead letter is checked
     group.below(first).forEach(this::lapse);
     for (long position : group.dueAt(draft.nowMillis())) {
       if (handedOut == intent.limit() || !room.isLeft()) {
@@ -75,7 +75,7 @@ public final class PollPlanner {
     draft.outcome(handedOut > 0 ? Status.APPLIED : Status.ABSENT, null);
   }
 
-  /** What a prepared branch will settle is not due until its outcome is known. */
+  /** A message that a prepared branch will settle is not redelivered until the branch ends. */
   private boolean isHeld(long position) {
     byte[] key = Keys.inFlight(id, group.record().id(), position);
     return draft.image().branches().holderOf(key).isPresent();
@@ -91,14 +91,17 @@ public final class PollPlanner {
     inFlight--;
   }
 
-  /** What a newer message of its key has replaced is not missed: that one comes, or has come. */
+  /**
+   * A message that compaction replaced is not reported as missed, because the newer one is
+   * delivered.
+   */
   private void again(long position) {
     int deliveries = group.find(position).orElseThrow().deliveries();
     boolean usedUp = options.maxDeliveries() > 0 && deliveries >= options.maxDeliveries();
     if (!packs.has(position)) {
       land(position);
     } else if (usedUp && givenUp > 0 && draft.plannedBytes() >= MAX_LETTERS_BYTES) {
-      return; // the next poll gives up on it
+      return; // the next poll dead-letters it
     } else if (usedUp && isGivenUp(position, deliveries)) {
       land(position);
       givenUp++;
@@ -110,7 +113,10 @@ public final class PollPlanner {
     }
   }
 
-  /** Not when its letter is refused: it would keep the group from all that is behind it. */
+  /**
+   * Returns false if the dead letter is rejected. Throwing would block all later messages of the
+   * group.
+   */
   private boolean isGivenUp(long position, int deliveries) {
     try {
       GroupDeadLetterPlanner.on(id, intent.group(), group.record(), position, deliveries, draft);
@@ -124,7 +130,7 @@ public final class PollPlanner {
     }
   }
 
-  /** Answers the last position that was handed out. */
+  /** Returns the last position that was dispatched. */
   private long handOutNext() {
     long position = group.record().position();
     if (position < first - 1) {
@@ -143,7 +149,7 @@ public final class PollPlanner {
     return position;
   }
 
-  /** How many messages may be handed out that never were. */
+  /** Returns how many new messages may be dispatched. */
   private int wanted() {
     return Math.min(intent.limit() - handedOut, options.maxInFlight() - inFlight);
   }

@@ -11,18 +11,21 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.util.OptionalLong;
 
-/** The places of named readers. */
+/** Plans the positions of named readers. */
 public final class ReaderPlanner {
 
   private ReaderPlanner() {}
 
-  /** The first of two that have read the same messages wins. A read has no outcome of its own. */
+  /**
+   * If two transactions read the same messages, the first to commit wins. A read has no outcome of
+   * its own.
+   */
   public static void advance(Intent.AdvanceReader intent, Draft draft) {
     check(intent, draft);
     move(intent.topicId(), intent.name(), OptionalLong.of(intent.to()), draft);
   }
 
-  /** Refuses a read that another one was faster with. */
+  /** Throws if another transaction has moved the reader since the read. */
   public static void check(Intent.AdvanceReader intent, Draft draft) {
     TopicRecord topic = draft.topics().require(intent.topicId());
     requireNoGroup(intent.topicId(), intent.name(), topic, draft);
@@ -38,7 +41,7 @@ public final class ReaderPlanner {
     requireFree(intent.topicId(), intent.name(), topic, draft);
   }
 
-  /** Refuses to move a reader that a prepared branch will move. */
+  /** Throws if a prepared branch will move the reader. */
   static void requireFree(int id, String name, TopicRecord topic, Draft draft) {
     draft.requireFree(Keys.reader(id, name), "reader " + name + " of topic " + topic.name());
   }

@@ -15,14 +15,16 @@ import io.levee.store.topic.ProducerSequence;
 import java.util.Optional;
 
 /**
- * Takes what producers have numbered once and in their order: so a message that is not above the
- * last one was appended, whatever was refused in between.
+ * Accepts a producer's numbered messages once each and in order. A number that is not above the
+ * last one was therefore appended, whatever was rejected in between.
  */
 public final class SequencePlanner {
 
   private SequencePlanner() {}
 
-  /** Those of the messages that the topic did not have; {@code appended} is told of the others. */
+  /**
+   * Returns the messages that are new to the topic, and reports the duplicates to {@code appended}.
+   */
   public static Optional<PackedMessages> leaveOutRepeated(
       int id, PackedMessages messages, AppendListener appended, Draft draft) {
     if (messages.firstSequence().isEmpty()) {
@@ -59,8 +61,8 @@ public final class SequencePlanner {
   }
 
   /**
-   * Lets the draft know where the first of the messages lies, and so the others; answers what the
-   * store has to note of their producer, if they have one.
+   * Records the position of the first message in the draft; the others follow it. Returns the
+   * change to their producer's record, if they have a producer.
    */
   static Optional<SequenceAppended> advance(
       int id, PackedMessages messages, long firstPosition, Draft draft) {

@@ -34,10 +34,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** Topics and what is appended to them. */
+/** Plans log topics and appends to them. */
 public final class TopicPlanner {
 
-  /** What is written beside a dead letter: keys, the topic, and that it is in flight no more. */
+  /** The bytes written with a dead letter: keys, the topic record and the in-flight deletion. */
   private static final long LETTER_MARGIN_BYTES = 4 << 10;
 
   private TopicPlanner() {}
@@ -78,7 +78,7 @@ public final class TopicPlanner {
     found.ifPresent(
         id -> {
           draft.requireUnneeded(false, id, "topic " + intent.name());
-          draft.keepPromise(); // it works whatever the number of readers
+          draft.keepPromise(); // no size limit, however many readers there are
           for (String reader : List.copyOf(draft.image().topics().readersOf(id).keySet())) {
             draft.add(new ReaderMoved(id, reader, OptionalLong.empty()));
           }
@@ -106,21 +106,21 @@ public final class TopicPlanner {
             });
   }
 
-  /** Whether messages are left out, which {@code appended} is told then. */
+  /** Whether the messages are dropped as duplicates. If so, notifies {@code appended}. */
   static boolean isRepeated(int id, PackedMessages messages, AppendListener appended, Draft draft) {
     OptionalLong standing = repeated(id, draft.topics().require(id), messages, draft);
     standing.ifPresent(position -> draft.add(new MessageRepeated(position, appended)));
     return standing.isPresent();
   }
 
-  /** Refuses a message that the topic does not take, whatever else is appended with it. */
+  /** Throws if the topic rejects a message regardless of what is appended with it. */
   static void checkAlone(int id, PackedMessages message, Draft draft) {
     TopicRecord topic = draft.topics().require(id);
     checkSize(topic, message.largest(), draft.limits());
     checkIdentities(id, topic, message.identities(), draft);
   }
 
-  /** Refuses what the topic does not take. */
+  /** Throws if the topic does not accept the messages. */
   static void check(int id, PackedMessages messages, Draft draft) {
     TopicRecord topic = draft.topics().require(id);
     checkSize(topic, messages.largest(), draft.limits());
@@ -132,9 +132,7 @@ public final class TopicPlanner {
     return topic.appended(messages.count(), messages.bytes(), draft.nowMillis());
   }
 
-  /**
-   * Counts messages that a branch will append, so that those behind them are held to the limits.
-   */
+  /** Counts the messages that a branch will append, so that limits apply to the ones after them. */
   public static void promise(int id, PackedMessages messages, Draft draft) {
     check(id, messages, draft);
     TopicRecord before = draft.topics().require(id);
@@ -151,9 +149,8 @@ public final class TopicPlanner {
   }
 
   /**
-   * Appends a dead letter. Nobody can make it smaller, or commit in parts: so it counts as large as
-   * the message was, and as a commit of its own. What it is refused with leaves the draft as it
-   * was.
+   * Appends a dead letter. No caller can shrink it or commit it in parts, so limits treat it as a
+   * separate commit of the original message's size. A rejection leaves the draft unchanged.
    */
   static void appendLetter(int id, PackedMessages letter, int size, Draft draft) {
     TopicRecord topic = draft.topics().require(id);
@@ -163,7 +160,10 @@ public final class TopicPlanner {
     place(id, letter, NoOpAppendListener.INSTANCE, draft);
   }
 
-  /** The position of the message that keeps this one out, counted from when that was appended. */
+  /**
+   * Returns the position of the original that makes this message a duplicate. The deduplication
+   * window starts when the original was appended.
+   */
   public static OptionalLong repeated(
       int id, TopicRecord topic, PackedMessages messages, Draft draft) {
     if (topic.options().deduplicateMillis() == 0 || messages.deduplicationKey().isEmpty()) {
@@ -179,13 +179,16 @@ public final class TopicPlanner {
     return standing.isPresent() ? OptionalLong.of(standing.get().position()) : OptionalLong.empty();
   }
 
-  /** Whether a message that nothing refuses any more repeats one that keeps it out. */
+  /**
+   * Whether a message that can no longer be rejected duplicates one within the deduplication
+   * window.
+   */
   static boolean repeatsYoungOne(int id, PackedMessages messages, Draft draft) {
     long window = draft.topics().require(id).options().deduplicateMillis();
     return repeatsOneSince(id, messages, draft.nowMillis() - window + 1, draft);
   }
 
-  /** Whether such a message repeats one that was appended at an instant or later. */
+  /** Whether such a message duplicates one that was appended at or after the given time. */
   public static boolean repeatsOneSince(int id, PackedMessages messages, long millis, Draft draft) {
     long window = draft.topics().require(id).options().deduplicateMillis();
     return window > 0
@@ -202,7 +205,7 @@ public final class TopicPlanner {
     return draft.get(key).map(stored -> RepetitionRecord.fromBytes(key, stored));
   }
 
-  /** Compared with what others left: a read has no outcome of its own. */
+  /** Compares with the state before this transaction. A read has no outcome of its own. */
   public static void expectLast(Intent.ExpectLast intent, Draft draft) {
     TopicRecord topic = draft.topics().require(draft.topics().require(intent.topic()));
     if (topic.last() != intent.position()) {
@@ -228,7 +231,10 @@ public final class TopicPlanner {
     }
   }
 
-  /** A message that goes in the commit that brings it is a loss that nobody would be told of. */
+  /**
+   * Rejects a commit whose own messages retention would remove at once, which would be a silent
+   * loss.
+   */
   private static void checkOwn(TopicRecord before, TopicRecord after) {
     TopicOptions options = after.options();
     long bytes = after.bytesEver() - before.bytesEver();
@@ -295,7 +301,7 @@ public final class TopicPlanner {
     found.ifPresent(
         topic -> {
           intent.packs().forEach(pack -> erase(id, pack, draft));
-          // One that was dropped meanwhile has delayed messages, and notes of compaction.
+          // A topic dropped since the scan still has delayed messages and compaction records.
           boolean last = intent.dropped() && intent.from() > topic.last();
           draft.add(
               last
@@ -306,8 +312,8 @@ public final class TopicPlanner {
   }
 
   /**
-   * A name whose message had gone may have been given to another one since; so may one that cannot
-   * be read.
+   * The identity of a removed message may have been reused since. So may one whose record is
+   * unreadable.
    */
   static void erase(int id, Intent.ErasedPack pack, Draft draft) {
     List<String> free =

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Takes from topics what their limits do not let them keep, once for each batch: so that nobody
- * ever sees a topic above its limit, however many append at once.
+ * Applies the size limits of log topics once per batch, so that readers never see a topic above its
+ * limit, however many callers append at once.
  */
 public final class TopicTrimmer {
 
@@ -34,7 +34,7 @@ public final class TopicTrimmer {
     this.minBytesBefore = options.retainBytes() > 0 ? topic.bytesEver() - options.retainBytes() : 0;
   }
 
-  /** Looks at every topic that the batch under construction changes. */
+  /** Trims every topic that the pending batch changes. */
   public static void run(Image image, PendingView pending) {
     for (int id : image.topics().changed()) {
       image
@@ -46,7 +46,7 @@ public final class TopicTrimmer {
     }
   }
 
-  /** Nothing when the messages cannot be read: they stay until somebody has seen to the damage. */
+  /** Returns empty if the messages are unreadable. They stay until the damage is repaired. */
   private Optional<TopicChanged> change(Image image, PendingView pending) {
     try {
       Optional<Beginning> found =
@@ -62,7 +62,7 @@ public final class TopicTrimmer {
     }
   }
 
-  /** The pack with which, or behind which, the topic begins from now on. */
+  /** Returns the pack in which, or after which, the topic now begins. */
   private Optional<MessagePack> find(Set<Long> unwritten, PendingView pending) {
     List<MessagePack> coming = unwritten.stream().map(last -> pack(last, pending)).toList();
     long written = coming.isEmpty() ? topic.last() : coming.get(0).first() - 1;
