@@ -421,6 +421,7 @@ public final class Committer implements Runnable {
     boolean takenOver = cause.code() == Code.TAKEN_OVER;
     if (failure.compareAndSet(null, takenOver ? cause : failed(cause))) {
       queue.end(failure.get());
+      visible.topics().wake();
       visible.listener().ifPresent(QueueListener::storeStopped);
       if (takenOver) { // routine in a cluster, and the stack would say nothing about the cause
         log.error("The store has stopped: {}", cause.getMessage());

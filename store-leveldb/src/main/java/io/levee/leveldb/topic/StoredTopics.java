@@ -39,8 +39,11 @@ import java.util.stream.Stream;
 /** Makes, alters, drops and finds topics. */
 public final class StoredTopics implements Topics {
 
-  /** A store that fails wakes nobody; who waits looks at it now and then. */
+  /** While a deadline is pending, a waiter checks this often whether the wall clock has jumped. */
   private static final long LONGEST_WAIT_MILLIS = 1_000;
+
+  /** The time from now to the last instant is above this. */
+  private static final long NO_DEADLINE_MILLIS = Long.MAX_VALUE / 2;
 
   private static final long DUE_AGAIN_MILLIS = 50;
 
@@ -210,7 +213,11 @@ public final class StoredTopics implements Topics {
           return longest == 0;
         }
         access.requireMayWait();
-        longest = Math.min(longest, Math.min(LONGEST_WAIT_MILLIS, millisUntilDue(view)));
+        longest = Math.min(longest, millisUntilDue(view));
+        boolean replaced = visible.require(name).id() != view.id(); // its changes have ended
+        if (replaced || longest < NO_DEADLINE_MILLIS) {
+          longest = Math.min(longest, LONGEST_WAIT_MILLIS);
+        }
         change.await(Math.min(left, TimeUnit.MILLISECONDS.toNanos(longest)));
       }
     } catch (InterruptedException e) {

@@ -17,7 +17,10 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
+import io.levee.store.topic.ConsumerGroup;
+import io.levee.store.topic.GroupOptions;
 import io.levee.store.topic.Settlement;
+import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.FaultyEngine;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
@@ -127,6 +130,32 @@ class WorkQueueTest {
           new Thread(() -> woken.complete(refusal(() -> queue.receive(Long.MAX_VALUE))));
       receiver.start();
       waitsOnceIdle(List.of(receiver));
+
+      engine.failBefore(1);
+      assertThat(refusal(() -> send(store, JOBS))).isEqualTo(Code.STORE_FAILED);
+
+      eventually().until(woken::isDone);
+      assertThat(woken).isCompletedWithValue(Code.STORE_FAILED);
+    }
+  }
+
+  @Test
+  void aBlockedTopicWorkerSleepsUntilAWriteFails() {
+    FaultyEngine engine = new FaultyEngine(MemoryEngine.open(new MemoryDisk()));
+    try (MessageStore store = LevelDbMessageStore.open(engine, OPTIONS)) {
+      store.declare(JOBS);
+      ConsumerGroup group =
+          store
+              .topics()
+              .create("events", TopicOptions.KEEP_ALL)
+              .createGroup("g", GroupOptions.withAckDeadlineMillis(1));
+      CompletableFuture<Code> woken = new CompletableFuture<>();
+      Thread worker =
+          new Thread(() -> woken.complete(refusal(() -> group.poll(1, Long.MAX_VALUE))));
+      worker.start();
+      List<Long> waits = waitsOnceIdle(List.of(worker));
+      eventually().during(Duration.ofMillis(1_200)).until(worker::isAlive);
+      assertThat(waitsOnceIdle(List.of(worker))).isEqualTo(waits);
 
       engine.failBefore(1);
       assertThat(refusal(() -> send(store, JOBS))).isEqualTo(Code.STORE_FAILED);
