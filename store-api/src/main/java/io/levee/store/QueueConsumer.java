@@ -110,8 +110,9 @@ public final class QueueConsumer implements AutoCloseable {
 
   /**
    * Stops receiving and waits up to {@code timeout} for running handlers. Then it interrupts them
-   * and returns without waiting further. If such a handler throws, its message is available again
-   * at once, and no attempt is counted. If it returns a result, that is applied.
+   * and returns without waiting for them, after an unsynced commit for each that the store has
+   * marked as running. If such a handler throws, its message is available again at once, and no
+   * attempt is counted. If it returns a result, that is applied.
    *
    * @return whether all workers had ended in time; {@code false} if a handler calls it, which
    *     interrupts nothing

@@ -172,15 +172,15 @@ public abstract class WorkerPool<D> {
     }
     if (!workers.contains(Thread.currentThread())) {
       abandoning = true;
+      jobs.values().stream()
+          .filter(job -> survivesRelease(job.newest))
+          .forEach(job -> job.interruptAfter(0, Interruption.CLOSE));
       // The store may be closed before the workers have released their jobs.
       for (Job<D> job : jobs.values()) {
         if (job.newest instanceof TrackedDelivery tracked && !job.isExitingTheJvm()) {
           tracked.forgetStart();
         }
       }
-      jobs.values().stream()
-          .filter(job -> survivesRelease(job.newest))
-          .forEach(job -> job.interruptAfter(0, Interruption.CLOSE));
     }
     return false;
   }

@@ -58,6 +58,11 @@ final class CrashIsolation {
     return mark > SUSPECT && mark % 2 == 1;
   }
 
+  /** Returns the mark that remains once a failed attempt is counted. */
+  static int countedMark(int mark) {
+    return crashedAlone(mark) ? mark - 1 : mark;
+  }
+
   /** Returns the mark of a running job that was received with {@code mark}. */
   static int runningMark(int mark, boolean alone) {
     return alone || !isSuspect(mark) ? mark + 1 : Math.min(mark + 2, HIGHEST_SUSPECT);
@@ -95,8 +100,14 @@ final class CrashIsolation {
     }
   }
 
-  /** The time that other suspects run alone does not count towards the limit. */
+  /**
+   * The time that other suspects run alone does not count towards the limit. A run that is
+   * repeated, for example while a database is down, does not hold up the other jobs again.
+   */
   private boolean awaitNoOtherJob(Lease suspect, BooleanSupplier wanted) {
+    if (!suspect.takeTurnToWait()) {
+      return running == 0;
+    }
     waitingSuspects++;
     try {
       long untilMillis = clock.millis() + limitMillis(suspect);

@@ -66,14 +66,20 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
 
   @Override
   public boolean enter(BooleanSupplier wanted) {
-    if (CrashIsolation.isSuspect(state.unfinished()) && !announced) {
+    return source.isolation().enter(this, wanted);
+  }
+
+  /** Returns true at a suspect's first run, and then logs why the other jobs wait. */
+  boolean takeTurnToWait() {
+    boolean first = !announced;
+    if (first) {
       announced = true;
       ConsumerLog.warn(
           ("Message %s of %s was running at two or more crashes in a row. It now runs alone, so"
                   + " the other queue jobs of this store wait for it.")
               .formatted(position(), queue()));
     }
-    return source.isolation().enter(this, wanted);
+    return first;
   }
 
   synchronized void runAlone() {

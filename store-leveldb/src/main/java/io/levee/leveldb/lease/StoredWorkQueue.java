@@ -116,8 +116,8 @@ final class StoredWorkQueue implements WorkQueue {
   private void takeOver(Lease expired) {
     Optional<String> channel = channelAfter(expired.attempt(), expired.options());
     String reason = expired.takeoverReason();
-    if (recordFailure(expired, expired.attempt(), channel, reason, 0, expired.state().unfinished())
-        && channel.isEmpty()) {
+    int mark = CrashIsolation.countedMark(expired.state().unfinished());
+    if (recordFailure(expired, expired.attempt(), channel, reason, 0, mark) && channel.isEmpty()) {
       ConsumerLog.warn(
           "Redelivering message %s of %s after attempt %d: %s."
               .formatted(expired.position(), queue, expired.attempt(), reason));
@@ -130,7 +130,13 @@ final class StoredWorkQueue implements WorkQueue {
     Optional<String> channel = channelAfter(attempt, options);
     long backoff = options.backoffMillis(attempt);
     if (lease.table().revoke(lease)
-        && recordFailure(lease, attempt, channel, CRASHED, backoff, lease.state().unfinished() - 1)
+        && recordFailure(
+            lease,
+            attempt,
+            channel,
+            CRASHED,
+            backoff,
+            CrashIsolation.countedMark(lease.state().unfinished()))
         && channel.isEmpty()) {
       ConsumerLog.warn(
           "Attempt %d at message %s of %s failed: %s. It is retried in %d ms."

@@ -10,6 +10,7 @@ import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueHandler;
+import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
@@ -75,6 +76,33 @@ class CrashIsolationTest {
       eventually().until(() -> count(OTHERS) == 0);
       assertThat(blocked.isRunning()).isTrue();
     }
+  }
+
+  @Test
+  void aBlockedSuspectHoldsUpOthersOnlyOnce() {
+    sendSuspect();
+    Destination slow = Destination.queue("slow");
+    store.declare(slow);
+    send(slow, "runs for long");
+    QueueConsumer.start(store, queue(slow), 1, blocking());
+    eventually().until(() -> started.get() == 1);
+    QueueConsumer.start(
+        store,
+        queue(JOBS),
+        1,
+        (job, tx) -> {
+          started.incrementAndGet();
+          throw new StoreException(StoreException.Code.DISK_RESERVE, "The disk is full.");
+        });
+
+    eventually()
+        .until(
+            () -> {
+              clock.advance(Duration.ofMinutes(1));
+              return started.get() > 1;
+            });
+
+    eventually().until(() -> started.get() > 3); // with the clock standing still
   }
 
   @Test
