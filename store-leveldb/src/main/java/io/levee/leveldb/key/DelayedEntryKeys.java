@@ -64,6 +64,11 @@ public final class DelayedEntryKeys {
         dueAtMillis, RETRY | ((long) position.lane() << SEQUENCE_BITS) | position.sequence());
   }
 
+  /** Whether a place has the number of a job. That of a retry and {@link Due#NEVER} do not. */
+  public static boolean isJob(Due due) {
+    return (due.number() & RETRY) == 0;
+  }
+
   /** Returns the message whose wait this key ends, or empty for the key of a delayed job. */
   public static Optional<Position> retryOf(byte[] key) {
     long number = Keys.dueOf(key).number();

@@ -6,6 +6,7 @@ import io.levee.leveldb.key.Due;
 import io.levee.leveldb.key.EntryRecord;
 import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.Seal;
 import io.levee.leveldb.repair.context.LossLedger;
 import io.levee.leveldb.repair.context.Rebuild;
 import io.levee.leveldb.repair.context.SourceRecords;
@@ -52,12 +53,19 @@ final class DelayedJobCopier {
         queue.delayedKeys(),
         DelayedEntryRecord::jobOf,
         (key, job, stored) ->
-            job.ifPresentOrElse(each -> copy(key, each), () -> states.restoreWait(queue, key)),
+            job.ifPresentOrElse(
+                each -> copy(key, each),
+                () -> states.restoreWait(queue, key, Seal.isIntact(key, stored))),
         key -> {
           if (DelayedEntryKeys.retryOf(key).isPresent()) {
-            states.restoreWait(queue, key); // the key says it all
+            states.restoreWait(queue, key, false);
           } else {
-            lose(key, !source.isUncertain(key), LossLedger.DAMAGED, Optional.empty());
+            // Its generation may be the damage, and its reservation must still find it.
+            lose(
+                key(Keys.dueOf(key)),
+                !source.isUncertain(key),
+                LossLedger.DAMAGED,
+                Optional.empty());
           }
         });
     if (droppedIdentities > 0) {

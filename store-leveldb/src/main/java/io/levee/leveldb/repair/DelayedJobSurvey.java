@@ -59,18 +59,22 @@ final class DelayedJobSurvey {
     }
   }
 
-  /** A key or reservation of a later generation proves a purge that the counters do not show. */
+  /**
+   * An intact key or reservation of a later generation proves a purge that the counters do not
+   * show. In a damaged record, the generation itself may be the damage.
+   */
   static void findGenerations(SourceRecords source, Map<Integer, DestinationState> queues) {
     boolean inDoubt = false;
     for (DestinationState queue : queues.values()) {
-      Optional<byte[]> key = source.firstKey(queue.delayedKeys());
+      boolean hasKeys = source.firstKey(queue.delayedKeys()).isPresent();
+      queue.hadSchedule |= hasKeys;
       byte[] end = KeyShapes.ownedBy(KeyFamily.DELAYED_ENTRY, queue.id).end();
-      boolean hasKeys = key.isPresent();
+      Optional<byte[]> key = source.firstIntactKey(queue.delayedKeys());
       while (key.isPresent()) {
         int generation = DelayedEntryKeys.generationOf(key.get());
         queue.sawGeneration(generation);
         byte[] next = DelayedEntryKeys.key(queue.id, generation + 1, Due.FIRST);
-        key = source.firstKey(KeyRange.closedOpen(next, end));
+        key = source.firstIntactKey(KeyRange.closedOpen(next, end));
       }
       inDoubt |=
           queue.currentCounters().isEmpty() && (hasKeys || source.isUncertain(queue.delayedKeys()));
@@ -158,9 +162,15 @@ final class DelayedJobSurvey {
     return job.chunkCount() > 0 && !source.isUncertain(chunk) && !source.contains(chunk);
   }
 
-  /** A new job can lower the watermark, so an outdated one holds only for what was due by then. */
+  /**
+   * A new job can lower the watermark, even to a time long past if it is imported. So an outdated
+   * watermark holds only for the jobs that are older than the one that it names.
+   */
   private boolean isBelowWatermark(Due due) {
-    return (current || due.atMillis() <= queue.countedAtMillis)
-        && recorded.filter(schedule -> due.compareTo(schedule.keys().from()) < 0).isPresent();
+    return recorded
+        .map(schedule -> schedule.keys().from())
+        .filter(from -> due.compareTo(from) < 0)
+        .filter(from -> current || (DelayedEntryKeys.isJob(from) && due.number() < from.number()))
+        .isPresent();
   }
 }

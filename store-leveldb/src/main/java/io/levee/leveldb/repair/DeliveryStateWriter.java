@@ -49,13 +49,15 @@ final class DeliveryStateWriter {
   /**
    * Takes the time of a retry from its key, if the message's own record is lost or may be older.
    * Where the two disagree the later time wins, so that no retry comes early.
+   *
+   * @param intact whether the key's seal holds
    */
-  void restoreWait(DestinationState queue, byte[] retryKey) {
+  void restoreWait(DestinationState queue, byte[] retryKey, boolean intact) {
     Position position = DelayedEntryKeys.retryOf(retryKey).orElseThrow();
     long dueAtMillis = Keys.dueOf(retryKey).atMillis();
     RedeliveryRecord state = copied(position).orElse(RedeliveryRecord.NONE);
     if (state.dueAtMillis() < dueAtMillis
-        && !isDisproved(retryKey, Keys.redelivery(position))
+        && !isDisproved(retryKey, intact, Keys.redelivery(position))
         && target.contains(Keys.entry(position))) {
       queue.countsLost |= state.equals(RedeliveryRecord.NONE);
       remove(queue, position);
@@ -64,9 +66,9 @@ final class DeliveryStateWriter {
     }
   }
 
-  /** Whether the key came back after its wait had ended. */
-  private boolean isDisproved(byte[] retryKey, byte[] stateKey) {
-    return source.isUncertain(retryKey)
+  /** Whether the message's own record overrules a key that is damaged or may have come back. */
+  private boolean isDisproved(byte[] retryKey, boolean intact, byte[] stateKey) {
+    return (!intact || source.isUncertain(retryKey))
         && !source.isUncertain(stateKey)
         && (!source.contains(stateKey)
             || source.find(stateKey, RedeliveryRecord::fromBytes).isPresent());

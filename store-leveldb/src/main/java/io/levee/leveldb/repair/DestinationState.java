@@ -68,9 +68,6 @@ final class DestinationState {
   /** Whether any record shows that it has had delayed jobs or waiting retries. */
   boolean hadSchedule;
 
-  /** The surviving counters were written at this time or later. */
-  long countedAtMillis;
-
   private final Optional<CountersRecord> old;
   private final Map<Integer, Lane> lanes = new HashMap<>();
   private boolean countersCurrent;
@@ -145,13 +142,6 @@ final class DestinationState {
   void sawSequence(long sequence) {
     highestSequence = Math.max(highestSequence, sequence);
     countersCurrent = countersCurrent && sequence <= old.orElseThrow().lastSequence();
-  }
-
-  void sawMessage(long sequence, long storedAtMillis) {
-    sawSequence(sequence);
-    if (sequence <= old.orElse(CountersRecord.NONE).lastSequence()) {
-      countedAtMillis = Math.max(countedAtMillis, storedAtMillis);
-    }
   }
 
   /** Counts a copied message, or takes one back if {@code change} is -1. */

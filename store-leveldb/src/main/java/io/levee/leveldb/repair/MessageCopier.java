@@ -103,7 +103,7 @@ final class MessageCopier {
     visited++;
     rebuild.progress().progress("Copying messages", visited, visited > expected ? 0 : expected);
     Position position = Keys.positionOf(key);
-    state.sawMessage(position.sequence(), entry.storedAtMillis());
+    state.sawSequence(position.sequence());
     gapThrough(state, position.lane(), entry.firstCovered(position.sequence()) - 1);
     next = position.sequence() + 1;
     Liveness liveness = liveness(state, position, entry);

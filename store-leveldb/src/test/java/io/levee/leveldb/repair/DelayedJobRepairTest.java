@@ -253,6 +253,73 @@ class DelayedJobRepairTest {
         .contains("  Up to 1 messages lost their retry time and are due at once.");
   }
 
+  /** Moves a value to another key, as a flipped bit in its key does. */
+  private static Damage rekey(Damage damage, byte[] from, byte[] to) {
+    damage.records.put(Bytes.wrap(to), damage.records.remove(Bytes.wrap(from)));
+    return damage;
+  }
+
+  @Test
+  void aDamagedGenerationInAKeyProvesNoPurge() {
+    commit(
+        tx -> {
+          tx.enqueueAt(JOBS, job("damaged", 1), SOON);
+          tx.enqueueAt(JOBS, job("intact", 2), LATER);
+        });
+    Due due = new Due(SOON, 1);
+
+    for (int generation : new int[] {1, Integer.MAX_VALUE}) {
+      byte[] damaged = DelayedEntryKeys.key(1, generation, due);
+      repair(damage -> rekey(damage, DelayedEntryKeys.key(1, 0, due), damaged));
+
+      assertThat(consumeAt(LATER)).containsExactly("intact");
+      assertThat(report.lines())
+          .contains("delayed jobs of queue://jobs: 1 saved, 1 lost")
+          .filteredOn(line -> line.startsWith("Lost: "))
+          .containsExactly(
+              "Lost: delayed jobs of queue://jobs at %d/1 (id app:1): its record is damaged."
+                  .formatted(SOON));
+    }
+  }
+
+  @Test
+  void aDamagedRetryKeyCountsOnlyIfTheRetryStateIsLost() {
+    commit(tx -> tx.enqueue(JOBS, job("failed")));
+    given(
+        store -> {
+          WorkQueue queue = store.workQueue(JOBS);
+          queue.retry(queue.receive(0).orElseThrow(), "failed", 1000);
+        });
+    byte[] key = DelayedEntryKeys.key(1, 0, DelayedEntryKeys.retryDue(FIRST, SOON));
+    byte[] damaged = DelayedEntryKeys.key(1, 0, DelayedEntryKeys.retryDue(FIRST, LATER));
+
+    repair(damage -> rekey(damage, key, damaged));
+    assertThat(consumeAt(SOON - 1)).isEmpty();
+    assertThat(consumeAt(SOON)).containsExactly("failed");
+
+    repair(damage -> rekey(damage, key, damaged).corrupt(Keys.redelivery(FIRST)));
+    assertThat(consumeAt(LATER - 1)).isEmpty();
+    assertThat(consumeAt(LATER)).containsExactly("failed");
+  }
+
+  @Test
+  void anOverdueJobThatIsNewerThanTheCountersIsKept() {
+    commit(tx -> tx.enqueue(JOBS, job("message")));
+    int beforeAnyJob = original.writes();
+    commit(tx -> tx.enqueueAt(JOBS, job("live"), LATER));
+    int beforeImport = original.writes();
+    original.clock.set(NOW.minusSeconds(9)); // as an import does
+    commit(tx -> tx.enqueueAfter(JOBS, job("imported"), 1000));
+    KeyRange counters = Keys.family(KeyFamily.COUNTERS);
+
+    for (int then : new int[] {beforeAnyJob, beforeImport}) {
+      repair(damage -> damage.undelete(SCHEDULE).revert(counters, () -> then, "revert"));
+
+      assertThat(consumeAt(LATER)).containsExactly("message", "imported", "live");
+      assertThat(report.lossless()).isFalse();
+    }
+  }
+
   @Test
   void aPreparedJobKeepsItsTime() {
     BranchId xid = new BranchId(7, Bytes.utf8("g"), Bytes.utf8("b"));

@@ -126,6 +126,13 @@ public final class SourceRecords {
     return found.stream().findFirst();
   }
 
+  /** The first key of a range whose seal holds. */
+  public Optional<byte[]> firstIntactKey(KeyRange range) {
+    List<byte[]> found = new ArrayList<>(1);
+    scanWhile(range, Seal::isIntact, (key, intact) -> !(intact && found.add(key)));
+    return found.stream().findFirst();
+  }
+
   /** The ids that have keys in a family, found with one seek each. */
   public SortedSet<Integer> owners(KeyFamily family) {
     SortedSet<Integer> ids = new TreeSet<>();
