@@ -24,6 +24,7 @@ final class FollowerSpace {
 
   private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long LEARN_MILLIS = 200;
 
   /** Followers ask too: after a failover, the old leader can no longer tell its format. */
   private static final long FOLLOWER_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -38,8 +39,12 @@ final class FollowerSpace {
   private Map<Peer, Integer> savedFormats = Map.of();
 
   FollowerSpace(NodeContext node) {
+    this(node, new MemberFormats(node.self()));
+  }
+
+  FollowerSpace(NodeContext node, MemberFormats formats) {
     this.node = node;
-    this.formats = new MemberFormats(node.self());
+    this.formats = formats;
   }
 
   /** {@code Long.MAX_VALUE} if it is not known. */
@@ -74,15 +79,14 @@ final class FollowerSpace {
   }
 
   /**
-   * Asks at once if a member has never answered, so that a new cluster refuses nothing for lack of
-   * a format. Waits for at most the election timeout.
+   * Asks the members that have never answered, so that a new cluster refuses nothing for lack of a
+   * format. The wait is short, because it delays a failover. A later answer still counts.
    */
-  void learnFormats(RaftNode raft) {
-    List<Peer> members = raft.members();
-    if (formats.lacksAny(members)) {
-      CompletableFuture.supplyAsync(() -> survey(members), node.threads("follower-space"))
-          .completeOnTimeout(
-              Map.of(), node.options().electionTimeout().toMillis(), TimeUnit.MILLISECONDS)
+  void learnFormats(List<Peer> members) {
+    List<Peer> unknown = formats.unknown(members);
+    if (!unknown.isEmpty()) {
+      CompletableFuture.supplyAsync(() -> survey(members, unknown), node.threads("follower-space"))
+          .completeOnTimeout(Map.of(), LEARN_MILLIS, TimeUnit.MILLISECONDS)
           .join();
     }
   }
@@ -111,7 +115,7 @@ final class FollowerSpace {
 
   private void ask(List<Peer> members, boolean leads) {
     try {
-      Map<Peer, NodeReport> reports = survey(members);
+      Map<Peer, NodeReport> reports = survey(members, members);
       if (leads) {
         usableBytes =
             ofMajority(
@@ -124,8 +128,8 @@ final class FollowerSpace {
     }
   }
 
-  private Map<Peer, NodeReport> survey(List<Peer> members) {
-    Map<Peer, NodeReport> reports = node.askOthers(members).reports();
+  private Map<Peer, NodeReport> survey(List<Peer> members, List<Peer> asked) {
+    Map<Peer, NodeReport> reports = node.askOthers(asked).reports();
     Map<Peer, Integer> reported = new HashMap<>();
     reports.forEach((peer, report) -> reported.put(peer, ReplicationFormat.of(report.status())));
     Map<Peer, Integer> before = formats.known();

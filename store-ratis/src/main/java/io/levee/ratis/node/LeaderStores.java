@@ -76,7 +76,7 @@ final class LeaderStores {
     log.info(
         "Node {} is the leader in term {}. Opening the store.", node.self().id(), term.getAsLong());
     elected.run();
-    member.followerSpace().learnFormats(member.raft());
+    member.followerSpace().learnFormats(member.raft().members());
     Lease next = new Lease(member.raft(), node.self().id(), term.getAsLong());
     lease = next;
     try {

@@ -3,6 +3,7 @@ package io.levee.ratis.node;
 import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.Peer;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,9 +27,11 @@ final class MemberFormats {
     return Map.copyOf(known);
   }
 
-  /** Whether a member has never answered. */
-  boolean lacksAny(Collection<Peer> members) {
-    return members.stream().anyMatch(member -> !member.equals(self) && !known.containsKey(member));
+  /** The other members that have never answered. */
+  List<Peer> unknown(Collection<Peer> members) {
+    return members.stream()
+        .filter(member -> !member.equals(self) && !known.containsKey(member))
+        .toList();
   }
 
   /** The newest format that all understand. A member that has never answered has the oldest. */
