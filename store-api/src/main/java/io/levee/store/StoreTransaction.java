@@ -151,6 +151,9 @@ public interface StoreTransaction {
    * already holds a message with that identity. A missing message is handled as in {@link
    * #acknowledge(Position)}.
    *
+   * <p>A message that waits for a retry is due at once in the target, because a backoff belongs to
+   * the queue in which the message failed.
+   *
    * <p>The commit can fail with {@code UNKNOWN_DESTINATION} or {@code WRONG_KIND} (use {@link
    * #deadLetter} for a dead-letter channel).
    */
