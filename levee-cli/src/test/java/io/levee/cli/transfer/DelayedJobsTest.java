@@ -163,6 +163,57 @@ final class DelayedJobsTest {
   }
 
   @Test
+  void whatWasStoredAfterItsExpiryIsImportedAndExpires() throws IOException {
+    Destination expiring = Destination.queue("expiring");
+    Message late = message("late").expiringAt(start + 500);
+    fill(
+        store -> {
+          store.declare(expiring, DestinationOptions.DEFAULT.deadLetteringExpiredTo("dead"));
+          commit(store, tx -> tx.enqueueAt(expiring, late, start + 100));
+          BranchStore.prepare(
+              store,
+              BranchStore.branch(1),
+              tx -> {
+                tx.enqueue(expiring, late);
+                tx.enqueueAt(expiring, late, start + 2 * DAY);
+              });
+          clock.advance(Duration.ofMillis(500));
+          store.dtx().commit(BranchStore.branch(1));
+        });
+    Path file = root.resolve("all.jsonl");
+    Path copy = root.resolve("copy");
+
+    succeed("export", source(), file);
+    succeed("import", file, copy);
+
+    try (LevelDbMessageStore store = open(copy)) {
+      clock.advance(Duration.ofDays(2));
+      store.runHousekeeping();
+      store.runHousekeeping();
+      assertThat(store.browse(expiring, PageRequest.first(9)).items()).isEmpty();
+      assertThat(store.browse(Destination.deadLetterChannel("dead"), PageRequest.first(9)).items())
+          .hasSize(3);
+    }
+  }
+
+  @Test
+  void onlyAQueueThatRefusesExpiredMessagesChangesTheirStoredTime() throws IOException {
+    succeed(
+        "import",
+        write(
+            root,
+            "{'type':'destination','destination':'keeps','options':{'lanes':1,'expiry':'keep'}}",
+            "{'type':'destination','destination':'work','options':{'lanes':1,'expiry':'discard'}}",
+            "{'type':'entry','destination':'keeps','storedAt':900,'expiration':500}",
+            "{'type':'entry','destination':'work','storedAt':900,'expiration':1}",
+            job(",'storedAt':900,'expiration':500")),
+        source());
+
+    assertThat(exportOf("keeps")).contains("\"storedAt\":900");
+    assertThat(exportOf("work")).contains("\"expiration\":2", "\"storedAt\":499");
+  }
+
+  @Test
   void severalPagesOfJobsKeepTheirOrderAndPurgedOnesStayOut() throws IOException {
     List<String> bodies = IntStream.range(0, 2_500).mapToObj(i -> "job " + i).toList();
     fill(

@@ -83,10 +83,9 @@ final class MessageLoader {
   void entry(Fields in) throws IOException {
     Destination destination = in.address(Kind.QUEUE, Kind.TOPIC).toDestination();
     destinations.open(destination, DestinationOptions.DEFAULT);
-    batch.at(in.time("storedAt"));
     int redeliveries = in.integer("redeliveryCount", 0, MAX_REDELIVERIES);
     Consumer<Position> retry = retry(destination, in);
-    Message message = read(in, body(in.body()));
+    Message message = readAtStoredTime(destination, in);
     Optional<Consumer<Position>> then =
         subscriptions.before(destination, in, message.identity(), false);
     if (then.isPresent()) {
@@ -95,6 +94,28 @@ final class MessageLoader {
           message,
           then.get().andThen(retry).andThen(position -> countRedeliveries(position, redeliveries)));
     }
+  }
+
+  /**
+   * Reads a message, and sets the store's clock for it. A delay, an XA branch or a move can store a
+   * message after its expiry, but an enqueue cannot. The clock then shows the last moment before.
+   */
+  private Message readAtStoredTime(Destination destination, Fields in) throws IOException {
+    long storedAt = in.time("storedAt");
+    Message message = read(in, body(in.body()));
+    long expiration = message.expiresAtMillis();
+    if (expiration <= 0 || storedAt < expiration || keepsExpired(destination)) {
+      batch.at(storedAt);
+      return message;
+    }
+    long before = Math.max(1, expiration - 1); // 0 would mean the real time
+    batch.at(before);
+    return message.expiringAt(before + 1);
+  }
+
+  private boolean keepsExpired(Destination destination) {
+    return store.find(destination).orElseThrow().options().expiry()
+        == DestinationOptions.Expiry.KEEP;
   }
 
   private Consumer<Position> retry(Destination destination, Fields in) {
@@ -117,8 +138,7 @@ final class MessageLoader {
     if (delaying.add(queue)) {
       context.undo().beforeDelaying(queue);
     }
-    batch.at(in.time("storedAt"));
-    Message job = read(in, body(in.body()));
+    Message job = readAtStoredTime(queue, in);
     if (job.identity().filter(uncommitted::contains).isPresent()) {
       batch.commit();
     }
