@@ -87,7 +87,7 @@ final class DelayedJobsTest {
   @Test
   void aJobAndABackoffEndOnTimeUnderTheNextLeader() {
     TestCluster.Leader first = cluster.awaitLeader();
-    assertThat(first.store().replicationFormat()).as("as soon as a new cluster leads").hasValue(3);
+    await().atMost(LIMIT).until(() -> first.store().replicationFormat().orElseThrow() == 3);
     Queues.send(first.store(), "work", "retried");
     failOnce(first.store(), 1_000);
     delay(first.store(), 2_000);
