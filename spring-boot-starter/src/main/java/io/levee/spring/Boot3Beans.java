@@ -48,12 +48,33 @@ final class Boot3Beans {
           replicated
               ? BrokerConnection.clusterUrl(environment)
               : BrokerConnection.embeddedUrl(beans.getBean(BrokerSlot.class), environment);
-      BrokerConnection connection = new BrokerConnection(url, environment);
-      return Map.of(
-          "getBrokerUrl", connection::getBrokerUrl,
-          "getUser", connection::getUser,
-          "getPassword", connection::getPassword);
+      return connectionMethods(url, environment);
     }
+  }
+
+  /** Registers the counterpart of {@link OwnBrokerAutoConfiguration.Boot4}. */
+  record OwnConnectionRegistrar(BeanFactory beans, Environment environment, ClassLoader loader)
+      implements ImportBeanDefinitionRegistrar {
+
+    @Override
+    public void registerBeanDefinitions(
+        AnnotationMetadata source, BeanDefinitionRegistry registry) {
+      registry.registerBeanDefinition(
+          "leveeOwnConnectionDetails",
+          proxyBean(
+              CONNECTION_DETAILS,
+              loader,
+              () -> connectionMethods(beans.getBean(OwnBroker.class).url(), environment)));
+    }
+  }
+
+  private static Map<String, Callable<Object>> connectionMethods(
+      String url, Environment environment) {
+    BrokerConnection connection = new BrokerConnection(url, environment);
+    return Map.of(
+        "getBrokerUrl", connection::getBrokerUrl,
+        "getUser", connection::getUser,
+        "getPassword", connection::getPassword);
   }
 
   /** Registers the counterpart of {@link MonitoringConfiguration.StoreHealth}. */

@@ -38,8 +38,7 @@ final class ConnectionConfiguration {
       return new Details(BrokerConnection.clusterUrl(environment), environment);
     }
 
-    private static final class Details extends BrokerConnection
-        implements ActiveMQConnectionDetails {
+    static final class Details extends BrokerConnection implements ActiveMQConnectionDetails {
       Details(String url, Environment environment) {
         super(url, environment);
       }

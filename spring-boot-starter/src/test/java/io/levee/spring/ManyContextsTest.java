@@ -208,6 +208,32 @@ final class ManyContextsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"levee.enabled=true", "levee.enabled=false"})
+  void aContextWithItsOwnBrokerStaysOutOfTheStore(String enabled) throws Exception {
+    ConfigurableApplicationContext levee = start("levee");
+    start("installs the resolver").close();
+    AnnotationConfigApplicationContext own = prepare("own", enabled);
+    own.registerBean(
+        BrokerService.class,
+        () -> {
+          own.getBean(JmsTemplate.class); // as in a configuration class that has both
+          BrokerService broker = new BrokerService();
+          broker.setBrokerName("mine");
+          broker.setPersistent(false);
+          broker.setUseJmx(false);
+          return broker;
+        });
+    own.refresh();
+
+    send(own, "mine");
+
+    assertThat(stored(levee)).isZero();
+    JmsTemplate direct = new JmsTemplate(new ActiveMQConnectionFactory("vm://mine?create=false"));
+    assertThat(direct.receiveAndConvert("orders")).isEqualTo("mine");
+    assertThatThrownBy(() -> send("vm://localhost")).hasStackTraceContaining("ambiguous");
+  }
+
   @Test
   void theInMemoryBrokerOfADisabledContextDoesNotCaptureLocalhost() {
     send(start("disabled", "levee.enabled=false"), "in memory");
