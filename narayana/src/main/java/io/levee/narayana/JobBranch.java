@@ -6,9 +6,7 @@ import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.store.StoreException;
 import io.levee.store.worker.ResourceUnavailableException;
 import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -22,8 +20,6 @@ import org.jboss.tm.LastResource;
  * offer the message to other workers before its failure is recorded.
  */
 final class JobBranch extends NamedResource implements LastResource {
-
-  private static final int MAX_CAUSES = 20; // a chain of causes can be circular
 
   private volatile StoreException refusal;
   private volatile ResourceUnavailableException outage;
@@ -46,14 +42,14 @@ final class JobBranch extends NamedResource implements LastResource {
     }
   }
 
-  /** Returns the failure to connect that caused {@code failure}, if one did. */
-  Optional<ResourceUnavailableException> outageBehind(Throwable failure) {
-    return Optional.ofNullable(outage)
-        .filter(
-            known ->
-                Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                    .limit(MAX_CAUSES)
-                    .anyMatch(known.getCause()::equals));
+  /** Notes that the handler has rejected the job, which it may do in an outage too. */
+  void rejected() {
+    outage = null;
+  }
+
+  /** Returns the last failure to connect. The handler may have caught it. */
+  Optional<ResourceUnavailableException> outage() {
+    return Optional.ofNullable(outage);
   }
 
   /** Returns why the store did not prepare, or did not commit in one phase. */

@@ -14,6 +14,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -132,6 +133,7 @@ public final class Narayana implements AutoCloseable {
   private final IdentityHashMap<XADataSource, DatabasePool> pools = new IdentityHashMap<>();
   private final List<DatabaseRecovery> recoveries = new ArrayList<>();
   private final List<QueueConsumer> consumers = new CopyOnWriteArrayList<>();
+  private final RunningWork running = new RunningWork();
   private final NarayanaRuntime runtime;
   private final TransactionManager manager;
   private final Enlistments enlistments;
@@ -241,6 +243,8 @@ public final class Narayana implements AutoCloseable {
       throw new IllegalStateException("Narayana is closed, and cannot begin a transaction.");
     }
     manager.begin();
+    Transaction transaction = manager.getTransaction();
+    running.enter(transaction);
     try {
       work.run();
     } catch (Exception | Error e) {
@@ -250,6 +254,8 @@ public final class Narayana implements AutoCloseable {
         e.addSuppressed(rollbackFailure);
       }
       throw e;
+    } finally {
+      running.leave(transaction);
     }
     manager.commit();
   }
@@ -262,8 +268,9 @@ public final class Narayana implements AutoCloseable {
    * <ul>
    *   <li>A rollback is one failed attempt, also if a resource refuses to prepare or the handler
    *       marks the transaction rollback-only.
-   *   <li>If the handler fails because {@link #connection} cannot connect, no attempt is counted.
-   *       It is called again every 500 ms, as after a temporary refusal by the store.
+   *   <li>If {@link #connection} cannot connect and the handler then throws or returns {@code
+   *       RETRY}, no attempt is counted. It is called again every 500 ms, as after a temporary
+   *       refusal by the store.
    *   <li>The transaction times out one to two seconds after {@link ConsumerOptions#maxRunMillis},
    *       which cancels a running statement.
    *   <li>A job whose outcome is unknown is not retried, whatever {@link QueueHandler#failed}
@@ -284,9 +291,11 @@ public final class Narayana implements AutoCloseable {
       QueueHandler handler) {
     RegisteredStore registered = registered(find(store), "store", "Builder.store or registerStore");
     XaTransactor transactor =
-        new XaTransactor(manager, enlistments, () -> closed, registered, options.maxRunMillis());
+        new XaTransactor(
+            manager, enlistments, running, () -> closed, registered, options.maxRunMillis());
     QueueConsumer consumer =
-        QueueConsumer.start(store, queue, workers, options, transactor, handler);
+        QueueConsumer.start(
+            store, queue, workers, options, transactor, transactor.observing(handler));
     consumers.removeIf(earlier -> !earlier.isRunning());
     consumers.add(consumer);
     return consumer;
@@ -341,10 +350,18 @@ public final class Narayana implements AutoCloseable {
   /**
    * Closes the {@linkplain #consume consumers}, stops recovery, waits for the running transactions,
    * and closes the database connections. A new instance can then be started, also with another log
-   * or node identifier.
+   * or node identifier. If a handler or a {@link Work} has called {@code System.exit}, its
+   * transaction is rolled back, so a shutdown hook may call this method.
+   *
+   * @throws IllegalStateException if a handler or a {@link Work} calls it; nothing is closed
    */
   @Override
   public void close() throws SQLException {
+    if (running.includesThisThread()) {
+      throw new IllegalStateException(
+          "Cannot close Narayana in a handler or inside transact: it would wait for this thread's"
+              + " own transaction. Close it from another thread. A handler may close its consumer.");
+    }
     consumers.forEach(QueueConsumer::close); // without the lock, which a handler may need
     stop();
   }
@@ -354,6 +371,7 @@ public final class Narayana implements AutoCloseable {
       return;
     }
     closed = true;
+    running.await();
     runtime.stop();
     stopped = true;
     pools.values().forEach(DatabasePool::close);

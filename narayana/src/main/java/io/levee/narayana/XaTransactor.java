@@ -1,12 +1,17 @@
 package io.levee.narayana;
 
 import io.levee.dtx.XaResourceManager;
+import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
+import io.levee.store.Destination;
 import io.levee.store.MessageStore;
+import io.levee.store.QueueDelivery;
+import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Settlement;
 import io.levee.store.worker.HandlerException;
 import io.levee.store.worker.ResourceUnavailableException;
 import io.levee.store.worker.Transactor;
@@ -19,21 +24,27 @@ import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Runs each attempt of a queue consumer in an XA transaction, and translates the outcome. */
 final class XaTransactor implements Transactor {
 
   private static final long HOLD_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long HOLD_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final int MAX_BRANCHES = 1_000;
+  private static final Pattern HOLDER =
+      Pattern.compile("XA branch (-?\\d+:\\p{XDigit}+:\\p{XDigit}*) holds");
+  private static final ThreadLocal<JobBranch> CURRENT_JOB = new ThreadLocal<>();
 
   private final TransactionManager manager;
   private final Enlistments enlistments;
+  private final RunningWork running;
   private final BooleanSupplier closed;
   private final String name;
   private final MessageStore store;
@@ -43,11 +54,13 @@ final class XaTransactor implements Transactor {
   XaTransactor(
       TransactionManager manager,
       Enlistments enlistments,
+      RunningWork running,
       BooleanSupplier closed,
       RegisteredStore store,
       long maxRunMillis) {
     this.manager = manager;
     this.enlistments = enlistments;
+    this.running = running;
     this.closed = closed;
     this.name = store.name();
     this.store = store.store();
@@ -56,22 +69,60 @@ final class XaTransactor implements Transactor {
     this.timeoutSeconds = (int) Math.min(Integer.MAX_VALUE, (maxRunMillis - 1) / 1_000 + 2);
   }
 
+  /** Returns {@code handler}, observed so that a REJECT can be told from a RETRY. */
+  QueueHandler observing(QueueHandler handler) {
+    Objects.requireNonNull(handler, "handler");
+    return new QueueHandler() {
+      @Override
+      public Settlement handle(QueueDelivery delivery, StoreTransaction transaction)
+          throws Exception {
+        Settlement settlement = handler.handle(delivery, transaction);
+        if (settlement != null && settlement.kind() == Settlement.Kind.REJECT) {
+          CURRENT_JOB.get().rejected();
+        }
+        return settlement;
+      }
+
+      @Override
+      public Settlement failed(QueueDelivery delivery, Throwable cause) {
+        return handler.failed(delivery, cause);
+      }
+
+      @Override
+      public void ended(Destination queue, Throwable reason) {
+        handler.ended(queue, reason);
+      }
+    };
+  }
+
   @Override
   public void transact(Consumer<StoreTransaction> work) {
     Transaction transaction = begin();
+    running.enter(transaction);
+    try {
+      commit(run(work, transaction));
+    } finally {
+      running.leave(transaction);
+    }
+  }
+
+  private JobBranch run(Consumer<StoreTransaction> work, Transaction transaction) {
     JobBranch job = null;
     try {
       job = enlist();
+      CURRENT_JOB.set(job);
       work.accept(enlistments.transaction(name, branches));
       requireCurrent(transaction);
+      return job;
     } catch (Throwable e) {
       rollBack(transaction, e);
-      if (job != null) {
-        throwIfOutage(job, e);
+      if (job != null && job.outage().isPresent() && !(e instanceof Error)) {
+        throw job.outage().get();
       }
       throw e;
+    } finally {
+      CURRENT_JOB.remove();
     }
-    commit(job);
   }
 
   private Transaction begin() {
@@ -126,19 +177,14 @@ final class XaTransactor implements Transactor {
     }
   }
 
-  private static void throwIfOutage(JobBranch job, Throwable failure) {
-    Optional<ResourceUnavailableException> outage = job.outageBehind(failure);
-    if (outage.isPresent()) {
-      throw outage.get();
-    }
-  }
-
   private void commit(JobBranch job) {
     try {
       manager.commit();
     } catch (RollbackException | HeuristicRollbackException e) {
-      throwIfOutage(job, e); // JPA connects as late as its flush
-      throw job.refusal().<RuntimeException>map(this::afterHolds).orElseGet(() -> rolledBack(e));
+      throw job.refusal()
+          .<RuntimeException>map(this::afterHold)
+          .or(job::outage) // JPA connects as late as its flush
+          .orElseGet(() -> rolledBack(e));
     } catch (HeuristicMixedException | SystemException | RuntimeException e) {
       Optional<StoreException> refusal = job.refusal();
       if (refusal.isPresent() && refusal.get().category() == Category.FATAL) {
@@ -173,19 +219,22 @@ final class XaTransactor implements Transactor {
    * Jobs that use the same key meet each other's prepared branches all the time. Those end within
    * milliseconds, so this is a conflict, and neither pauses the worker nor ends a drain.
    */
-  private StoreException afterHolds(StoreException refusal) {
-    if (refusal.code() != Code.MESSAGE_HELD) {
+  private StoreException afterHold(StoreException refusal) {
+    Matcher named = HOLDER.matcher(refusal.getMessage());
+    if (refusal.code() != Code.MESSAGE_HELD || !named.find()) {
       return refusal;
     }
+    BranchId holder = BranchId.parse(named.group(1));
     long begin = System.nanoTime();
-    for (BranchInfo branch : store.dtx().list(0, MAX_BRANCHES).items()) {
-      while (branch.state() == BranchInfo.State.PREPARED
-          && store.dtx().find(branch.id()).isPresent()) {
-        if (System.nanoTime() - begin > HOLD_WAIT_NANOS || Thread.interrupted()) {
-          return refusal;
-        }
-        LockSupport.parkNanos(HOLD_CHECK_NANOS);
+    while (store
+        .dtx()
+        .find(holder)
+        .filter(b -> b.state() == BranchInfo.State.PREPARED)
+        .isPresent()) {
+      if (System.nanoTime() - begin > HOLD_WAIT_NANOS || Thread.interrupted()) {
+        return refusal;
       }
+      LockSupport.parkNanos(HOLD_CHECK_NANOS);
     }
     return new StoreException(Code.CONFLICT, refusal.getMessage(), refusal);
   }

@@ -8,6 +8,7 @@ import com.arjuna.ats.arjuna.recovery.RecoveryManager;
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.ConsumerOptions;
@@ -22,10 +23,13 @@ import io.levee.store.QueueDelivery;
 import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
+import io.levee.store.worker.UnknownOutcomeException;
 import jakarta.transaction.RollbackException;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -37,6 +41,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterAll;
@@ -301,6 +306,140 @@ final class XaConsumerTest {
 
     assertThat(endings.take()).hasMessageContaining("Cannot connect to the database stub");
     assertThat(store.workQueue(JOBS).receive(0).orElseThrow().attempt()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOutageThatTheHandlerHidesCostsNoAttempt(boolean throwing) {
+    inAnOutage(
+        (job, tx) -> {
+          if (throwing) {
+            throw new IOException("without the cause");
+          }
+          return Settlement.RETRY;
+        });
+
+    assertThat(endings.poll()).hasMessageContaining("Cannot connect to the database stub");
+    assertThat(store.workQueue(JOBS).receive(0).orElseThrow().attempt()).isOne();
+  }
+
+  @Test
+  void aRejectionInAnOutageStays() throws SQLException {
+    inAnOutage((job, tx) -> Settlement.REJECT);
+
+    assertThat(deadLetter().reason()).isEqualTo("the handler returned REJECT");
+  }
+
+  private void inAnOutage(QueueHandler reaction) {
+    stub.down = true;
+    stub.terminateSessions();
+    start(
+            ONE_ATTEMPT,
+            (job, tx) -> {
+              try {
+                return writeAll(job, tx);
+              } catch (SQLException e) {
+                return reaction.handle(job, tx);
+              }
+            })
+        .drain();
+  }
+
+  @Test
+  void aHandlerCannotCloseNarayana() throws SQLException {
+    options = options.withMaxRunMillis(5_000);
+
+    start(
+            ONE_ATTEMPT,
+            (job, tx) -> {
+              assertThatIllegalStateException()
+                  .isThrownBy(narayana::close)
+                  .withMessageContaining("Close it from another thread");
+              return writeBoth(tx);
+            })
+        .drain();
+
+    assertCommitted(1);
+    assertThatIllegalStateException().isThrownBy(() -> narayana.transact(narayana::close));
+  }
+
+  @Test
+  void aJobWaitsOnlyForTheBranchThatHoldsItsKey() throws Exception {
+    store.collections().declare("held");
+    BranchId unrelated = hold("other key");
+    BranchId holder = hold("key");
+    Thread test = Thread.currentThread();
+    BlockingQueue<Thread> workers = new LinkedBlockingQueue<>();
+    QueueConsumer consumer =
+        start(
+            ONE_ATTEMPT,
+            (job, tx) -> {
+              workers.add(Thread.currentThread());
+              while (attempts.size() == 1
+                  && !Arrays.toString(test.getStackTrace()).contains("drain")) {
+                Thread.sleep(1);
+              }
+              tx.put("held", Bytes.utf8("key"), Bytes.EMPTY);
+              return writeBoth(tx);
+            });
+    Thread worker = workers.take();
+    Thread resolver =
+        new Thread(
+            () -> {
+              while (worker.isAlive()
+                  && !Arrays.toString(worker.getStackTrace()).contains("afterHold")) {
+                LockSupport.parkNanos(1_000_000);
+              }
+              store.dtx().rollback(holder);
+            });
+    resolver.start();
+
+    consumer.drain();
+    resolver.join();
+    store.dtx().rollback(unrelated);
+
+    assertThat(attempts).containsExactly(1, 1);
+    assertCommitted(1);
+  }
+
+  private static BranchId hold(String key) {
+    BranchId branch = new BranchId(1, Bytes.utf8(key), Bytes.EMPTY);
+    StoreTransaction work = store.begin();
+    work.put("held", Bytes.utf8(key), Bytes.EMPTY);
+    store.dtx().prepare(branch, work);
+    return branch;
+  }
+
+  @Test
+  void aJobWithAnUnknownOutcomeStaysLeasedIfItCannotBeDeadLettered() {
+    StoreException refusal = new StoreException(StoreException.Code.DISK_RESERVE, "disk is full");
+    MessageStore refusing =
+        (MessageStore)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {MessageStore.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("workQueue")) {
+                    throw refusal;
+                  }
+                  return method.invoke(store, arguments);
+                });
+    WorkQueue queue = store.workQueue(JOBS, THREE_ATTEMPTS.withLeaseMillis(300));
+
+    QueueConsumer.start(
+            refusing,
+            queue,
+            1,
+            options,
+            work -> {
+              throw new UnknownOutcomeException("may have committed in part", null);
+            },
+            recording(this::writeAll))
+        .drain();
+
+    assertThat(endings.poll()).isSameAs(refusal);
+    assertThat(queue.receive(600)).isEmpty();
+    assertThat(count(JOBS)).isOne();
   }
 
   @Test

@@ -100,8 +100,9 @@ public final class QueueConsumer implements AutoCloseable {
 
   /**
    * Stops receiving and waits for running handlers, without interrupting them. It does not wait if
-   * a handler calls it, or once the calling thread is interrupted. Must not be called on the
-   * committing thread (see {@link StoreTransaction#beforeVisible}).
+   * a handler calls it, or once the calling thread is interrupted, or for a handler that has called
+   * {@code System.exit}. Must not be called on the committing thread (see {@link
+   * StoreTransaction#beforeVisible}).
    */
   @Override
   public void close() {

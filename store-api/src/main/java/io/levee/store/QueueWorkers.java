@@ -10,6 +10,8 @@ import io.levee.store.worker.WorkerPool;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
   private final Transactor transactor;
   private final WorkQueue queue;
   private final QueueHandler handler;
+  private final Set<Object> withdrawing = ConcurrentHashMap.newKeySet(); // by position
 
   QueueWorkers(
       MessageStore store,
@@ -93,7 +96,26 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
         failure);
     String channel = queue.options().deadLetterChannel().orElse(UNKNOWN_OUTCOME_CHANNEL);
     WorkQueueOptions options = queue.options().deadLetteringTo(channel, 1);
-    retrying(() -> store.workQueue(queue.destination(), options).reject(delivery, reason(failure)));
+    withdrawing.add(position(delivery));
+    try {
+      retrying(
+          () -> store.workQueue(queue.destination(), options).reject(delivery, reason(failure)));
+    } catch (StoreException e) {
+      ConsumerLog.error(
+          ("Cannot move message %s of %s to %s. It stays leased, but runs again once the store is"
+                  + " reopened. Check the databases for its writes, and move or remove it first.")
+              .formatted(delivery.position(), delivery.queue(), channel),
+          e);
+      if (e.category() == StoreException.Category.RETRY) {
+        keepLeased(delivery); // now, because giveBack waits for the other workers
+      }
+      throw e;
+    }
+    withdrawing.remove(position(delivery));
+  }
+
+  private void keepLeased(QueueDelivery delivery) {
+    queue.extend(delivery, Long.MAX_VALUE);
   }
 
   private void settle(QueueDelivery delivery, Settlement settlement, String reason) {
@@ -150,7 +172,9 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
   /** Trouble in a resource is not the message's fault, but running out of memory may be. */
   @Override
   protected void giveBack(QueueDelivery delivery, Throwable cause) {
-    if (cause instanceof StoreException || cause instanceof ResourceUnavailableException) {
+    if (withdrawing.contains(position(delivery))) {
+      keepLeased(delivery);
+    } else if (cause instanceof StoreException || cause instanceof ResourceUnavailableException) {
       release(delivery);
     } else {
       queue.retry(delivery, reason(cause));

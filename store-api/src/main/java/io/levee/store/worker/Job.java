@@ -1,6 +1,5 @@
 package io.levee.store.worker;
 
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -63,11 +62,7 @@ final class Job<D> {
 
   /** Whether the handler has called {@code System.exit}, and waits for the shutdown hooks. */
   boolean isExitingTheJvm() {
-    return Arrays.stream(worker.getStackTrace())
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals("java.lang.Runtime")
-                    && frame.getMethodName().equals("exit"));
+    return JvmExit.isCalledBy(worker);
   }
 
   synchronized void enterHandler() {

@@ -40,6 +40,8 @@ public abstract class WorkerPool<D> {
   /** The pause before a temporary refusal is retried. */
   private static final long PAUSE_MILLIS = 500;
 
+  private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private record Unsettled<D>(D delivery, Throwable cause) {}
 
   private final String name;
@@ -197,7 +199,7 @@ public abstract class WorkerPool<D> {
     }
   }
 
-  /** Returns whether all workers have ended. */
+  /** Returns whether all workers have ended. Does not wait for one that is exiting the JVM. */
   private boolean join(long timeoutNanos) {
     if (workers.contains(Thread.currentThread())) {
       return false;
@@ -205,10 +207,10 @@ public abstract class WorkerPool<D> {
     long begin = System.nanoTime();
     try {
       for (Thread worker : workers) {
-        if (timeoutNanos == Long.MAX_VALUE) {
-          worker.join();
-        } else if (timeoutNanos > 0) {
-          TimeUnit.NANOSECONDS.timedJoin(worker, timeoutNanos - (System.nanoTime() - begin));
+        long left = timeoutNanos - (System.nanoTime() - begin);
+        while (timeoutNanos > 0 && left > 0 && worker.isAlive() && !JvmExit.isCalledBy(worker)) {
+          TimeUnit.NANOSECONDS.timedJoin(worker, Math.min(left, EXIT_CHECK_NANOS));
+          left = timeoutNanos - (System.nanoTime() - begin);
         }
       }
     } catch (InterruptedException e) {
