@@ -43,9 +43,8 @@ final class QueueDelayPlanner {
   static void enqueue(Intent.EnqueueDelayed intent, Draft draft) {
     long dueAtMillis = dueAtMillis(intent, draft);
     Message message = intent.message();
-    Intent.Enqueue plain = new Intent.Enqueue(intent.queue(), message, OnDuplicate.REFUSE);
     if (dueAtMillis <= draft.nowMillis()) {
-      QueuePlanner.enqueue(plain, draft);
+      QueuePlanner.enqueue(new Intent.Enqueue(intent.queue(), message, OnDuplicate.REFUSE), draft);
       return;
     }
     DestinationImage queue = draft.require(intent.queue());
@@ -53,7 +52,11 @@ final class QueueDelayPlanner {
     IdentityPlanner.stored(message.identity(), queue, draft)
         .ifPresent(
             original -> {
-              throw QueuePlanner.duplicate(plain, original.toString());
+              throw new StoreException(
+                  Code.DUPLICATE_ID,
+                  ("Cannot delay a job for %s: the identity %s is already used by %s. Use another"
+                          + " identity, or remove the original first.")
+                      .formatted(intent.queue(), message.identity().orElseThrow(), original));
             });
     ContentPlanner.Placed body = ContentPlanner.place(message.body(), draft);
     EntryRecord entry = QueuePlanner.entry(message, body, EntryRecord.DENSE, draft);
