@@ -11,13 +11,13 @@ import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
-import io.levee.activemq.limit.WholeTransactions;
+import io.levee.activemq.limit.TransactionAtomicityFilter;
 import io.levee.activemq.migration.UnknownNoLocal;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
-import io.levee.activemq.xa.NeededDestinations;
+import io.levee.activemq.xa.InDoubtRemovalGuard;
 import io.levee.activemq.xa.OverlappingAcks;
 import io.levee.activemq.xa.XaOutcomes;
 import java.util.ArrayList;
@@ -83,8 +83,8 @@ final class AdapterFilters {
     chain = new OverlappingAcks(chain); // needs ranges in the broker's order
     chain = new AcknowledgedRanges(chain);
     chain = new SendsOutsideBranches(chain, clients);
-    chain = new NeededDestinations(chain, handle);
-    chain = new WholeTransactions(chain);
+    chain = new InDoubtRemovalGuard(chain, handle);
+    chain = new TransactionAtomicityFilter(chain);
     chain = new ReplayedTransactions(chain, clients);
     chain = new XaOutcomes(chain, handle);
     return new ReplayedOutcomes(chain, clients);

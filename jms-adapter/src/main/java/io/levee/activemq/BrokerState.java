@@ -1,6 +1,6 @@
 package io.levee.activemq;
 
-import io.levee.activemq.limit.DiskRoom;
+import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.monitor.MonitoredBroker;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.store.MessageStore;
@@ -67,7 +67,7 @@ final class BrokerState implements MonitoredBroker {
         ? Optional.of(
             new Disk(
                 directory.getUsableSpace(),
-                DiskRoom.limitBytes(handle.options().diskReserveBytes())))
+                DiskSpaceCheck.limitBytes(handle.options().diskReserveBytes())))
         : Optional.empty();
   }
 

@@ -4,7 +4,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.backup.BackupManifest;
 import io.levee.leveldb.engine.backup.BackupWriter;
-import io.levee.leveldb.engine.backup.Piece;
+import io.levee.leveldb.engine.backup.ContentAddressedPiece;
 import io.levee.leveldb.engine.backup.PieceId;
 import io.levee.leveldb.engine.backup.Snapshot;
 import io.levee.leveldb.engine.backup.SourceDirectory;
@@ -122,7 +122,7 @@ final class BackupRun implements Snapshot.Receiver {
   }
 
   @Override
-  public void changed(Piece piece) {
+  public void changed(ContentAddressedPiece piece) {
     if (pieces.isEmpty()) {
       identify(piece);
     }
@@ -162,7 +162,7 @@ final class BackupRun implements Snapshot.Receiver {
   }
 
   /** The store's id and commit number have the lowest keys, so the first piece has both. */
-  private void identify(Piece first) {
+  private void identify(ContentAddressedPiece first) {
     first.forEachEntry(
         (key, value) -> {
           if (Arrays.equals(key, FORMAT_KEY)) {

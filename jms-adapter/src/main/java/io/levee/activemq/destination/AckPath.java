@@ -19,19 +19,19 @@ import org.apache.activemq.util.SubscriptionKey;
 /**
  * Applies the acknowledgements of one destination: {@link #remove} for a queue, and {@link #settle}
  * for a durable subscription. One that has a transaction or a waiting client is committed with that
- * transaction or at once. Any other is one-way, and {@link Acknowledgements} writes it later.
+ * transaction or at once. Any other is one-way, and {@link OneWayAcks} writes it later.
  */
 public final class AckPath {
 
   private final DestinationStore store;
   private final TransactionStoreAdapter transactions;
-  private final Acknowledgements oneWay;
+  private final OneWayAcks oneWay;
   private final DroppedMessages dropped;
 
   AckPath(DestinationStore store, CommitsInFlight inFlight) {
     this.store = store;
     this.transactions = store.session().transactions();
-    this.oneWay = new Acknowledgements(store.gate(), inFlight);
+    this.oneWay = new OneWayAcks(store.gate(), inFlight);
     this.dropped = new DroppedMessages(oneWay, transactions.prepared()::dismiss);
   }
 

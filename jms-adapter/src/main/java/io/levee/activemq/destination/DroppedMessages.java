@@ -24,14 +24,14 @@ final class DroppedMessages {
   private static final int MOST = 64;
   private static final Executor SOON = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
 
-  private final Acknowledgements acknowledgements;
+  private final OneWayAcks acknowledgements;
   private final Consumer<Position> whenHeld;
   private final List<Position> gathered = new ArrayList<>();
   private volatile boolean any;
   private boolean expected; // somebody comes soon and writes them
 
   /** Of one destination; {@code whenHeld} is told of those that a prepared branch has. */
-  DroppedMessages(Acknowledgements acknowledgements, Consumer<Position> whenHeld) {
+  DroppedMessages(OneWayAcks acknowledgements, Consumer<Position> whenHeld) {
     this.acknowledgements = acknowledgements;
     this.whenHeld = whenHeld;
   }

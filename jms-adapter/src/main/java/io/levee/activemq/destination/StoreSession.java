@@ -3,7 +3,7 @@ package io.levee.activemq.destination;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.QueueCursors;
-import io.levee.activemq.limit.DiskRoom;
+import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
@@ -31,7 +31,7 @@ public record StoreSession(
     QueueCursors cursors,
     SendsInFlight sends,
     BrokerSequence sequence,
-    DiskRoom room,
+    DiskSpaceCheck room,
     TransactionLimits limits,
     long earlyBodyBytes,
     boolean replicated) {
@@ -53,7 +53,7 @@ public record StoreSession(
         cursors,
         new SendsInFlight(),
         new BrokerSequence(gate),
-        new DiskRoom(gate),
+        new DiskSpaceCheck(gate),
         limits,
         earlyBodyBytes,
         replicated);

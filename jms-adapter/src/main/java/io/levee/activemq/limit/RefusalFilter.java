@@ -150,7 +150,8 @@ public final class RefusalFilter extends BrokerFilter {
             || refusal.isPresent()
             || failure instanceof IOException
             || getBrokerService().isRollbackOnlyOnAsyncException())) {
-      WholeTransactions.find(this, context, id).ifPresent(open -> open.setRollbackOnly(failure));
+      TransactionAtomicityFilter.find(this, context, id)
+          .ifPresent(open -> open.setRollbackOnly(failure));
     }
     return refusal.orElse(failure);
   }

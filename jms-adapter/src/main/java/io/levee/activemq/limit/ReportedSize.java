@@ -150,7 +150,7 @@ public final class ReportedSize {
   }
 
   private boolean isFull(StoreStatus store) {
-    long wanted = DiskRoom.wanted(store);
+    long wanted = DiskSpaceCheck.wanted(store);
     // A store that has failed tells of no room either; of that a send shall tell, and not wait.
     boolean now =
         store.reserveBytes() > 0 && store.failure().isEmpty() && store.usableDiskBytes() < wanted;

@@ -75,11 +75,11 @@ public final class ScheduledSendLimits extends BrokerFilter {
       return; // the store itself refuses in time
     }
     StoreStatus disk = access.ask(store -> store.status());
-    if (disk.usableDiskBytes() - 2 * bytes < DiskRoom.wanted(disk)) {
+    if (disk.usableDiskBytes() - 2 * bytes < DiskSpaceCheck.wanted(disk)) {
       throw Refusals.of(
           Code.DISK_RESERVE,
           "Cannot schedule a message of %d bytes: the disk has %d bytes free and must keep %d. Free some space."
-              .formatted(bytes, disk.usableDiskBytes(), DiskRoom.wanted(disk)));
+              .formatted(bytes, disk.usableDiskBytes(), DiskSpaceCheck.wanted(disk)));
     }
   }
 }

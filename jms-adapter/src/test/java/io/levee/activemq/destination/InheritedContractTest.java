@@ -7,7 +7,7 @@ import static io.levee.activemq.StartedAdapter.message;
 import static io.levee.activemq.StartedAdapter.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.HandedOut;
+import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
 import java.nio.file.Path;
 import java.util.concurrent.Future;
@@ -95,7 +95,7 @@ final class InheritedContractTest {
 
     topic.setBatch(id(2));
 
-    HandedOut page = new HandedOut();
+    RecordingRecoveryListener page = new RecordingRecoveryListener();
     topic.recoverNextMessages("client", "a", 10, page);
     assertThat(page.numbers()).containsExactly(1L, 2L);
   }

@@ -8,7 +8,7 @@ import static io.levee.activemq.StartedAdapter.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.activemq.HandedOut;
+import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +44,7 @@ final class RangeRecoveryTest {
   }
 
   private List<Long> range(UnaryOperator<MessageRecoveryContext.Builder> wanted) throws Exception {
-    HandedOut handedOut = new HandedOut();
+    RecordingRecoveryListener handedOut = new RecordingRecoveryListener();
     queue.recoverMessages(
         wanted
             .apply(new MessageRecoveryContext.Builder().messageRecoveryListener(handedOut))
@@ -110,7 +110,7 @@ final class RangeRecoveryTest {
     assertThat(range(wanted -> wanted.useIsolatedCursor(false).maxMessageCountReturned(2)))
         .containsExactly(1L, 2L);
 
-    HandedOut page = new HandedOut();
+    RecordingRecoveryListener page = new RecordingRecoveryListener();
     queue.recoverNextMessages(1, page);
     assertThat(page.numbers()).containsExactly(4L);
   }

@@ -206,7 +206,9 @@ final class RefusalTest extends FaultCase {
           @Override
           public void commitTransaction(
               ConnectionContext context, TransactionId id, boolean onePhase) throws Exception {
-            WholeTransactions.find(this, context, id).orElseThrow().addSynchronization(refused);
+            TransactionAtomicityFilter.find(this, context, id)
+                .orElseThrow()
+                .addSynchronization(refused);
             super.commitTransaction(context, id, onePhase);
           }
         };

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.FaultCase;
-import io.levee.activemq.HandedOut;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.XaBrokerCase;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
@@ -515,7 +515,7 @@ final class StoreCopyTest extends FaultCase {
     }
 
     startWithACopyOf(kahaDb());
-    HandedOut all = new HandedOut();
+    RecordingRecoveryListener all = new RecordingRecoveryListener();
     adapter.createQueueMessageStore(QUEUE).recover(all);
     assertThat(all.numbers()).isEqualTo(LongStream.rangeClosed(1, MANY).boxed().toList());
   }

@@ -1,6 +1,6 @@
 package io.levee.activemq.queue;
 
-import io.levee.activemq.HandedOut;
+import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ abstract class QueueCase {
   }
 
   final List<Long> next(int max) throws Exception {
-    HandedOut page = new HandedOut();
+    RecordingRecoveryListener page = new RecordingRecoveryListener();
     queue.recoverNextMessages(max, page);
     return page.numbers();
   }

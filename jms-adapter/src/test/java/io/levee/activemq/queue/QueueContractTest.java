@@ -7,7 +7,7 @@ import static io.levee.activemq.StartedAdapter.message;
 import static io.levee.activemq.StartedAdapter.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.HandedOut;
+import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ final class QueueContractTest extends QueueCase {
   @Test
   void aPageEndsWhenTheListenerHasNoSpaceAndTheNextGoesOnBehindIt() throws Exception {
     sendAll(queue, 1, 5);
-    HandedOut small = new HandedOut(any -> true, 2);
+    RecordingRecoveryListener small = new RecordingRecoveryListener(any -> true, 2);
     queue.recoverNextMessages(4, small);
     assertThat(small.numbers()).isEqualTo(numbers(1, 2));
     assertThat(next(10)).isEqualTo(numbers(3, 5));
@@ -82,7 +82,7 @@ final class QueueContractTest extends QueueCase {
   void recoveringEverythingDoesNotMoveThePages() throws Exception {
     sendAll(queue, 1, 4);
     next(1);
-    HandedOut all = new HandedOut();
+    RecordingRecoveryListener all = new RecordingRecoveryListener();
     queue.recover(all);
     assertThat(all.numbers()).isEqualTo(numbers(1, 4));
     assertThat(next(1)).isEqualTo(numbers(2, 2));
@@ -91,7 +91,7 @@ final class QueueContractTest extends QueueCase {
   @Test
   void handedOutMessagesCarryTheirSequence() throws Exception {
     sendAll(queue, 1, 3);
-    HandedOut page = new HandedOut();
+    RecordingRecoveryListener page = new RecordingRecoveryListener();
     queue.recoverNextMessages(3, page);
     assertThat(page.messages())
         .extracting(m -> (Long) m.getMessageId().getFutureOrSequenceLong())
@@ -248,7 +248,7 @@ final class QueueContractTest extends QueueCase {
     redelivered.setRedeliveryCounter(3);
     queue.updateMessage(redelivered);
     started.restart();
-    HandedOut page = new HandedOut();
+    RecordingRecoveryListener page = new RecordingRecoveryListener();
     started.queue("orders").recoverNextMessages(10, page);
     assertThat(page.numbers()).isEqualTo(numbers(1, 2));
     assertThat(page.messages().get(0).getRedeliveryCounter()).isEqualTo(3);
@@ -287,7 +287,7 @@ final class QueueContractTest extends QueueCase {
     Message redelivered = queue.getMessage(id(1));
     redelivered.setRedeliveryCounter(3);
     queue.updateMessage(redelivered);
-    HandedOut page = new HandedOut();
+    RecordingRecoveryListener page = new RecordingRecoveryListener();
     queue.recoverNextMessages(10, page);
     assertThat(page.numbers()).isEqualTo(numbers(1, 2));
     assertThat(((ActiveMQTextMessage) page.messages().get(0)).getText()).isEqualTo(text);

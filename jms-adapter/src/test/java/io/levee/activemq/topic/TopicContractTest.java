@@ -7,7 +7,7 @@ import static io.levee.activemq.StartedAdapter.message;
 import static io.levee.activemq.StartedAdapter.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.HandedOut;
+import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,10 +60,10 @@ final class TopicContractTest {
   }
 
   private List<Long> next(String name, int max) throws Exception {
-    return next(name, max, new HandedOut());
+    return next(name, max, new RecordingRecoveryListener());
   }
 
-  private List<Long> next(String name, int max, HandedOut page) throws Exception {
+  private List<Long> next(String name, int max, RecordingRecoveryListener page) throws Exception {
     topic.recoverNextMessages("client", name, max, page);
     return page.numbers();
   }
@@ -176,8 +176,9 @@ final class TopicContractTest {
   void onlyWhatTheListenerTakesCountsForAPage() throws Exception {
     subscribe("a", false);
     sendAll(topic, 1, 500);
-    HandedOut everyHundredth =
-        new HandedOut(m -> m.getMessageId().getProducerSequenceId() % 100 == 0, 100);
+    RecordingRecoveryListener everyHundredth =
+        new RecordingRecoveryListener(
+            m -> m.getMessageId().getProducerSequenceId() % 100 == 0, 100);
     assertThat(next("a", 3, everyHundredth)).containsExactly(100L, 200L, 300L);
     assertThat(next("a", 1)).containsExactly(301L);
   }
@@ -186,7 +187,7 @@ final class TopicContractTest {
   void aPageEndsWhenTheListenerHasNoSpace() throws Exception {
     subscribe("a", false);
     sendAll(topic, 1, 4);
-    assertThat(next("a", 4, new HandedOut(any -> true, 2))).containsExactly(1L, 2L);
+    assertThat(next("a", 4, new RecordingRecoveryListener(any -> true, 2))).containsExactly(1L, 2L);
     assertThat(next("a", 4)).containsExactly(3L, 4L);
   }
 
@@ -210,8 +211,8 @@ final class TopicContractTest {
     subscribe("a", false);
     sendAll(topic, 1, 5);
 
-    assertThat(next("a", 4, new HandedOut(any -> true, 0))).containsExactly(1L);
-    assertThat(next("a", 4, new HandedOut(any -> true, 0))).containsExactly(2L);
+    assertThat(next("a", 4, new RecordingRecoveryListener(any -> true, 0))).containsExactly(1L);
+    assertThat(next("a", 4, new RecordingRecoveryListener(any -> true, 0))).containsExactly(2L);
   }
 
   private void sendWithPriority(int number, int priority) throws Exception {
@@ -225,7 +226,7 @@ final class TopicContractTest {
     subscribe("a", false);
     sendAll(topic, 1, 3);
     acknowledge("a", 2);
-    HandedOut all = new HandedOut();
+    RecordingRecoveryListener all = new RecordingRecoveryListener();
     topic.recoverSubscription("client", "a", all);
     assertThat(all.numbers()).containsExactly(1L, 3L);
     assertThat(next("a", 1)).containsExactly(1L);
@@ -327,7 +328,7 @@ final class TopicContractTest {
     acknowledge("b", 1);
     SubscriptionKey a = new SubscriptionKey("client", "a");
     SubscriptionKey b = new SubscriptionKey("client", "b");
-    HandedOut reported = new HandedOut();
+    RecordingRecoveryListener reported = new RecordingRecoveryListener();
     Map<SubscriptionKey, List<Message>> expired =
         topic.recoverExpired(Set.of(a, b, new SubscriptionKey("client", "unknown")), 100, reported);
     assertThat(expired.keySet()).containsExactlyInAnyOrder(a, b);
@@ -342,8 +343,8 @@ final class TopicContractTest {
     sendAll(topic, 1, 2);
     sendExpired(3);
     Set<SubscriptionKey> keys = Set.of(new SubscriptionKey("client", "a"));
-    assertThat(topic.recoverExpired(keys, 2, new HandedOut())).isEmpty();
-    assertThat(topic.recoverExpired(keys, 3, new HandedOut())).hasSize(1);
+    assertThat(topic.recoverExpired(keys, 2, new RecordingRecoveryListener())).isEmpty();
+    assertThat(topic.recoverExpired(keys, 3, new RecordingRecoveryListener())).hasSize(1);
   }
 
   private void sendExpired(int number) throws Exception {

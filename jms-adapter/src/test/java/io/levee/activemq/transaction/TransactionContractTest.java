@@ -8,7 +8,7 @@ import static io.levee.activemq.StartedAdapter.sendAll;
 import static io.levee.activemq.StartedAdapter.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.activemq.HandedOut;
+import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,7 +67,7 @@ final class TransactionContractTest {
   }
 
   private List<Long> stored(MessageStore store) throws Exception {
-    HandedOut all = new HandedOut();
+    RecordingRecoveryListener all = new RecordingRecoveryListener();
     store.recover(all);
     return all.numbers();
   }

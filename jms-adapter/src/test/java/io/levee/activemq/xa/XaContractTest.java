@@ -9,7 +9,7 @@ import static io.levee.activemq.StartedAdapter.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.levee.activemq.HandedOut;
+import io.levee.activemq.RecordingRecoveryListener;
 import io.levee.activemq.StartedAdapter;
 import io.levee.activemq.codec.BrokerXid;
 import io.levee.activemq.destination.DestinationStore;
@@ -107,13 +107,13 @@ final class XaContractTest {
   }
 
   private static List<Long> next(MessageStore store, int limit) throws Exception {
-    HandedOut page = new HandedOut();
+    RecordingRecoveryListener page = new RecordingRecoveryListener();
     store.recoverNextMessages(limit, page);
     return page.numbers();
   }
 
   private List<Long> pending() throws Exception {
-    HandedOut page = new HandedOut();
+    RecordingRecoveryListener page = new RecordingRecoveryListener();
     topic.recoverSubscription("client", "a", page);
     return page.numbers();
   }

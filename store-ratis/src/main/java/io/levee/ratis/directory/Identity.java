@@ -15,7 +15,8 @@ import java.util.UUID;
  * @param founding empty until the node knows its cluster
  * @param formatted whether the store and the Raft log are set up. Only then may the node vote.
  */
-public record Identity(Peer node, UUID disk, Optional<Founding> founding, boolean formatted) {
+public record Identity(
+    Peer node, UUID disk, Optional<InitialMembership> founding, boolean formatted) {
 
   private static final String VERSION = "1";
 
@@ -24,7 +25,7 @@ public record Identity(Peer node, UUID disk, Optional<Founding> founding, boolea
     return new Identity(node, UUID.randomUUID(), Optional.empty(), false);
   }
 
-  public Identity in(Founding cluster) {
+  public Identity in(InitialMembership cluster) {
     return new Identity(node, disk, Optional.of(cluster), false);
   }
 
@@ -33,11 +34,11 @@ public record Identity(Peer node, UUID disk, Optional<Founding> founding, boolea
   }
 
   public Optional<UUID> clusterId() {
-    return founding.map(Founding::clusterId);
+    return founding.map(InitialMembership::clusterId);
   }
 
   /** This node's entry among the founders, if it is one of them. */
-  public Optional<Founding.Founder> asFounder() {
+  public Optional<InitialMembership.Founder> asFounder() {
     return founding.flatMap(cluster -> cluster.find(node, disk));
   }
 
@@ -56,7 +57,7 @@ public record Identity(Peer node, UUID disk, Optional<Founding> founding, boolea
         new Identity(
             Peer.parse(values.getProperty("node", "")),
             UUID.fromString(values.getProperty("disk", "")),
-            Optional.ofNullable(values.getProperty("founders")).map(Founding::parse),
+            Optional.ofNullable(values.getProperty("founders")).map(InitialMembership::parse),
             !"false".equals(values.getProperty("formatted")));
     if (!identity
             .clusterId()

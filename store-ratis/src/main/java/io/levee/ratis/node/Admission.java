@@ -5,9 +5,9 @@ import static io.levee.ratis.node.NodeErrors.refusal;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
-import io.levee.ratis.directory.Founding;
-import io.levee.ratis.directory.Founding.Founder;
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.directory.InitialMembership;
+import io.levee.ratis.directory.InitialMembership.Founder;
 import io.levee.ratis.security.TransportSecurity;
 import io.levee.store.cluster.Peer;
 import java.util.ArrayList;
@@ -80,9 +80,9 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
   }
 
   /** The cluster of a node that has none yet; empty if that cannot be told so far. */
-  Optional<Founding> findCluster(boolean hasSingleStore, boolean rejoinEmpty) {
+  Optional<InitialMembership> findCluster(boolean hasSingleStore, boolean rejoinEmpty) {
     others.reports().forEach(this::requireListedAs);
-    List<Founding> existing =
+    List<InitialMembership> existing =
         others.reports().values().stream()
             .flatMap(report -> report.identity().founding().stream())
             .distinct()
@@ -90,7 +90,7 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
     if (existing.size() > 1) {
       throw refusal(
           "The peers of node %s belong to different clusters: %s. Correct the peer list."
-              .formatted(id(), existing.stream().map(Founding::clusterId).toList()));
+              .formatted(id(), existing.stream().map(InitialMembership::clusterId).toList()));
     }
     return existing.isEmpty()
         ? found(hasSingleStore)
@@ -107,7 +107,7 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
   }
 
   /** Needs every listed node: a majority of empty directories could be a second cluster. */
-  private Optional<Founding> found(boolean hasSingleStore) {
+  private Optional<InitialMembership> found(boolean hasSingleStore) {
     List<Founder> founders = new ArrayList<>();
     founders.add(new Founder(self.node(), self.disk(), hasSingleStore));
     for (NodeReport report : others.reports().values()) {
@@ -129,11 +129,12 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
               .formatted(seeds));
     }
     return others.errors().isEmpty() && seeds.size() <= 1
-        ? Optional.of(new Founding(founders))
+        ? Optional.of(new InitialMembership(founders))
         : Optional.empty();
   }
 
-  private Optional<Founding> join(Founding cluster, boolean hasSingleStore, boolean rejoinEmpty) {
+  private Optional<InitialMembership> join(
+      InitialMembership cluster, boolean hasSingleStore, boolean rejoinEmpty) {
     Optional<Founder> founder = cluster.find(self.node(), self.disk());
     if (hasSingleStore && !founder.map(Founder::seed).orElse(false)) {
       throw refusal(
@@ -154,7 +155,7 @@ record Admission(Identity self, List<Peer> listed, Survey others) {
     return rejoinEmpty || leader.isPresent() ? Optional.of(cluster) : Optional.empty();
   }
 
-  private void requireNew(Peer member, Founding cluster) {
+  private void requireNew(Peer member, InitialMembership cluster) {
     if (member.equals(self.node())) {
       throw refusal(
           ("Node %s is a member of cluster %s, but its directory is empty. It has forgotten its"

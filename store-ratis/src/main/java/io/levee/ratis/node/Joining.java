@@ -7,8 +7,8 @@ import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.ratis.control.NodeReport;
 import io.levee.ratis.control.Survey;
-import io.levee.ratis.directory.Founding;
 import io.levee.ratis.directory.Identity;
+import io.levee.ratis.directory.InitialMembership;
 import io.levee.ratis.directory.MemberList;
 import io.levee.ratis.directory.NodeState;
 import io.levee.ratis.directory.ReplicaDirectory;
@@ -134,7 +134,7 @@ final class Joining {
     Admission admission = ask();
     admission.requireFit();
     if (identity.founding().isEmpty()) {
-      Optional<Founding> cluster =
+      Optional<InitialMembership> cluster =
           admission.findCluster(hasSingleStore, node.options().rejoinEmpty());
       if (cluster.isEmpty()) {
         waitFor(admission.waitingFor());
@@ -155,7 +155,7 @@ final class Joining {
 
   private boolean setUp(Admission admission) throws IOException {
     UUID cluster = identity.clusterId().orElseThrow();
-    Optional<Founding.Founder> founder = identity.asFounder();
+    Optional<InitialMembership.Founder> founder = identity.asFounder();
     if (founder.isPresent()
         && (founder.get().seed() || !identity.founding().orElseThrow().isSeeded())) {
       formatOwnStore(cluster, founder.get().seed());

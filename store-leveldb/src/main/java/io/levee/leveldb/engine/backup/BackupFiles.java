@@ -50,13 +50,13 @@ record BackupFiles(Path directory) {
   }
 
   /** Reads a piece, or fails with {@code CORRUPT}. */
-  Piece read(PieceId id) {
+  ContentAddressedPiece read(PieceId id) {
     Path file = pieces().resolve(id.name());
     try {
       if (Files.size(file) != id.length()) {
         throw damaged(file, "has " + Files.size(file) + " bytes instead of " + id.length(), null);
       }
-      Piece piece = new Piece(id.name(), Files.readAllBytes(file));
+      ContentAddressedPiece piece = new ContentAddressedPiece(id.name(), Files.readAllBytes(file));
       if (!piece.isIntact()) {
         throw damaged(file, "does not match its checksum", null);
       }

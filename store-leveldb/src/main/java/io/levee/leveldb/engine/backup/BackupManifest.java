@@ -40,7 +40,8 @@ public record BackupManifest(
   private static final Pattern HEADER =
       Pattern.compile(
           "store (\\S+)\ncommit (\\d+)\ncreated (\\S+)\nindex (\\w*)\n(?:broker (\\S*)\n)?");
-  private static final Pattern PIECE = Pattern.compile("piece (" + Piece.NAME + ") (\\d+)");
+  private static final Pattern PIECE =
+      Pattern.compile("piece (" + ContentAddressedPiece.NAME + ") (\\d+)");
 
   /** The bytes of all pieces. */
   public long bytes() {
@@ -60,7 +61,7 @@ public record BackupManifest(
   }
 
   private static String checksumLine(String body) {
-    return CHECKSUM + Piece.sha256(body.getBytes(ISO_8859_1)) + "\n";
+    return CHECKSUM + ContentAddressedPiece.sha256(body.getBytes(ISO_8859_1)) + "\n";
   }
 
   static BackupManifest decode(byte[] bytes, Path file) {

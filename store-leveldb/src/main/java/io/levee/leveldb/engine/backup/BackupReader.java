@@ -52,7 +52,8 @@ public final class BackupReader implements AutoCloseable {
   }
 
   /** Verifies each piece and then reports it, in key order. */
-  public void forEachPiece(String phase, ProgressListener progress, Consumer<Piece> visitor) {
+  public void forEachPiece(
+      String phase, ProgressListener progress, Consumer<ContentAddressedPiece> visitor) {
     long total = manifest.bytes();
     long done = 0;
     for (PieceId id : manifest.pieces()) {

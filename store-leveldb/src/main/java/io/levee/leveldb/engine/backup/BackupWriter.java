@@ -127,12 +127,12 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   /** Reads a piece that {@link #verifyPieces} found. */
-  public Piece read(PieceId id) {
+  public ContentAddressedPiece read(PieceId id) {
     return files.read(id);
   }
 
   /** Stores {@code piece} unless it is there, and returns the bytes that were written. */
-  public long add(Piece piece) throws IOException {
+  public long add(ContentAddressedPiece piece) throws IOException {
     if (intact.contains(piece.name())) {
       return 0;
     }
@@ -199,7 +199,7 @@ public final class BackupWriter implements AutoCloseable {
 
   private List<Path> pieceFiles() throws IOException {
     return DurableFiles.list(files.pieces()).stream()
-        .filter(file -> Piece.NAME.matcher(file.getFileName().toString()).matches())
+        .filter(file -> ContentAddressedPiece.NAME.matcher(file.getFileName().toString()).matches())
         .toList();
   }
 

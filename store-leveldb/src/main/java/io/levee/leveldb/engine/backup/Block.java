@@ -3,7 +3,8 @@ package io.levee.leveldb.engine.backup;
 import java.util.zip.CRC32C;
 
 /**
- * A few consecutive entries of a {@link Piece}, and the unit in which a snapshot is read.
+ * A few consecutive entries of a {@link ContentAddressedPiece}, and the unit in which a snapshot is
+ * read.
  *
  * @param piece the number of the piece, from 0 in key order
  * @param offsetInPiece where it starts in that piece

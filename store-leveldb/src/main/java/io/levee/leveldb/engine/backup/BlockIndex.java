@@ -22,7 +22,7 @@ final class BlockIndex {
   private long bytes;
 
   /** Call in key order. {@code expectedBytes} estimates the size of all pieces. */
-  void add(Piece piece, long expectedBytes) {
+  void add(ContentAddressedPiece piece, long expectedBytes) {
     long blockBytes = Math.max(MIN_BLOCK_BYTES, Math.max(bytes, expectedBytes) / AFFORDABLE_BLOCKS);
     IndexedBlock entries = new IndexedBlock(piece.bytes());
     for (int first = 0, end = 1; end <= entries.count(); end++) {

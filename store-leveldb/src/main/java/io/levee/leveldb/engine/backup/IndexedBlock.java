@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 
-/** Entries in the format of a {@link Piece} with their offsets, for binary search. Immutable. */
+/**
+ * Entries in the format of a {@link ContentAddressedPiece} with their offsets, for binary search.
+ * Immutable.
+ */
 final class IndexedBlock {
 
   private final byte[] bytes;

@@ -14,12 +14,12 @@ final class PieceCutter {
   private static final int AVERAGE_BYTES = 512 << 10;
   private static final int FULL_BYTES = 4 * AVERAGE_BYTES;
 
-  private final Consumer<Piece> pieces;
+  private final Consumer<ContentAddressedPiece> pieces;
   private final CRC32C crc = new CRC32C();
   private ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
   private int family = -1;
 
-  PieceCutter(Consumer<Piece> pieces) {
+  PieceCutter(Consumer<ContentAddressedPiece> pieces) {
     this.pieces = pieces;
   }
 
@@ -50,7 +50,8 @@ final class PieceCutter {
   /** Ends the current piece, unless it is empty. */
   void cut() {
     if (buffer.position() > 0) {
-      Piece piece = Piece.of(Arrays.copyOf(buffer.array(), buffer.position()));
+      ContentAddressedPiece piece =
+          ContentAddressedPiece.of(Arrays.copyOf(buffer.array(), buffer.position()));
       buffer.clear();
       pieces.accept(piece);
     }

@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.backup;
 
 /**
- * A {@link Piece} without its entries.
+ * A {@link ContentAddressedPiece} without its entries.
  *
  * @param name its file name
  * @param length its bytes

@@ -182,7 +182,8 @@ public final class RemoteSnapshot implements Snapshot {
         case Spool.UNCHANGED -> receiver.unchanged(readId(in));
         case Spool.CHANGED -> {
           PieceId id = readId(in);
-          Piece piece = new Piece(id.name(), in.readNBytes(id.length()));
+          ContentAddressedPiece piece =
+              new ContentAddressedPiece(id.name(), in.readNBytes(id.length()));
           require(piece.isIntact());
           receiver.changed(piece);
         }
@@ -199,7 +200,7 @@ public final class RemoteSnapshot implements Snapshot {
 
   private PieceId readId(DataInputStream in) throws IOException {
     PieceId id = new PieceId(in.readUTF(), in.readInt());
-    require(Piece.NAME.matcher(id.name()).matches());
+    require(ContentAddressedPiece.NAME.matcher(id.name()).matches());
     pieces++;
     return id;
   }

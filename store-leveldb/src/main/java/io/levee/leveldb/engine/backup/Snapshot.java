@@ -15,7 +15,7 @@ public interface Snapshot {
     void begin(long expectedBytes);
 
     /** A piece that the receiver does not have. */
-    void changed(Piece piece);
+    void changed(ContentAddressedPiece piece);
 
     /** A piece that the receiver has. */
     void unchanged(PieceId piece);

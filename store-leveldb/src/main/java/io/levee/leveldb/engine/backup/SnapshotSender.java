@@ -158,7 +158,7 @@ final class SnapshotSender implements Snapshot.Receiver {
   }
 
   @Override
-  public void changed(Piece piece) {
+  public void changed(ContentAddressedPiece piece) {
     send(
         () -> {
           writeId(Spool.CHANGED, piece.id());

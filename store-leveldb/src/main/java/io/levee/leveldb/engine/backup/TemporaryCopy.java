@@ -70,7 +70,7 @@ final class TemporaryCopy implements Snapshot.Receiver, BlockSource {
   }
 
   @Override
-  public void changed(Piece piece) {
+  public void changed(ContentAddressedPiece piece) {
     guard.requireRoom();
     if (!space.hasRoomFor(piece.bytes().length)) {
       throw new EngineException(

@@ -18,7 +18,7 @@ final class BackupWriterTest {
 
   @Test
   void aFullDiskKeepsThePreviousBackup(@TempDir Path directory) throws IOException {
-    Piece piece = Piece.of(new byte[8]);
+    ContentAddressedPiece piece = ContentAddressedPiece.of(new byte[8]);
     BackupManifest manifest =
         new BackupManifest(
             new UUID(1, 2), 3, Instant.EPOCH, "leveldb", Optional.of("a b\n"), List.of(piece.id()));
@@ -28,7 +28,7 @@ final class BackupWriterTest {
     }
 
     try (BackupWriter writer = BackupWriter.open(directory, 1L << 60)) {
-      assertThatThrownBy(() -> writer.add(Piece.of(new byte[16])))
+      assertThatThrownBy(() -> writer.add(ContentAddressedPiece.of(new byte[16])))
           .hasMessageContainingAll("DISK_FULL", "The previous backup is unchanged");
     }
 

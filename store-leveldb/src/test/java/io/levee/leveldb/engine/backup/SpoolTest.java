@@ -87,7 +87,7 @@ final class SpoolTest {
       }
 
       @Override
-      public void changed(Piece piece) {}
+      public void changed(ContentAddressedPiece piece) {}
 
       @Override
       public void unchanged(PieceId piece) {}

@@ -26,9 +26,9 @@ import org.apache.activemq.transport.TransportFilter;
  * <p>The broker alone would report "COMMIT FAILED" without the reason, leave a rollback-only
  * transaction open, and commit an XA transaction whose only operation was refused.
  */
-public final class WholeTransactions extends BrokerFilter {
+public final class TransactionAtomicityFilter extends BrokerFilter {
 
-  public WholeTransactions(Broker next) {
+  public TransactionAtomicityFilter(Broker next) {
     super(next);
   }
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
  * What becomes of a transaction when its client loses the connection between its acknowledgements
  * and its end, and connects again; and when the store refuses a part of it.
  */
-final class WholeTransactionsTest extends XaBrokerCase {
+final class TransactionAtomicityFilterTest extends XaBrokerCase {
 
   /** A client's transport that loses its connection once, when it is about to end a transaction. */
   private static final class CutBeforeEnd extends TransportFilter {

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * disk is full is written with the next one, which fails if that is still so: consumers learn that
  * nothing can be acknowledged, and what was acknowledged before does not come back.
  */
-final class Acknowledgements {
+final class OneWayAcks {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
@@ -38,7 +38,7 @@ final class Acknowledgements {
   private final Queue<Consumer<StoreTransaction>> postponed = new ConcurrentLinkedQueue<>();
   private final AtomicReference<StoreException> unreported = new AtomicReference<>();
 
-  Acknowledgements(StoreGate gate, CommitsInFlight inFlight) {
+  OneWayAcks(StoreGate gate, CommitsInFlight inFlight) {
     this.gate = gate;
     this.inFlight = inFlight;
   }

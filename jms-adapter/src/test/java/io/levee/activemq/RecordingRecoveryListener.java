@@ -8,17 +8,17 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.MessageRecoveryListener;
 
 /** Remembers which messages a store hands out, by the number that their producer gave them. */
-public final class HandedOut implements MessageRecoveryListener {
+public final class RecordingRecoveryListener implements MessageRecoveryListener {
 
   private final List<Message> messages = new ArrayList<>();
   private final Predicate<Message> taken;
   private final int space;
 
-  public HandedOut() {
+  public RecordingRecoveryListener() {
     this(any -> true, Integer.MAX_VALUE);
   }
 
-  public HandedOut(Predicate<Message> taken, int space) {
+  public RecordingRecoveryListener(Predicate<Message> taken, int space) {
     this.taken = taken;
     this.space = space;
   }

@@ -25,11 +25,11 @@ import org.apache.activemq.command.RemoveSubscriptionInfo;
  * it until a restart. This happens to queues that stood idle, too, when the broker removes those by
  * itself.
  */
-public final class NeededDestinations extends BrokerFilter {
+public final class InDoubtRemovalGuard extends BrokerFilter {
 
   private final BranchAccess branches;
 
-  public NeededDestinations(Broker next, BranchAccess branches) {
+  public InDoubtRemovalGuard(Broker next, BranchAccess branches) {
     super(next);
     this.branches = branches;
   }

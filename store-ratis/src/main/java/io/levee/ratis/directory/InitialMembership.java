@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * The nodes that formed a cluster. Each of them derives the same cluster id from this list, so they
  * need no agreement protocol. The random disk ids make it differ from every other cluster's.
  */
-public record Founding(List<Founder> founders) {
+public record InitialMembership(List<Founder> founders) {
 
   /**
    * A node at the cluster's first start.
@@ -24,13 +24,14 @@ public record Founding(List<Founder> founders) {
    */
   public record Founder(Peer peer, UUID disk, boolean seed) {}
 
-  public Founding {
+  public InitialMembership {
     founders = founders.stream().sorted(Comparator.comparing(each -> each.peer().id())).toList();
   }
 
   /** Parses the result of {@link #toString}. */
-  public static Founding parse(String text) {
-    return new Founding(Arrays.stream(text.split(",")).map(Founding::parseFounder).toList());
+  public static InitialMembership parse(String text) {
+    return new InitialMembership(
+        Arrays.stream(text.split(",")).map(InitialMembership::parseFounder).toList());
   }
 
   private static Founder parseFounder(String text) {

@@ -20,20 +20,20 @@ import java.util.zip.CRC32C;
  * <p>The hash tells whether a backup has the piece already. The checksum detects damage, at a
  * fraction of the cost.
  */
-public final class Piece {
+public final class ContentAddressedPiece {
 
   static final Pattern NAME = StoreDirectory.PIECE_NAME;
 
   private final String name;
   private final byte[] bytes;
 
-  Piece(String name, byte[] bytes) {
+  ContentAddressedPiece(String name, byte[] bytes) {
     this.name = name;
     this.bytes = bytes;
   }
 
-  static Piece of(byte[] bytes) {
-    return new Piece(sha256(bytes) + "-" + checksum(bytes), bytes);
+  static ContentAddressedPiece of(byte[] bytes) {
+    return new ContentAddressedPiece(sha256(bytes) + "-" + checksum(bytes), bytes);
   }
 
   static String sha256(byte[] bytes) {

@@ -7,7 +7,7 @@ import io.levee.store.StoreStatus;
  * Whether the store will take what producers send now. It is looked at now and then, so that it
  * costs a message nothing; what may come in between is left free. Any thread may ask.
  */
-public final class DiskRoom {
+public final class DiskSpaceCheck {
 
   private static final long INTERVAL_NANOS = 100_000_000;
 
@@ -18,7 +18,7 @@ public final class DiskRoom {
   private volatile long seenNanos = System.nanoTime() - INTERVAL_NANOS;
   private volatile boolean there;
 
-  public DiskRoom(StoreGate gate) {
+  public DiskSpaceCheck(StoreGate gate) {
     this.gate = gate;
   }
 

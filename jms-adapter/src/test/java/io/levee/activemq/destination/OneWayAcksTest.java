@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of acknowledgements that nobody waits for when the store cannot write them. */
-final class AcknowledgementsTest {
+final class OneWayAcksTest {
 
   private static final Destination ORDERS = Destination.queue("orders");
 
@@ -53,7 +53,7 @@ final class AcknowledgementsTest {
           LevelDbMessageStore.open(disk, StoreOptions.DEFAULT.withDiskReserveBytes(1_000)),
           reported::add);
   private final CommitsInFlight inFlight = new CommitsInFlight(gate);
-  private final Acknowledgements acknowledgements = new Acknowledgements(gate, inFlight);
+  private final OneWayAcks acknowledgements = new OneWayAcks(gate, inFlight);
   private final List<Position> stored = new ArrayList<>();
 
   @BeforeEach
