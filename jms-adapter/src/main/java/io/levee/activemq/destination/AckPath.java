@@ -88,7 +88,7 @@ public final class AckPath {
       if (ack.getConsumerId() != null || !isHeld(e)) {
         throw e;
       }
-      // The broker itself drops it, and a purge would try again for ever.
+      // The broker itself is dropping the message. If this threw, a purge would retry forever.
       transactions.prepared().dismiss(position);
     }
   }
@@ -119,7 +119,10 @@ public final class AckPath {
         });
   }
 
-  /** A prepared branch may hold what the broker drops, so that has to be tried at once. */
+  /**
+   * A prepared branch may hold a message that the broker drops, so while any branch is prepared the
+   * broker's own removals are committed at once.
+   */
   private boolean isOneWay(MessageAck ack) {
     return ack != null
         && !ack.isInTransaction()
@@ -145,7 +148,7 @@ public final class AckPath {
     oneWay.retryPostponedIfPossible();
   }
 
-  /** Submits the acknowledgements again that a full disk has refused. */
+  /** Resubmits the acknowledgements that failed because the disk was full. */
   public void retryPostponed() throws IOException {
     oneWay.retryPostponed();
   }

@@ -38,7 +38,7 @@ public final class BrokerSequence {
    */
   private static final long RANGE = 50_000;
 
-  /** No start from the clock is below this, and no count from zero gets here. */
+  /** The lower bound of {@link #fromClock}. A sequence that counts from zero never reaches it. */
   static final long LOWEST_START = 1_000_000_000_000_000L;
 
   private final StoreGate gate;
@@ -50,7 +50,7 @@ public final class BrokerSequence {
     this.gate = gate;
   }
 
-  /** Where a broker starts if the store has no higher limit. */
+  /** Returns the broker's first sequence number, unless the store has a higher limit. */
   public static long fromClock() {
     return Math.max(LOWEST_START, TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis()));
   }
@@ -85,7 +85,10 @@ public final class BrokerSequence {
     }
   }
 
-  /** A broker must start, and move dead letters, on a full disk or a damaged store too. */
+  /**
+   * Runs {@code step} and only logs a non-fatal failure: a broker must be able to start, and to
+   * move dead letters, on a full disk or a damaged store.
+   */
   private void attempt(Consumer<MessageStore> step) throws IOException {
     gate.tell(
         store -> {

@@ -12,14 +12,17 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
- * What was handed to the store for one destination and is not written yet. Only those who read wait
- * for it: what they find is as if each commit had been waited for by whoever asked for it.
+ * One destination's commits that are submitted but not yet written. Only reads wait for them, so a
+ * read sees the same state as if every commit had been synchronous.
  */
 final class CommitsInFlight {
 
   private final StoreGate gate;
 
-  /** Commits end nearly in order. A hash table would keep the size of the largest burst. */
+  /**
+   * A queue, because commits finish nearly in order and a hash table would never shrink after a
+   * burst.
+   */
   private final Queue<CompletableFuture<?>> running = new ArrayDeque<>();
 
   CommitsInFlight(StoreGate gate) {
@@ -41,7 +44,7 @@ final class CommitsInFlight {
     }
   }
 
-  /** What the store answers when all that is in flight now is written. */
+  /** Waits for the commits that are in flight now, then runs the query. */
   <T> T ask(Function<MessageStore, T> question) throws IOException {
     List<CompletableFuture<?>> awaited;
     synchronized (running) {
@@ -51,12 +54,12 @@ final class CommitsInFlight {
     return gate.ask(question);
   }
 
-  /** What became of it is the matter of whoever asked for it. */
+  /** Ignores the outcome, which the submitter of the commit handles. */
   private static void awaitEnd(CompletableFuture<?> commit) {
     try {
       commit.join();
     } catch (CompletionException | CancellationException e) {
-      // Nothing of it is in the store.
+      // The commit changed nothing in the store.
     }
   }
 }

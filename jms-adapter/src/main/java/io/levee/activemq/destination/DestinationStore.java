@@ -36,7 +36,7 @@ import org.apache.activemq.store.MessageStoreStatistics;
  */
 public abstract class DestinationStore extends AbstractMessageStore implements SendTarget {
 
-  /** The sequence of a message that is stored already; the broker does not dispatch it again. */
+  /** The sequence assigned to a duplicate, which tells the broker not to dispatch it. */
   public static final long SEQUENCE_OF_DUPLICATE = -1L;
 
   private static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
@@ -62,7 +62,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     this.acks = new AckPath(this, inFlight);
   }
 
-  /** Whether anybody may ever take a new message. */
+  /** Whether a new message could ever be consumed. If not, it is not stored. */
   public boolean isNeeded() throws IOException {
     return true;
   }
@@ -73,10 +73,13 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   /** Called before {@code message} is marshalled for the store. */
   public void mark(Message message) {}
 
-  /** Called before a message that was stored is given to the broker. */
+  /** Called before a message that was read from the store is passed to the broker. */
   public void markHandedOut(Message message) {}
 
-  /** The messages that the queue already has are stored first. */
+  /**
+   * Submits waiting removals and delayed sends, so that the messages which the queue already has
+   * are stored first.
+   */
   @Override
   public final void beforeStoring() {
     acks.writeDeferred();
@@ -112,7 +115,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     return delayedWrites;
   }
 
-  /** What the store answers when all that the broker did here before is written. */
+  /** Runs a query after all earlier sends and acknowledgements of this destination are written. */
   public final <T> T read(Function<io.levee.store.MessageStore, T> question) throws IOException {
     delayedWrites.startAll();
     acks.writeDropped();
@@ -157,7 +160,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     Optional<StoredMessage> stored = find(message.getMessageId());
     if (stored.isEmpty()) {
       if (!wasStored(message.getMessageId())) {
-        // Without the transaction that it was sent in, which the message still names.
+        // Store it outside the transaction that sent it, whose id the message still carries.
         sends.storeOutsideTransaction(message);
       }
       return;
@@ -169,12 +172,18 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
         .perform(null, CommitDurability.SYNC, tx -> tx.updateHeader(position, header));
   }
 
-  /** One that was here and is not was removed since, and must not come back. */
+  /**
+   * Whether the message was stored here. If so and it is missing now, it was removed and must not
+   * be stored again.
+   */
   private boolean wasStored(MessageId id) {
     return pendingSend(id).isPresent() || hasPositionHere(id);
   }
 
-  /** The send of a message that was dispatched first, and has no position in this destination. */
+  /**
+   * Returns the pending send of a message that was dispatched before it got a position in this
+   * destination.
+   */
   final Optional<PendingSend> pendingSend(MessageId id) {
     return id.getEntryLocator() instanceof PendingSend send && send.isFor(place())
         ? Optional.of(send)
@@ -204,8 +213,9 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /**
-   * A range of messages apart from every cursor; or, without one of its own, the next page.
-   * ActiveMQ 6.1 neither has this method nor asks for it, so that nothing is overridden there.
+   * Recovers a range of messages without moving any cursor if the context asks for an isolated
+   * cursor, and otherwise the next page. There is no {@code @Override} because ActiveMQ 6.1 neither
+   * declares nor calls this method.
    */
   @SuppressWarnings("MissingOverride")
   public final void recoverMessages(MessageRecoveryContext wanted) throws Exception {
@@ -224,9 +234,10 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /**
-   * Gives a message to {@code listener}, unless it was removed meanwhile or is to be passed over.
+   * Passes a message to {@code listener}, unless it was removed meanwhile or is unreadable and may
+   * be skipped.
    *
-   * @return whether the listener took it
+   * @return whether the listener accepted it
    */
   public final boolean handOut(StoredMessage stored, MessageRecoveryListener listener)
       throws Exception {
@@ -257,7 +268,10 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     return read(store -> store.find(place()).isEmpty() ? NOTHING : store.browse(place(), request));
   }
 
-  /** Where a message lies: as it says itself, or else as the store finds it by its name. */
+  /**
+   * Returns a message's position: from its id's entry locator, or else by looking up its identity
+   * in the store.
+   */
   public final Optional<Position> locate(MessageId id) throws IOException {
     Optional<PendingSend> unstored = pendingSend(id);
     if (unstored.isPresent()) {
@@ -275,7 +289,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     return position.isEmpty() ? Optional.empty() : read(store -> store.read(position.get()));
   }
 
-  /** What a prepared branch will take is not there for anybody. */
+  /** Excludes the messages that prepared branches hold, which no consumer can receive. */
   @Override
   public final int getMessageCount() throws IOException {
     DestinationInfo figures = figures();
@@ -283,8 +297,9 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /**
-   * The broker counts in integers; it shall start with more messages than that, too. Of messages
-   * that a branch is just taking away fewer are there than are held.
+   * Clamps a count to a non-negative {@code int}, so that the broker also starts with a larger
+   * backlog. A count can be negative while a branch commits, because its messages are removed
+   * before its holds are released.
    */
   public static int asInt(long count) {
     return (int) Math.max(0, Math.min(count, Integer.MAX_VALUE));
@@ -305,7 +320,10 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     return read(store -> store.find(place())).orElseGet(this::removed);
   }
 
-  /** For those who only look: a store that does not answer is reported by whoever works on it. */
+  /**
+   * Returns empty if the store is unavailable. Statistics need not report that failure, because
+   * sends and acknowledgements do.
+   */
   private Optional<DestinationInfo> figuresIfAny() {
     try {
       return Optional.of(figures());
@@ -319,7 +337,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   /**
-   * A synchronous request is answered when it survives a power cut, any other when it is written.
+   * A synchronous request gets its reply after the fsync. Any other is only written to the
+   * operating system.
    */
   public static CommitDurability durability(boolean responseRequired) {
     return responseRequired ? CommitDurability.SYNC : CommitDurability.BUFFERED;

@@ -13,10 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The messages of one destination that the broker drops by itself: thousands in a row when they
- * have expired, or a queue is purged. To wake the committing thread for each takes longer than to
- * write it, so they are gathered for a moment and written together. Who reads, or stores something,
- * has them written first.
+ * Batches one destination's removals that the broker makes itself, often thousands in a row at
+ * expiry or purge. Waking the committing thread for each would cost more than writing it, so they
+ * are collected for a moment and committed together. A read or a send submits the batch first.
  */
 final class DroppedMessages {
 
@@ -28,18 +27,18 @@ final class DroppedMessages {
   private final Consumer<Position> whenHeld;
   private final List<Position> gathered = new ArrayList<>();
   private volatile boolean any;
-  private boolean expected; // somebody comes soon and writes them
+  private boolean expected; // a delayed write is scheduled
 
-  /** Of one destination; {@code whenHeld} is told of those that a prepared branch has. */
+  /** Calls {@code whenHeld} for each dropped message that a prepared branch holds. */
   DroppedMessages(OneWayAcks acknowledgements, Consumer<Position> whenHeld) {
     this.acknowledgements = acknowledgements;
     this.whenHeld = whenHeld;
   }
 
   /**
-   * Takes a message out of the store, soon.
+   * Adds a message to the next batch of removals.
    *
-   * @throws IOException when the store does not work; it has the message still
+   * @throws IOException if the store is unavailable; the message is then still stored
    */
   synchronized void add(Position position) throws IOException {
     gathered.add(position);
@@ -59,8 +58,8 @@ final class DroppedMessages {
   }
 
   /**
-   * Hands all of them to the store, before it is asked for anything, or has a message again that
-   * was dropped. Of a store that does not work the next is told that is dropped.
+   * Submits the batch. Called before a read, and before a send that might store a dropped message
+   * again. If the store is unavailable, a later removal reports that.
    */
   void write() {
     if (any) {

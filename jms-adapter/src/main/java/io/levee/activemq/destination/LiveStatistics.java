@@ -8,9 +8,9 @@ import org.apache.activemq.management.SizeStatisticImpl;
 import org.apache.activemq.store.MessageStoreStatistics;
 
 /**
- * The broker's statistics of a destination, read from the store whenever somebody looks. Figures
- * counted beside the store would drift from it; these cannot, and are exact after a restart. Once
- * the store is closed they stay as they were seen last.
+ * The broker's statistics of a destination, read from the store on each request. Separate counters
+ * would drift from the store; these cannot, and are exact after a restart. Once the store is closed
+ * they keep their last values.
  */
 public final class LiveStatistics extends MessageStoreStatistics {
 
@@ -41,7 +41,10 @@ public final class LiveStatistics extends MessageStoreStatistics {
     return size;
   }
 
-  /** Each call of the setter counts as one message more, on which the average rests. */
+  /**
+   * Sets the total size and then the count, because the size setter increments the count from which
+   * the average is computed.
+   */
   public static void show(SizeStatisticImpl size, long messages, long bytes) {
     size.setTotalSize(bytes);
     size.setCount(messages);

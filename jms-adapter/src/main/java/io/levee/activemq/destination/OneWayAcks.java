@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Acknowledgements whose client does not wait for an answer, of one destination. They are handed to
- * the store in order, and nobody waits for them but those who read.
+ * Writes one destination's acknowledgements whose clients do not wait for a reply. They are
+ * submitted in order, and only reads wait for them.
  *
- * <p>The broker believes that such a message is gone. So one that could not be written because the
- * disk is full is written with the next one, which fails if that is still so: consumers learn that
- * nothing can be acknowledged, and what was acknowledged before does not come back.
+ * <p>The broker already considers such a message removed. So an acknowledgement that fails on a
+ * full disk is retried with the next one, which throws if the disk is still full. Consumers then
+ * learn that nothing can be acknowledged, and messages acknowledged earlier are not redelivered.
  */
 final class OneWayAcks {
 
@@ -44,9 +44,10 @@ final class OneWayAcks {
   }
 
   /**
-   * Writes what {@code step} takes out of the store, soon, and before all that is committed later.
+   * Submits the removal in {@code step}, ahead of all later commits. Waits for the write only if it
+   * also retries postponed acknowledgements.
    *
-   * @throws IOException when neither this one nor one before it can be written
+   * @throws IOException if this acknowledgement or an earlier one cannot be written
    */
   void take(Consumer<StoreTransaction> step) throws IOException {
     StoreTransaction transaction = begin();
@@ -59,12 +60,13 @@ final class OneWayAcks {
   }
 
   /**
-   * Writes the removal of messages that the broker has dropped, soon, and before all that is
-   * committed later. Those that cannot be taken keep no other from it; nor does a full disk, which
-   * has them written with a later one.
+   * Submits the removal of messages that the broker has dropped, ahead of all later commits. If the
+   * store rejects one message, the others are still removed. On a full disk the removals are
+   * retried with a later acknowledgement.
    *
-   * @param whenHeld is told on the store's committing thread of each that a prepared branch holds
-   * @throws IOException when the store does not work
+   * @param whenHeld called on the store's committing thread for each message that a prepared branch
+   *     holds
+   * @throws IOException if the store is unavailable
    */
   void drop(List<Position> positions, Consumer<Position> whenHeld) throws IOException {
     inFlight.add(commitDrop(positions, whenHeld));
@@ -114,7 +116,7 @@ final class OneWayAcks {
         .thenApply(done -> null);
   }
 
-  /** Tries again what a full disk did not take, without waiting for it. */
+  /** Resubmits the acknowledgements that failed on a full disk, without waiting for the commit. */
   void retryPostponed() throws IOException {
     if (!postponed.isEmpty()) {
       StoreTransaction transaction = begin();
@@ -127,7 +129,10 @@ final class OneWayAcks {
     }
   }
 
-  /** The same for whoever stores something; a store that does not work tells him by itself. */
+  /**
+   * Like {@link #retryPostponed}, for a send. Does not throw, because the send itself reports an
+   * unavailable store.
+   */
   void retryPostponedIfPossible() {
     try {
       retryPostponed();
@@ -136,7 +141,7 @@ final class OneWayAcks {
     }
   }
 
-  /** Takes a message out of the store as soon as it is there; never when it does not come. */
+  /** Removes a message once its pending send has stored it. Does nothing if it is never stored. */
   void takeWhenStored(CompletableFuture<Position> stored) throws IOException {
     retryPostponed();
     StoreTransaction transaction = begin();
@@ -174,13 +179,16 @@ final class OneWayAcks {
     postponed.removeAll(again);
   }
 
-  /** Runs on the store's committing thread, which must not wait for anything. */
+  /**
+   * Records the failure of a commit, if any. Runs on the store's committing thread, so it must not
+   * block.
+   */
   private void note(Consumer<StoreTransaction> step, Throwable failure) {
     if (failure instanceof StoreException refusal) {
       if (refusal.code() == Code.DISK_FULL) {
         postponed.add(step);
       } else if (refusal.category() == Category.FATAL || refusal.code() == Code.CORRUPT) {
-        unreported.set(refusal); // the others say that there was nothing to take
+        unreported.set(refusal); // other codes mean that there was nothing to remove
       }
     }
   }

@@ -19,12 +19,12 @@ import java.util.function.Consumer;
 import org.apache.activemq.store.ListenableFuture;
 
 /**
- * A send that has returned to the broker before its commit has ended. It is done when its producer
- * may be answered.
+ * A send that has returned to the broker before its commit has finished. It is done when the broker
+ * may reply to the producer.
  *
- * <p>With concurrent store and dispatch it first waits in {@link DelayedWrites}, and stands on the
- * message's id in place of the position. If the message is consumed in time, only its identity is
- * written, so that a restarted broker still recognizes a resend.
+ * <p>With concurrent store and dispatch it first waits in {@link DelayedWrites}, and is the entry
+ * locator of the message's id until the message has a position. If the message is consumed in time,
+ * only its identity is written, so that a restarted broker still recognizes a resend.
  */
 public final class PendingSend implements ListenableFuture<Object> {
 

@@ -7,9 +7,10 @@ import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.MessageRecoveryContext;
 
 /**
- * Hands out a range of a destination's messages, as a backup asks for it: from a sequence or a
- * message on, to a message or so many. Both ends belong to it. Unknown, the first is the head, and
- * the last lies as many sequences behind the first as messages are wanted. No cursor moves.
+ * Recovers a range of a destination's messages, as the broker's backup requests it: from a sequence
+ * or a message id, up to a message id or a maximum count. Both ends are inclusive. An unknown start
+ * id means the head. An unknown end id means the start sequence plus the maximum count. No cursor
+ * moves.
  */
 final class RangeRecovery {
 
@@ -62,7 +63,7 @@ final class RangeRecovery {
     }
   }
 
-  /** Answers whether more is wanted after that lane. */
+  /** Returns whether the listener wants more messages after this lane. */
   private boolean handOutLane(LaneScan scan) throws Exception {
     while (scan.advance(Math.max(1, wanted.getMaxMessageCountReturned()))) {
       long sequence = scan.current().position().sequence();

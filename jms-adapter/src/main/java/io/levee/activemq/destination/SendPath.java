@@ -67,7 +67,10 @@ public final class SendPath {
   /** Beyond this a pipelined send waits for its commit. Flow control does not see these bytes. */
   private static final long PIPELINE_BYTES = 2 << 20;
 
-  /** After so many sends in a row a producer commits on its own thread, which is faster alone. */
+  /**
+   * After this many consecutive sends by one producer, it commits on its own thread, which is
+   * faster when there is no sync to share.
+   */
   private static final int SENDS_UNTIL_ALONE = 8;
 
   /** A cursor update takes the queue's locks, for which the committing thread must not wait. */
@@ -190,7 +193,7 @@ public final class SendPath {
   private void announce(ConnectionContext context, Message message, Outcome outcome) {
     MessageId id = message.getMessageId();
     outcome.position().ifPresent(id::setEntryLocator);
-    // A prepared branch leaves a duplicate out, and knows nothing of it at its commit.
+    // A prepared branch omits duplicates, so its commit does not report them as applied.
     if (outcome.status() == Status.APPLIED) {
       long sequence = outcome.position().orElseThrow().sequence();
       id.setFutureOrSequenceLong(sequence);
@@ -241,8 +244,9 @@ public final class SendPath {
   }
 
   /**
-   * The removal of such an original follows its copy in the log. A power cut that loses the copy
-   * therefore loses the removal too, and a sync of the removal covers the copy.
+   * Whether {@code original} is still stored in this store. Its removal then follows the copy in
+   * the commit log, so the copy needs no sync of its own: a power cut that loses the copy loses the
+   * removal too, and a sync of the removal covers the copy.
    */
   private boolean isStillInThisLog(MessageReference original) {
     return !original.isDropped()
@@ -398,7 +402,10 @@ public final class SendPath {
     }
   }
 
-  /** The producer hears of a refusal. Any other failure ends the leadership, which is logged. */
+  /**
+   * Reports a refusal to the producer. Any other failure ends the leadership, which is logged
+   * elsewhere.
+   */
   private static void reportFailure(ConnectionContext context, Message message, Throwable failure) {
     if (!RefusalFilter.report(context, failure)) {
       LOG.debug("{} may not have been stored", message.getMessageId(), failure);

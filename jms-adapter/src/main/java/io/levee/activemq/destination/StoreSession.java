@@ -10,18 +10,18 @@ import io.levee.activemq.xa.InDoubt;
 import io.levee.activemq.xa.PreparedBranches;
 
 /**
- * One opening of the store, and what works on it until the adapter is stopped.
+ * The components that belong to one open store, until the adapter is stopped.
  *
  * @param gate the store
- * @param messages turns the broker's messages into stored ones and back
+ * @param messages converts between the broker's messages and stored ones
  * @param transactions the open and the prepared transactions
- * @param cursors how far the queues have read
+ * @param cursors the queues' read positions
  * @param sends the queues' pending sends
  * @param sequence the broker's sequence numbers
- * @param room whether the store takes new messages
+ * @param room whether the disk has space for new messages
  * @param limits the size limits of messages and transactions
- * @param earlyBodyBytes the largest body of a message that consumers may have while it is being
- *     stored; negative when all are stored first
+ * @param earlyBodyBytes the largest body that qualifies for concurrent store and dispatch; negative
+ *     if that is off
  * @param replicated whether every commit is a round trip to other nodes
  */
 public record StoreSession(

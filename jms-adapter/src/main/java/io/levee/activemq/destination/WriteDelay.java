@@ -15,7 +15,7 @@ final class WriteDelay {
   private double tookNanos;
   private double commitNanos;
 
-  /** A message was acknowledged before it was stored, or while it was. */
+  /** Records a message that was acknowledged before or during its write. */
   synchronized void consumed(long afterNanos) {
     if (afterNanos > limitNanos()) {
       stored();
@@ -25,7 +25,7 @@ final class WriteDelay {
     tookNanos += (afterNanos - tookNanos) * WEIGHT;
   }
 
-  /** A message was stored, and nobody had acknowledged it. */
+  /** Records a message that was stored before it was acknowledged. */
   synchronized void stored() {
     share -= share * WEIGHT;
   }

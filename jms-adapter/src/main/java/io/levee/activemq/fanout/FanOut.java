@@ -22,9 +22,9 @@ final class FanOut {
   enum WhenFull {
     /** It applies flow control as to a synchronous send, and reports when it has room. */
     POSTPONE,
-    /** It makes the attempt fail at once. */
+    /** It fails the attempt at once. */
     GIVE_UP,
-    /** It takes the copy, because the send has already waited its turn. */
+    /** It accepts the copy, because the send has already waited for room. */
     ACCEPT
   }
 
@@ -80,7 +80,10 @@ final class FanOut {
     return transaction;
   }
 
-  /** Asked by a full destination. The send's own copies must not keep its other copies out. */
+  /**
+   * Called by a full destination to decide whether to apply flow control. Memory that the send's
+   * own copies use must not block its other copies.
+   */
   boolean appliesFlowControl(ConnectionContext context) {
     if (whenFull == WhenFull.ACCEPT || (!brokerWasFull && usage.getMemoryUsage().isFull())) {
       return false;

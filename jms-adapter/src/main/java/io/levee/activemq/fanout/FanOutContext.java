@@ -34,7 +34,10 @@ final class FanOutContext extends DerivedContext {
     return outside;
   }
 
-  /** Destinations keep the context for the dispatch, whose advisories cannot join any more. */
+  /**
+   * Returns null after the commit. Destinations keep this context for the dispatch, and its
+   * advisories can no longer join the transaction.
+   */
   @Override
   public Transaction getTransaction() {
     return fanOut.transaction().isCommitted() ? null : super.getTransaction();

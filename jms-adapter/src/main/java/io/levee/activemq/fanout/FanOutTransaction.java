@@ -54,7 +54,7 @@ final class FanOutTransaction extends Transaction {
     }
   }
 
-  /** A log topic refuses its copy in this way. */
+  /** Called by a log topic that refuses its copy. */
   @Override
   public void setRollbackOnly(Throwable cause) {
     refusal = cause;
@@ -84,7 +84,10 @@ final class FanOutTransaction extends Transaction {
     }
   }
 
-  /** The send has succeeded. An error would make the producer send all copies again. */
+  /**
+   * Only logs a failure. The send is already committed, and an error would make the producer resend
+   * all copies.
+   */
   private void dispatch(Synchronization copy) {
     try {
       if (transactedSend) {

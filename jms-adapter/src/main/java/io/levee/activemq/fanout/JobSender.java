@@ -47,7 +47,7 @@ final class JobSender extends BrokerFilter {
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     Optional<FiredJob> job = FiredJob.current().filter(fired -> !fired.delivery().hasBegun());
-    if (job.isEmpty()) { // a message that the job's own has caused, such as a dead letter
+    if (job.isEmpty()) { // a side effect of the job's message, such as a dead letter
       super.send(producer, message);
     } else if (job.get().delivery().tryBegin(message.getDestination().getQualifiedName())) {
       send(job.get(), producer, message);

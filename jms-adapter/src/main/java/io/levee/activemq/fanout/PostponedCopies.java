@@ -15,8 +15,8 @@ import org.apache.activemq.command.ExceptionResponse;
 import org.apache.activemq.command.Response;
 
 /**
- * The copies of one {@link FanOut} that flow control has postponed. Their only use is to hold the
- * send's place among the waiting producers: a destination replies when the turn has come.
+ * The copies of one {@link FanOut} that flow control has postponed. They only keep the send's place
+ * among the waiting producers: each destination replies when it has room for the send.
  */
 final class PostponedCopies {
 
@@ -73,7 +73,7 @@ final class PostponedCopies {
             .anyMatch(destination -> destination.getMemoryUsage().isFull());
   }
 
-  /** A view of {@code client} that keeps the destinations' replies from it. */
+  /** Returns a view of {@code client} that intercepts the destinations' replies. */
   Connection interceptReplies(Connection client) {
     return ReplyInterceptor.of(client, this::onReply);
   }

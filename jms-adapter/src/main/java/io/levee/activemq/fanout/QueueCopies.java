@@ -6,7 +6,10 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.transaction.Synchronization;
 
-/** Ends a copy of a {@link FanOut} so that its queue is left as by a send outside a transaction. */
+/**
+ * Completes a copy of a {@link FanOut} so that its queue ends in the same state as after a
+ * non-transacted send.
+ */
 final class QueueCopies {
 
   private QueueCopies() {}
@@ -22,7 +25,10 @@ final class QueueCopies {
     message.ifPresent(Message::incrementReferenceCount);
   }
 
-  /** A queue would count the send as pending for ever, and never turn its cursor cache back on. */
+  /**
+   * Also abandons the send. Otherwise the queue would count it as pending forever, and never turn
+   * its cursor cache back on.
+   */
   static void afterRollback(Synchronization copy) throws Exception {
     copy.afterRollback();
     Optional<Message> message = PrivateMembers.sentMessage(copy);

@@ -28,15 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The messages of one of the broker's queues, and how far the queue has read them.
+ * The message store of one queue, with the queue's read position.
  *
- * <p>The queue learns of a message when the store announces its sequence, in the order of the
- * sequences and before any page can hold it. It is paged in only after the queue has dealt with the
- * announcement.
+ * <p>The store announces each new message to the queue in sequence order, before any page can
+ * contain it. A message is paged in only after the queue has processed its announcement.
  */
 public final class QueueStoreAdapter extends DestinationStore {
 
-  /** The broker looks after expiry itself. */
+  /** The store keeps expired messages, because the broker handles expiry. */
   public static final DestinationOptions OPTIONS =
       DestinationOptions.DEFAULT.withLanes(PriorityBand.SERVED.length).keepingExpired();
 
@@ -58,7 +57,7 @@ public final class QueueStoreAdapter extends DestinationStore {
         isPrioritizedMessages()
             || holdsAny(PriorityBand.HIGH)
             || holdsAny(PriorityBand.LOW)
-            || !session().transactions().prepared().isEmpty(); // what they will store is not seen
+            || !session().transactions().prepared().isEmpty(); // their messages are not visible yet
   }
 
   private boolean holdsAny(PriorityBand band) throws IOException {
@@ -89,12 +88,13 @@ public final class QueueStoreAdapter extends DestinationStore {
   }
 
   /**
-   * The broker marks so what it may have before the store. All messages of the queue are marked:
-   * its cursor counts the two kinds apart, and would go back to the last of one of them.
+   * Sets the flag with which the broker marks messages that may be dispatched before they are
+   * stored. Every message of the queue gets the same value: the cursor tracks the last marked and
+   * the last unmarked message separately, and with a mix could resume from the older of the two.
    */
   @Override
   public void mark(Message message) {
-    message.setRecievedByDFBridge(session().earlyBodyBytes() >= 0); // whatever it was elsewhere
+    message.setRecievedByDFBridge(session().earlyBodyBytes() >= 0); // overrides any earlier value
   }
 
   /**
@@ -117,9 +117,10 @@ public final class QueueStoreAdapter extends DestinationStore {
         return;
       }
       boolean cached = listener instanceof AbstractStoreCursor queue && queue.isCacheEnabled();
-      // Only memory limits the page of a caching queue: the next send would overtake the rest.
+      // Only memory limits the page while the cache is on. Otherwise the next send would overtake
+      // the messages that were left out.
       int wanted = handOutReturned(cached ? Integer.MAX_VALUE : maxReturned, cached, listener);
-      if (cached) { // it lacks only what it was not told of
+      if (cached) { // the cache lacks only the messages that were never announced
         handOutEach(cursor.appeared(), wanted, listener);
         return;
       }
@@ -144,7 +145,10 @@ public final class QueueStoreAdapter extends DestinationStore {
     }
   }
 
-  /** Hands out first what came back and no page will have; answers how many are still wanted. */
+  /**
+   * Dispatches the messages that a rollback returned and no page will contain. Returns how many
+   * more the queue wants.
+   */
   private int handOutReturned(int wanted, boolean cached, MessageRecoveryListener listener)
       throws Exception {
     int left = wanted;
@@ -184,14 +188,16 @@ public final class QueueStoreAdapter extends DestinationStore {
     return read(store -> store.read(position));
   }
 
-  /** Hands out up to {@code wanted} messages of a lane and answers how many are still wanted. */
+  /**
+   * Pages in up to {@code wanted} messages of a lane, and returns how many more the queue wants.
+   */
   private int pageIn(int lane, int wanted, MessageRecoveryListener listener) throws Exception {
     LaneScan scan = new LaneScan(this::page, lane, cursor.after(lane));
     int left = wanted;
     while (left > 0 && scan.advance(left)) {
       StoredMessage stored = scan.current();
       long sequence = stored.position().sequence();
-      // Asked after the page was read: what the page holds was announced before.
+      // Check after reading the page: every message in it has been announced by then.
       if (!feed().mayPageIn(sequence)) {
         return left;
       }
@@ -213,7 +219,10 @@ public final class QueueStoreAdapter extends DestinationStore {
     cursor.reset();
   }
 
-  /** A duplicate moves nothing: it has no sequence of its own, and the head is not meant. */
+  /**
+   * Moves the cursor to after {@code last}. A duplicate does not move it: it has no sequence, and
+   * its negative value must not be read as the head of the queue.
+   */
   @Override
   public void setBatch(MessageId last) {
     if (last.getFutureOrSequenceLong() instanceof Long sequence && sequence >= 0) {
@@ -223,7 +232,7 @@ public final class QueueStoreAdapter extends DestinationStore {
     }
   }
 
-  /** Queues do not look at it; the broker's list of kinds is closed. */
+  /** Queues ignore the type, and the broker's enum has no value for another store. */
   @Override
   public StoreType getType() {
     return StoreType.KAHADB;

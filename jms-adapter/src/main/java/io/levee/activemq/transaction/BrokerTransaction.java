@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Additions and removals that become visible together, and who has to hear of the additions before
- * anybody can read them. A JMS transaction is one; so is a single send or acknowledgement.
+ * Sends and acknowledgements that commit atomically, with the callbacks that announce the sends
+ * before readers can see them. Represents a JMS transaction, or a single send or acknowledgement.
  */
 public final class BrokerTransaction implements BranchWork {
 
@@ -97,7 +97,10 @@ public final class BrokerTransaction implements BranchWork {
         });
   }
 
-  /** Adds what is not a message of the broker; {@code more} runs at the commit or prepare. */
+  /**
+   * Adds store operations other than the broker's sends and acknowledgements. {@code more} runs at
+   * the commit or prepare.
+   */
   public synchronized void join(Consumer<StoreTransaction> more) {
     joined.add(more);
   }
@@ -132,7 +135,7 @@ public final class BrokerTransaction implements BranchWork {
     return true;
   }
 
-  /** Notes whose acknowledgement a settlement was. */
+  /** Records which consumer acknowledged a message for a durable subscription. */
   public synchronized void note(DurableAck ack) {
     durableAcks.add(ack);
   }
@@ -159,7 +162,7 @@ public final class BrokerTransaction implements BranchWork {
   }
 
   /**
-   * Promises all of it as {@code branch}, which is committed by the store from then on.
+   * Prepares the transaction as {@code branch}. From then on the store commits or rolls it back.
    *
    * @return whether there is anything to commit
    */
@@ -229,7 +232,10 @@ public final class BrokerTransaction implements BranchWork {
     joined.clear();
   }
 
-  /** Joined operations stay with the decision, because their owners look for its outcome. */
+  /**
+   * Writes the transaction as {@link BranchParts}. Joined operations go into the deciding batch,
+   * because their owners rely on its outcome.
+   */
   private <T> T endInParts(
       boolean twoPhase, BranchParts parts, Function<StoreTransaction, T> write) {
     StoreTransaction decision = parts.begin();
@@ -301,7 +307,10 @@ public final class BrokerTransaction implements BranchWork {
     beforeStoring();
   }
 
-  /** Called before the additions get their sequences; a destination may be told repeatedly. */
+  /**
+   * Notifies the destinations before the additions get their sequences, possibly more than once
+   * each.
+   */
   private void beforeStoring() {
     SendTarget told = null;
     for (Addition addition : additions) {
@@ -312,7 +321,7 @@ public final class BrokerTransaction implements BranchWork {
     }
   }
 
-  /** Tells everybody who has to hear of it what became of the additions. */
+  /** Passes the outcome of each addition in {@code part} to its announcement callback. */
   @Override
   public void announce(Receipt receipt, int part) {
     int from = part == 0 ? 0 : partEnds.get(part - 1);

@@ -18,10 +18,10 @@ import org.apache.activemq.store.TransactionRecoveryListener;
 import org.apache.activemq.store.TransactionStore;
 
 /**
- * The transactions of JMS sessions, local and distributed (XA). What a transaction sends and
- * acknowledges is collected, on all its destinations, and committed as one. Until it is prepared
- * only bodies that were written ahead are in the store, and a restart reclaims them; what is
- * prepared is a branch in the store until somebody ends it.
+ * The local and XA transactions of JMS sessions. A transaction's sends and acknowledgements on all
+ * destinations are buffered and committed atomically. Before a prepare, the store has only the
+ * bodies that were written ahead, and a restart reclaims those. A prepared transaction is a branch
+ * in the store until it is committed or rolled back.
  */
 public final class TransactionStoreAdapter implements TransactionStore {
 
@@ -50,8 +50,8 @@ public final class TransactionStoreAdapter implements TransactionStore {
   }
 
   /**
-   * Does {@code step} at the commit of transaction {@code id}; or at once, with {@code durability},
-   * when that is {@code null}.
+   * Adds {@code step} to transaction {@code id}. If that is null, commits the step at once with
+   * {@code durability}.
    */
   public void perform(
       TransactionId id, CommitDurability durability, Consumer<BrokerTransaction> step)
@@ -72,8 +72,9 @@ public final class TransactionStoreAdapter implements TransactionStore {
   }
 
   /**
-   * A client that lost its connection sends everything of its transaction again, also when that is
-   * prepared: the branch holds it. To refuse it would end the new connection as well, and so on.
+   * Discards an operation on a prepared transaction. A client that reconnects replays its whole
+   * transaction, even if the prepared branch already holds that work. An error would close the new
+   * connection too, and the client would replay again without end.
    */
   private void passOver(Consumer<BrokerTransaction> step) throws IOException {
     BrokerTransaction again = fresh(null);
@@ -95,7 +96,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
     return gate.ask(store -> new BrokerTransaction(id, store, limits, unwrittenBytes));
   }
 
-  /** Promises what the transaction collected, durably; nothing when it has nothing to store. */
+  /** Durably prepares the transaction's work. Writes nothing if there is nothing to store. */
   @Override
   public void prepare(TransactionId id) throws IOException {
     BrokerTransaction ended = open.remove(id);
@@ -104,7 +105,9 @@ public final class TransactionStoreAdapter implements TransactionStore {
     }
   }
 
-  /** The broker waits for {@code postCommit} also when it had nothing to store. */
+  /**
+   * Runs {@code postCommit} even if there was nothing to store, because the broker waits for it.
+   */
   @Override
   public void commit(TransactionId id, boolean wasPrepared, Runnable preCommit, Runnable postCommit)
       throws IOException {
@@ -166,10 +169,10 @@ public final class TransactionStoreAdapter implements TransactionStore {
   }
 
   /**
-   * What a transaction manager decides has been done in the store before the broker comes here
-   * ({@code XaOutcomes}). A branch that is still in doubt is ended by somebody else: by an operator
-   * in the broker's own view of a recovered transaction. That view promises that it is gone from
-   * the list of what is prepared.
+   * Forces the outcome of a branch that is still in doubt. {@code XaOutcomes} applies a transaction
+   * manager's decision to the store before the broker calls this class, so such a call comes from
+   * an operator, through the broker's own MBean of a recovered transaction. That MBean's contract
+   * removes the branch from the list of prepared transactions.
    */
   private void endForOperator(TransactionId id, End end) throws IOException {
     BranchId branch = BrokerXid.branch(id);
@@ -184,7 +187,10 @@ public final class TransactionStoreAdapter implements TransactionStore {
     new BranchRecovery(gate, prepared).resolve(inDoubt);
   }
 
-  /** Hands over what was prepared and not ended; all else was never in the store. */
+  /**
+   * Reports the in-doubt branches to the broker. Transactions that were not prepared need no
+   * recovery.
+   */
   @Override
   public void recover(TransactionRecoveryListener listener) throws IOException {
     new BranchRecovery(gate, prepared).handOver(listener);
@@ -194,13 +200,13 @@ public final class TransactionStoreAdapter implements TransactionStore {
   public void start() {}
 
   /**
-   * What is open goes with the store, which refuses a commit that comes late. Dropped here, it
-   * would be answered as done.
+   * Keeps the open transactions, so that a late commit fails on the closed store. If they were
+   * dropped here, it would be reported as successful.
    */
   @Override
   public void stop() {}
 
-  /** For people: the transactions that are neither committed nor rolled back. */
+  /** Lists the open and the prepared transactions, for diagnostics. */
   @Override
   public String toString() {
     return "open transactions: "

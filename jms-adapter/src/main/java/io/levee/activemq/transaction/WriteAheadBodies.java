@@ -115,7 +115,7 @@ final class WriteAheadBodies {
     return messages.size();
   }
 
-  /** The message that was added as number {@code index}, as the commit has to enqueue it. */
+  /** Returns the message at {@code index} in the form that the commit must enqueue. */
   Message get(int index) {
     return messages.get(index);
   }

@@ -75,7 +75,7 @@ public final class BranchParts {
     return new BranchParts(store, Bytes.utf8(UUID.randomUUID().toString()));
   }
 
-  /** A whole XID does not fit into a global id. */
+  /** Hashes the owner's XID, because a whole XID does not fit into a global id. */
   static Bytes keyOf(BranchId owner) {
     try {
       return Bytes.wrap(

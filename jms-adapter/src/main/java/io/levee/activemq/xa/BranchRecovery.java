@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a broker that starts of the branches in doubt, or ends them first, as the operator has
- * chosen; with a line in the log for each.
+ * Reports the in-doubt branches to a starting broker, or first forces their outcome if the operator
+ * has configured that. Logs one line for each branch.
  */
 public final class BranchRecovery {
 
@@ -112,7 +112,7 @@ public final class BranchRecovery {
     List<BranchInfo> parts = index.partsOf(id);
     for (BranchOperation operation : operations(gate, id, parts)) {
       if (operation.destination().isEmpty()) {
-        continue; // a program's own, in a store that it shares with a broker
+        continue; // an operation of an application that shares the store with the broker
       }
       if (operation.kind() == Kind.ENQUEUE) {
         additions.add(addition(operation, xid));
@@ -139,7 +139,7 @@ public final class BranchRecovery {
     return ids;
   }
 
-  /** All that a branch in doubt and its parts hold. */
+  /** Returns the operations of an in-doubt branch and of its parts. */
   static List<BranchOperation> operations(StoreGate gate, BranchId id, List<BranchInfo> parts)
       throws IOException {
     List<BranchOperation> all = ownOperations(gate, id);
@@ -161,7 +161,7 @@ public final class BranchRecovery {
     return all;
   }
 
-  /** Without its content: the broker wants to know which destination to wake, nothing else. */
+  /** Returns a stub without content: the broker only needs to know which destination to wake. */
   private static Message addition(BranchOperation operation, XATransactionId xid) {
     Message message = new ActiveMQMessage();
     message.setDestination(destination(operation.destination().orElseThrow()));

@@ -15,7 +15,9 @@ import org.apache.activemq.util.SubscriptionKey;
  */
 public record DurableAck(ActiveMQDestination topic, SubscriptionKey key, ConsumerId consumer) {
 
-  /** Whether {@code subscription} is this one, taken up by another consumer meanwhile. */
+  /**
+   * Whether {@code subscription} is this durable subscription, now attached to another consumer.
+   */
   boolean isTakenUpAnewBy(Subscription subscription) {
     return subscription instanceof DurableTopicSubscription durable
         && durable.getSubscriptionKey().equals(key)

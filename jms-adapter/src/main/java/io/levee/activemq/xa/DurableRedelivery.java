@@ -6,9 +6,9 @@ import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.transaction.Synchronization;
 
 /**
- * Lets durable subscriptions read anew when a prepared branch that held their messages is rolled
- * back. A consumer that took its subscription up meanwhile found the messages held, and would not
- * look again by itself.
+ * Makes durable subscriptions reread the store after the rollback of a prepared branch that held
+ * their messages. A consumer that attached in the meantime skipped the held messages, and would not
+ * read them again by itself.
  */
 final class DurableRedelivery extends Synchronization {
 

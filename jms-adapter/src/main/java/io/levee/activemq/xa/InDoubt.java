@@ -4,8 +4,8 @@ package io.levee.activemq.xa;
 public enum InDoubt {
   /** They wait for their transaction manager. */
   KEEP,
-  /** They are committed, and remembered as forced. */
+  /** They are committed, and recorded as heuristic outcomes. */
   COMMIT,
-  /** They are rolled back, and remembered as forced. */
+  /** They are rolled back, and recorded as heuristic outcomes. */
   ROLLBACK
 }

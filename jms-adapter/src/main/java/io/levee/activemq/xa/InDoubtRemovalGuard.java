@@ -20,10 +20,10 @@ import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.RemoveSubscriptionInfo;
 
 /**
- * Refuses to remove what a branch in doubt needs, before anything of it is touched. The broker
- * would purge the queue, forget it, and only then learn that the store keeps it; nobody could use
- * it until a restart. This happens to queues that stood idle, too, when the broker removes those by
- * itself.
+ * Rejects the removal of a destination or subscription that an in-doubt branch uses, before the
+ * broker changes anything. Otherwise the broker would purge and unregister the queue before the
+ * store refuses the removal, leaving the queue unusable until a restart. This also covers the
+ * broker's automatic removal of inactive queues.
  */
 public final class InDoubtRemovalGuard extends BrokerFilter {
 

@@ -26,23 +26,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The branches in doubt that the broker may end: prepared since it started, or found when it did.
+ * The in-doubt branches that the broker may complete: those prepared since it started, and those
+ * recovered at the start.
  *
- * <p>A branch is ended here, in the store, before the broker's own transaction is. What the store
- * refuses then leaves that as it was, and can be asked for again.
+ * <p>A branch is completed in the store first, and then in the broker. If the store refuses, the
+ * broker's transaction is unchanged and the request can be retried.
  */
 public final class PreparedBranches {
 
   /**
-   * A branch in doubt.
+   * An in-doubt branch.
    *
-   * @param beforeCommit may refuse the commit, which leaves the branch in doubt
-   * @param announcement tells the queues of what it stores; those of before the start are told by
-   *     the broker, which lets them read anew
-   * @param heldInQueues the messages that a rollback gives back and no consumer has; empty unless
-   *     the branch is of before the start
+   * @param beforeCommit may throw to refuse the commit, which leaves the branch in doubt
+   * @param announcement tells the queues about the committed messages; for a recovered branch it
+   *     only updates the cursors, and the broker makes the queues reread the store
+   * @param heldInQueues the messages that a rollback returns and no consumer has; empty unless the
+   *     branch was recovered at the start
    * @param queues the ids of the queues that it changes; empty unless it was recovered at the start
-   * @param durableAcks what was acknowledged for durable subscriptions since the start
+   * @param durableAcks its acknowledgements for durable subscriptions; empty for a recovered branch
    * @param hasParts whether {@link BranchParts} have to follow its outcome
    */
   private record Branch(
@@ -69,7 +70,7 @@ public final class PreparedBranches {
     this.cursors = cursors;
   }
 
-  /** Promises {@code work}; when nothing of it is left to commit the branch is not remembered. */
+  /** Prepares {@code work}. The branch is not tracked if it has nothing to commit. */
   public void prepare(BranchId id, BranchWork work) throws IOException {
     if (gate.ask(store -> work.prepare(id))) {
       known.put(
@@ -84,7 +85,10 @@ public final class PreparedBranches {
     }
   }
 
-  /** Takes up a branch of before the start. {@code refusal} is thrown at every commit of it. */
+  /**
+   * Registers a branch that was recovered at the start. Every commit of it throws {@code refusal},
+   * if present.
+   */
   void recovered(
       BranchId id,
       List<Position> heldInQueues,
@@ -117,7 +121,10 @@ public final class PreparedBranches {
     BranchParts.recover(reopened, ids(), (receipt, part) -> appear(receipt, Set.of()));
   }
 
-  /** What a branch has stored is found by reading. */
+  /**
+   * Tells the queue cursors where a branch stored its messages, so that they read them from the
+   * store.
+   */
   private void appear(Receipt receipt, Set<Position> held) {
     receipt.outcomes().stream()
         .filter(outcome -> outcome.status() == Status.APPLIED)
@@ -163,7 +170,7 @@ public final class PreparedBranches {
     commit(id, (dtx, announcement) -> dtx.commit(id, announcement));
   }
 
-  /** The same on an operator's word, which is remembered and logged. */
+  /** Commits a branch heuristically for an operator. The outcome is recorded and logged. */
   public void forceCommit(BranchId id) throws IOException {
     Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
     commit(id, (dtx, announcement) -> dtx.forceCommit(id, announcement));
@@ -190,7 +197,7 @@ public final class PreparedBranches {
     rollback(id, dtx -> dtx.rollback(id));
   }
 
-  /** The same on an operator's word, which is remembered and logged. */
+  /** Rolls a branch back heuristically for an operator. The outcome is recorded and logged. */
   public void forceRollback(BranchId id) throws IOException {
     Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
     rollback(id, dtx -> dtx.forceRollback(id));
@@ -246,8 +253,8 @@ public final class PreparedBranches {
   }
 
   /**
-   * Ends a branch. One that the store does not know any more was ended before: the store had
-   * written the outcome, failed before it answered, and was opened again.
+   * Completes a branch, and ignores {@code UNKNOWN_BRANCH}. That error means an earlier attempt
+   * succeeded: the store wrote the outcome, failed before it replied, and was reopened.
    */
   private static void unlessEnded(Ending ending) throws IOException {
     try {
@@ -261,8 +268,8 @@ public final class PreparedBranches {
   }
 
   /**
-   * Ends a branch that may be there without our knowledge: the store failed when it was prepared,
-   * had written it, and was opened again.
+   * Completes a branch that may be prepared in the store although it is not tracked here. That
+   * happens if the store wrote the prepare, failed before it replied, and was reopened.
    */
   private void endUnanswered(BranchId id, Consumer<DtxStore> end) throws IOException {
     Optional<BranchInfo> branch = gate.ask(store -> store.dtx().find(id));
@@ -274,8 +281,9 @@ public final class PreparedBranches {
   }
 
   /**
-   * Notes that the broker dropped a message which a branch holds, as when a queue is purged. It is
-   * removed if the branch gives it back. Forgotten when the broker stops: then it stays.
+   * Records that the broker dropped a message which a branch holds, as in a purge. The message is
+   * removed if the branch rolls back. The record is only in memory, so after a broker restart the
+   * message stays.
    */
   public void dismiss(Position position) {
     dismissed.add(position);

@@ -26,11 +26,12 @@ import org.apache.activemq.state.ConnectionState;
 import org.apache.activemq.transaction.Transaction;
 
 /**
- * Tells transaction managers what the broker itself has no words for: that a branch was ended by an
- * operator (X/Open XA, heuristics), and that a prepare was refused and why.
+ * Reports the XA outcomes that the broker itself cannot: heuristic completion by an operator, and a
+ * refused prepare with its reason.
  *
- * <p>The broker would take a {@code forget} for a rollback, and would know nothing of a branch that
- * an operator ended: its manager would never learn that the outcome was another than its own.
+ * <p>The broker alone would treat {@code forget} as a rollback, and would not know a branch that an
+ * operator completed. The transaction manager would never learn that the outcome differed from its
+ * decision.
  */
 public final class XaOutcomes extends BrokerFilter {
 
@@ -59,7 +60,7 @@ public final class XaOutcomes extends BrokerFilter {
     return inTurn(id, () -> prepare(context, id));
   }
 
-  /** A refused branch is rolled back at once: its manager does not come back to it. */
+  /** Rolls a refused branch back at once, because its transaction manager will not complete it. */
   private int prepare(ConnectionContext context, TransactionId id) throws Exception {
     try {
       int vote = super.prepareTransaction(context, id);
@@ -80,7 +81,10 @@ public final class XaOutcomes extends BrokerFilter {
     }
   }
 
-  /** Asked again, the client's connection would answer by itself that the branch is prepared. */
+  /**
+   * Removes the connection's state of the branch. Otherwise the connection would answer a repeated
+   * prepare by itself, and report the branch as prepared.
+   */
   private void forgetPrepare(ConnectionContext context, TransactionId id) {
     RegionBroker regions = (RegionBroker) getAdaptor(RegionBroker.class);
     ConnectionState connection = regions.getConnectionStates().get(context.getConnectionId());
@@ -101,7 +105,7 @@ public final class XaOutcomes extends BrokerFilter {
     }
   }
 
-  /** Refused with {@code XAER_NOTA} when the broker does not know it. */
+  /** Returns the broker's transaction, or throws {@code XAER_NOTA} if there is none. */
   private Transaction transaction(ConnectionContext context, TransactionId id) throws Exception {
     return ((TransactionBroker) getAdaptor(TransactionBroker.class))
         .getTransaction(context, id, true);
@@ -152,8 +156,8 @@ public final class XaOutcomes extends BrokerFilter {
   }
 
   /**
-   * In the store first: the broker would forget the transaction before it knows that the store has
-   * ended it, and its manager could never tell the outcome again.
+   * Completes the branch in the store first. The broker would forget the transaction before the
+   * store has completed it, so after a failure the transaction manager could not retry.
    */
   private void end(TransactionId id, End end) throws Exception {
     try {
@@ -187,7 +191,10 @@ public final class XaOutcomes extends BrokerFilter {
         transaction(context, id).getTransactionId() + " has no heuristic outcome to forget");
   }
 
-  /** With those that an operator ended: their manager has to learn of it. */
+  /**
+   * Adds the heuristically completed branches, so that their transaction managers learn the
+   * outcome.
+   */
   @Override
   public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
     List<TransactionId> all =
