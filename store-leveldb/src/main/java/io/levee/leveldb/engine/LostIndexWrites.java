@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
- * Tells a lost segment from one that was freed by an index write which is now damaged. In the
- * second case the index's files may hold the only copy of the segment's values, and an opening
- * would cut them off.
+ * Distinguishes a lost segment from one that was freed by an index write which is now damaged. In
+ * the second case the index's files may hold the only copy of the segment's values, and opening the
+ * store would truncate them.
  */
 @Internal
 public final class LostIndexWrites {

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The order in which a directory becomes an engine. Everything that can refuse only reads, and
- * comes before the index library is let in, because that repairs, deletes and creates without
- * asking.
+ * The steps that open an engine on a directory. All checks that can refuse the store are read-only
+ * and run before the index library opens it, because the library repairs, deletes and creates files
+ * on its own.
  *
  * @param indexDecorator wraps the index; tests inject faults with it
  * @param stallTime how long the index may make no progress
@@ -46,12 +46,15 @@ record Opening(
     UnaryOperator<Index> indexDecorator,
     Duration stallTime) {
 
-  /** What an engine holds besides its log and index, and gives back when it is closed. */
+  /** The resources that an engine holds besides its log and index, and releases when it closes. */
   record Held(StoreLocation location, DiskSpace space, DirectoryLock lock) {}
 
   private static final Logger log = LoggerFactory.getLogger(LevelDbEngine.class);
 
-  /** Beside logs and compacted tables, an open takes a few small files and a margin. */
+  /**
+   * The disk space that an open needs besides logs and compacted tables: a few small files and a
+   * margin.
+   */
   static final long OPEN_MARGIN_BYTES = 4 << 20;
 
   Opening(Path directory, EngineOptions options) {
@@ -176,7 +179,8 @@ record Opening(
     IndexLibraries.loadFor(store.path(), type, settings.nativeDirectory());
     options.index().filter(asked -> asked != type).ifPresent(asked -> warnOfIndex(type, asked));
 
-    // Files are changed by this epoch's names only, so an opening that was overtaken reaches none.
+    // Files are changed only through this epoch's paths, so an open that a newer owner has fenced
+    // off changes none.
     List<String> damage =
         new ArrayList<>(
             validation.keepOriginals(

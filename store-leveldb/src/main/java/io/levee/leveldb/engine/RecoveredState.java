@@ -16,13 +16,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A store as an opening finds it: the index's checkpoint, and the log after it replayed into an
+ * The state of a store at open: the index's checkpoint, and the log after it replayed into an
  * overlay. Reading it changes no file.
  *
  * <p>An index that lost its newest writes has an older checkpoint. Replay then either restores
- * everything, or misses a segment that was freed since and refuses, even if it tolerates damage.
+ * everything, or needs a segment that has since been freed. In that case the open fails, even if it
+ * tolerates damage.
  *
- * @param damage the missing or shortened segments that were tolerated
+ * @param damage the missing or truncated segments that were tolerated
  */
 record RecoveredState(
     Checkpoint checkpoint, LogRecovery log, Overlay overlay, List<String> damage) {
@@ -95,7 +96,7 @@ record RecoveredState(
     return lengths;
   }
 
-  /** Segments that died before a crash and were not removed yet. */
+  /** Returns the segments that the checkpoint no longer lists, and that a crash left undeleted. */
   List<Long> deadSegments() {
     return log.segments().headMap(checkpoint.position().segment()).keySet().stream()
         .filter(segment -> !checkpoint.segments().containsKey(segment))

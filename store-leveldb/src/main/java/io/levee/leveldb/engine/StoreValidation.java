@@ -18,7 +18,10 @@ import java.util.OptionalLong;
 /** LevelDB's files of an existing store of either format, validated and not yet changed. */
 record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
 
-  /** The newest tables hold the entries of which freed segments are most likely to have copies. */
+  /**
+   * Only this much of the newest tables is verified. Freed segments are most likely to have copies
+   * of their entries.
+   */
   private static final long VERIFIED_TABLE_BYTES = 16 << 20;
 
   static StoreValidation of(StoreDirectory store) throws IOException {
@@ -44,7 +47,7 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
     Optional<String> damage =
         files.findDamagedBlock(toleratesDamage ? Long.MAX_VALUE : VERIFIED_TABLE_BYTES);
     if (damage.isPresent() && format1.isEmpty()) {
-      // Files that are newer than the damage have no copy of what it cost.
+      // Keep files only once per damage: newer files have no copies of the lost entries.
       if (!kept.isKeptFor(damage.get())) {
         kept.addCommitLog();
         files.obsoleteFiles(fencedPath).forEach(kept::add);
@@ -84,8 +87,9 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
   }
 
   /**
-   * In format 1, LevelDB's log is the store's log. In format 2 its torn end is no news, because the
-   * commit log was replayed from the checkpoint that remains.
+   * Builds the report. In format 1, LevelDB's log is the store's log. In format 2 a torn end of
+   * LevelDB's log is not reported, because the commit log was replayed from the surviving
+   * checkpoint.
    */
   OpenReport report(
       RecoveredState state, boolean ballastReleased, boolean writable, List<String> moreDamage) {

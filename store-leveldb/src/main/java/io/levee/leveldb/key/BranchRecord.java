@@ -7,19 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A branch of a distributed transaction that was prepared, and not ended or not forgotten.
+ * An XA branch that is in doubt, or has a heuristic outcome that is not yet forgotten.
  *
  * <pre>
  *   version u8 (1), state u8, format u32, global id, qualifier,
  *   prepared-at u64, ended-at u64, operations u32, bytes u64,
- *   destination count u32, destination u32 each     those that must not go before it
+ *   destination count u32, destination u32 each     cannot be removed while it is in doubt
  * </pre>
  *
- * @param id its name
- * @param state what became of it so far
+ * @param id its XID
+ * @param state prepared, or its heuristic outcome
  * @param preparedAtMillis when it was prepared
- * @param endedAtMillis when an operator ended it; 0 when nobody did
- * @param operations how many operations its transaction asked for
+ * @param endedAtMillis when an operator ended it; 0 while it is in doubt
+ * @param operations how many operations its transaction has
  * @param bytes about how many bytes its commit writes
  * @param destinations the destinations that it holds messages of, or will store messages in
  */
@@ -38,7 +38,7 @@ public record BranchRecord(
     destinations = List.copyOf(destinations);
   }
 
-  /** The same, ended by an operator: it holds nothing any more. */
+  /** Returns the record after a heuristic outcome. The branch then holds nothing. */
   public BranchRecord forced(State outcome, long nowMillis) {
     return new BranchRecord(id, outcome, preparedAtMillis, nowMillis, operations, 0, List.of());
   }

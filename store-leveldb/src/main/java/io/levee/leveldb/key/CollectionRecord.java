@@ -7,7 +7,7 @@ package io.levee.leveldb.key;
  *   version u8 (1), removed u8 (0, 1), name text, created-at u64, count u64, bytes u64
  * </pre>
  *
- * @param removed whether it has no name any more and waits for being erased
+ * @param removed whether it was removed and its items are still to be erased
  * @param name its name
  * @param createdAtMillis when it was declared
  * @param count how many items it holds
@@ -23,13 +23,13 @@ public record CollectionRecord(
     return new CollectionRecord(false, name, createdAtMillis, 0, 0);
   }
 
-  /** The same after its items changed. */
+  /** Returns a copy with these amounts added to the counters. */
   public CollectionRecord with(long moreCount, long moreBytes) {
     return new CollectionRecord(
         removed, name, createdAtMillis, count + moreCount, bytes + moreBytes);
   }
 
-  /** The same after it was removed. */
+  /** Returns a copy that is marked as removed. */
   public CollectionRecord asRemoved() {
     return new CollectionRecord(true, name, createdAtMillis, 0, 0);
   }

@@ -1,26 +1,26 @@
 package io.levee.leveldb.key;
 
 /**
- * How far compaction has come in a topic, and what it has left; a part of {@link TopicRecord}.
+ * The progress of a topic's compaction; a part of {@link TopicRecord}.
  *
  * <pre>
  *   through u64, indexed-from u64, oldest u64, gone u64, removed u64
  *   gaps-through u64                                    in version 3 only
  * </pre>
  *
- * @param through compaction has passed all messages up to this position. There no two have one key
- * @param indexedFrom messages from this position on are found by their keys, as are those up to
- *     {@code through}; 0 when the topic was never compacted
- * @param oldest no message that is held lies before this position
- * @param gone how many positions have no message any more, whatever took it
- * @param removed how many of those messages compaction has taken
+ * @param through compaction has passed all messages up to this position. Their keys are distinct
+ * @param indexedFrom messages from this position on are in the key index, as are those up to {@code
+ *     through}; 0 when the topic was never compacted
+ * @param oldest no retained message is before this position
+ * @param gone how many positions have no message any more, for any reason
+ * @param removed how many of those messages compaction has removed
  * @param gapsThrough a repair left positions without a message up to here; 0 if there are none
  *     after {@code through}
  */
 public record Compacted(
     long through, long indexedFrom, long oldest, long gone, long removed, long gapsThrough) {
 
-  /** Of a topic that has always kept all messages of a key. */
+  /** The state of a topic that was never compacted. */
   public static final Compacted NEVER = new Compacted(0, 0, 0, 0, 0, 0);
 
   public Compacted {

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is known of a destination without looking at its messages. All numbers are absolute and are
- * written in the batch that changes them.
+ * The counters and watermarks of a destination. All numbers are absolute and are written in the
+ * batch that changes them.
  *
  * <pre>
  *   version u8 (1), flags u8 (01 removed, 02 has a retained value, 04 has a schedule),
@@ -16,12 +16,12 @@ import java.util.List;
  *
  * @param removed whether the destination was removed and waits for its messages to be erased
  * @param retained whether it has a retained last value
- * @param lastSequence the highest sequence given
+ * @param lastSequence the highest sequence assigned
  * @param addedCount how many messages were ever added
  * @param addedBytes their bytes
  * @param redelivered how many stored messages have a {@link RedeliveryRecord}
- * @param sweepFrom messages of a topic from here on may be settled by every subscription since one
- *     was removed; 0 for none
+ * @param sweepFrom where a JMS topic must be swept for messages that only a removed subscription
+ *     had not settled; 0 for none
  * @param lanes one for each lane
  * @param schedule the totals of its delayed jobs and waiting retries
  */
@@ -57,7 +57,7 @@ public record CountersRecord(
     lanes = List.copyOf(lanes);
   }
 
-  /** Of a destination that holds nothing, and never did. */
+  /** The counters of a destination that never had a message. */
   public static final CountersRecord NONE =
       new CountersRecord(false, false, 0, 0, 0, 0, 0, List.of(), QueueSchedule.NONE);
 
@@ -70,7 +70,7 @@ public record CountersRecord(
     return sum;
   }
 
-  /** The bytes of those. */
+  /** The total size of the live messages. */
   public long bytes() {
     long sum = 0;
     for (Lane lane : lanes) {

@@ -4,7 +4,7 @@ import io.levee.store.Bytes;
 import java.util.Arrays;
 import java.util.Map;
 
-/** What a deleted key says about the disk space and the work that compacting its range saves. */
+/** Estimates, from deleted keys, how much disk space and work a compaction of their range saves. */
 public final class DeadKeys {
 
   private static final int LANE_PREFIX_BYTES = 6;
@@ -13,13 +13,12 @@ public final class DeadKeys {
   private static final int CHUNK_WEIGHT = 100;
 
   /**
-   * How much is stored.
+   * The amounts of live data.
    *
    * @param messages in all destinations
    * @param items in all collections
    * @param delayed the delayed jobs and waiting retries of all queues
-   * @param compactedTopics the messages of topics that keep the newest of each key, by their
-   *     numbers
+   * @param compactedTopics the message count of each compacted topic, by topic id
    */
   public record Live(long messages, long items, long delayed, Map<Integer, Long> compactedTopics) {
 
@@ -29,7 +28,7 @@ public final class DeadKeys {
         case ITEM -> items;
         case DELAYED_ENTRY -> delayed;
         case TOPIC_KEY -> compactedTopics.values().stream().mapToLong(count -> count).sum();
-        case REMOVAL -> 0; // only what was due for longest goes
+        case REMOVAL -> 0; // only the earliest are deleted
         default -> messages;
       };
     }
@@ -38,7 +37,8 @@ public final class DeadKeys {
   private DeadKeys() {}
 
   /**
-   * How much a deleted key weighs: 1 for one as large as a message; 0 for what need not be noted.
+   * Returns the weight of a deleted key: 1 for a message-sized entry, more for a chunk or a pack,
+   * and 0 for a key that is not tracked.
    */
   public static int weight(byte[] key) {
     return switch (KeyFamily.of(key).orElseThrow()) {
@@ -110,15 +110,18 @@ public final class DeadKeys {
     return Math.min(live.messages(), Math.max(0, between));
   }
 
-  /** In most topics only the oldest go, and none is live among them. */
+  /**
+   * Estimates the live messages between two packs. Only a compacted topic has any: other topics
+   * delete only their oldest messages.
+   */
   private static long amongPacks(byte[] first, byte[] last, Live live) {
     long all = live.compactedTopics().getOrDefault(Keys.idOf(first), 0L);
     return Math.min(all, Keys.lastOfPack(last) - Keys.lastOfPack(first));
   }
 
   /**
-   * About which share of the keys from {@code first} to {@code last} is dead, 0 to 1, when what was
-   * deleted there weighs {@code weight}.
+   * Estimates the dead fraction, 0 to 1, of the keys from {@code first} to {@code last}, given the
+   * total {@code weight} of the deletes there.
    */
   public static double share(byte[] first, byte[] last, long weight, Live live) {
     KeyFamily family = KeyFamily.of(first).orElseThrow();

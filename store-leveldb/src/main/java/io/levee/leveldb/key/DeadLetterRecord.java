@@ -11,7 +11,7 @@ import io.levee.store.Destination;
  *
  * @param origin where it came from
  * @param originSequence its sequence there
- * @param atMillis when it was given up on
+ * @param atMillis when it was dead-lettered
  * @param redeliveries how often it had been redelivered
  * @param reason why
  */

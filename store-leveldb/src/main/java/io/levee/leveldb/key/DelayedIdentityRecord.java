@@ -1,18 +1,18 @@
 package io.levee.leveldb.key;
 
 /**
- * Where the delayed message of an identity is. It begins as a {@link PositionRecord} with a
- * position that no message ever gets: so the identity is taken, and no message is found by it.
+ * Reserves an identity for a delayed message. It begins like a {@link PositionRecord} with a
+ * position that is never assigned, so the identity is in use but a lookup finds no message.
  *
  * <pre>
  *   position u64 (the largest), due-at u64, number u64
  * </pre>
  *
- * @param due the place of the message
+ * @param due the message's due time and number
  */
 public record DelayedIdentityRecord(Due due) {
 
-  /** Behind every topic. */
+  /** A position after the end of every topic. */
   public static final long POSITION = Long.MAX_VALUE;
 
   /** The stored form under {@code key}. */

@@ -4,10 +4,10 @@ import io.levee.store.topic.TopicMessage;
 import java.util.List;
 
 /**
- * A message that a topic will have when it is due.
+ * A delayed message, which is appended to its log topic when it is due.
  *
  * <pre>
- *   message pack                          of one message, without a place
+ *   message pack                          of one message, without a position
  * </pre>
  *
  * @param message the message

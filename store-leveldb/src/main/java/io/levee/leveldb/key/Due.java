@@ -3,23 +3,23 @@ package io.levee.leveldb.key;
 import java.util.Comparator;
 
 /**
- * The place of a delayed message among those of its log topic or queue.
+ * The sort key of a delayed message within its log topic or queue.
  *
  * @param atMillis when it is due
- * @param number the store's number for it, which no other has
+ * @param number a number that is unique in the store
  */
 public record Due(long atMillis, long number) implements Comparable<Due> {
 
-  /** Before all. */
+  /** Sorts before every message. */
   public static final Due FIRST = new Due(0, 0);
 
-  /** Behind all. */
+  /** Sorts after every message. */
   public static final Due NEVER = new Due(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private static final Comparator<Due> ORDER =
       Comparator.comparingLong(Due::atMillis).thenComparingLong(Due::number);
 
-  /** The next place there can be. */
+  /** Returns the smallest value after this one. */
   public Due next() {
     return number == Long.MAX_VALUE ? this : new Due(atMillis, number + 1);
   }

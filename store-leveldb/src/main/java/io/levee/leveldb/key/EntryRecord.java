@@ -13,7 +13,7 @@ import java.util.Optional;
  *   version u8 (1), flags u8, header length u32, body size u64, stored-at u64
  *   flag 01: expires-at u64
  *   flag 02: producer length u32, producer, producer sequence u64
- *   flag 04: content id u64, chunk bytes u32        the body lies in chunks
+ *   flag 04: content id u64, chunk bytes u32        the body is stored in chunks
  *   flag 08: origin id u32                          a dead letter
  *   flag 10: previous sequence u64                  in a destination of several lanes
  *   header
@@ -21,13 +21,13 @@ import java.util.Optional;
  * </pre>
  *
  * @param header the message's header
- * @param body the body when it lies here, otherwise empty
+ * @param body the body if it is inline, otherwise empty
  * @param bodySize the bytes of the body
  * @param storedAtMillis when it was committed first
  * @param expiresAtMillis when it expires; 0 for never
- * @param identity the producer's name for it
- * @param contentId where its chunks are; 0 when the body lies here
- * @param chunkBytes the bytes in each chunk but the last; 0 when the body lies here
+ * @param identity its producer and producer sequence, if any
+ * @param contentId the id of its chunks; 0 for an inline body
+ * @param chunkBytes the bytes in each chunk but the last; 0 for an inline body
  * @param originId where a dead letter came from; 0 for other messages
  * @param previousSequence the sequence before this one in its lane, or {@link #DENSE}
  */
@@ -43,7 +43,7 @@ public record EntryRecord(
     int originId,
     long previousSequence) {
 
-  /** The previous sequence is one less: lanes that share their sequences with no other. */
+  /** Means that the previous sequence is one less, as in a destination with a single lane. */
   public static final long DENSE = -1;
 
   private static final int VERSION = 1;
@@ -53,12 +53,12 @@ public record EntryRecord(
   private static final int DEAD = 0x08;
   private static final int SPARSE = 0x10;
 
-  /** The bytes that this message counts for. */
+  /** The size of header and body, as the counters count it. */
   public long countedBytes() {
     return header.size() + bodySize;
   }
 
-  /** Whether the body lies in chunks. */
+  /** Whether the body is stored in chunks. */
   public boolean chunked() {
     return contentId != 0;
   }
@@ -68,12 +68,18 @@ public record EntryRecord(
     return chunked() ? Math.toIntExact((bodySize + chunkBytes - 1) / chunkBytes) : 0;
   }
 
-  /** The first sequence of the lane that this message alone stands for, given its own. */
+  /**
+   * Returns the sequence after the previous message of the lane, given this message's {@code
+   * sequence}. The lane has no other message from there to this one.
+   */
   public long firstCovered(long sequence) {
     return previousSequence == DENSE ? sequence : previousSequence + 1;
   }
 
-  /** The same without header and body: what is needed to delete its keys, and no more memory. */
+  /**
+   * Returns a copy without header and body. It needs little memory, and is enough to delete the
+   * message's keys.
+   */
   public EntryRecord withoutBytes() {
     return with(Bytes.EMPTY, Bytes.EMPTY, identity, expiresAtMillis, originId, previousSequence);
   }
@@ -83,7 +89,7 @@ public record EntryRecord(
     return with(newHeader, body, identity, expiresAtMillis, originId, previousSequence);
   }
 
-  /** The same message as it lies in another place. */
+  /** Returns a copy for storing the message at another position. */
   public EntryRecord placed(
       Optional<MessageIdentity> newIdentity,
       long newExpiresAtMillis,
@@ -112,7 +118,7 @@ public record EntryRecord(
         newPreviousSequence);
   }
 
-  /** The same message as a commit stores what was prepared. */
+  /** Returns the copy that the commit of a branch stores for a prepared message. */
   public EntryRecord stored(long newStoredAtMillis, long newPreviousSequence) {
     return new EntryRecord(
         header,
@@ -127,7 +133,7 @@ public record EntryRecord(
         newPreviousSequence);
   }
 
-  /** What a reader is given. */
+  /** Converts the record to the form that readers get. */
   public StoredMessage toMessage(Position position, int redeliveries) {
     return new StoredMessage(
         position,
@@ -165,7 +171,7 @@ public record EntryRecord(
     out.raw(header).raw(body);
   }
 
-  /** Exactly as many as {@link #toBytes} needs, so that nothing is copied to fit. */
+  /** The exact size of {@link #toBytes}, so that its buffer is never resized. */
   int storedBytes() {
     int fields =
         22

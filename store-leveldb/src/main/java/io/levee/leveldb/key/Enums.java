@@ -5,7 +5,7 @@ import io.levee.store.BranchOperation;
 import io.levee.store.Destination.Kind;
 import io.levee.store.DestinationOptions.Expiry;
 
-/** The numbers on disk of the constants that are stored; a number is never given again. */
+/** The on-disk numbers of enum constants. A number is never reused. */
 final class Enums {
 
   private Enums() {}
@@ -18,7 +18,7 @@ final class Enums {
     };
   }
 
-  /** The kind of that number; {@link Seal#read} turns a wrong one into a corruption. */
+  /** Decodes a kind. {@link Seal#read} reports an unknown number as corruption. */
   static Kind kind(int number) {
     return switch (number) {
       case 0 -> Kind.QUEUE;
@@ -36,7 +36,7 @@ final class Enums {
     };
   }
 
-  /** The state of that number; {@link Seal#read} turns a wrong one into a corruption. */
+  /** Decodes a state. {@link Seal#read} reports an unknown number as corruption. */
   static BranchInfo.State branchState(int number) {
     return switch (number) {
       case 0 -> BranchInfo.State.PREPARED;
@@ -65,7 +65,7 @@ final class Enums {
     };
   }
 
-  /** The operation of that number; {@link Seal#read} turns a wrong one into a corruption. */
+  /** Decodes an operation. {@link Seal#read} reports an unknown number as corruption. */
   static BranchOperation.Kind operation(int number) {
     return switch (number) {
       case 0 -> BranchOperation.Kind.ENQUEUE;
@@ -94,7 +94,7 @@ final class Enums {
     };
   }
 
-  /** The expiry of that number; {@link Seal#read} turns a wrong one into a corruption. */
+  /** Decodes an expiry policy. {@link Seal#read} reports an unknown number as corruption. */
   static Expiry expiry(int number) {
     return switch (number) {
       case 0 -> Expiry.KEEP;

@@ -46,7 +46,7 @@ final class FieldWriter {
     return this;
   }
 
-  /** What another one has gathered. */
+  /** Appends the contents of another writer. */
   FieldWriter raw(FieldWriter gathered) {
     reserve(gathered.length);
     System.arraycopy(gathered.bytes, 0, bytes, length, gathered.length);
@@ -65,12 +65,12 @@ final class FieldWriter {
     return this;
   }
 
-  /** Bytes behind their length as u32. */
+  /** Appends the length as u32, then the bytes. */
   FieldWriter sized(Bytes value) {
     return u32(value.size()).raw(value);
   }
 
-  /** Text as UTF-8 behind its length as u32. */
+  /** Appends the length as u32, then the text as UTF-8. */
   FieldWriter text(String value) {
     byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
     return u32(utf8.length).raw(utf8);
@@ -91,7 +91,7 @@ final class FieldWriter {
     out[offset + 3] = (byte) value;
   }
 
-  /** What was appended, behind it the seal; the stored form under {@code key}. */
+  /** Appends the checksum, and returns the stored form under {@code key}. */
   byte[] sealed(byte[] key) {
     int valueBytes = length;
     return u32(Seal.checksum(key, bytes, valueBytes)).toArray();

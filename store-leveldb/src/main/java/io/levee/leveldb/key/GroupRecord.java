@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A group of workers that share a topic.
+ * A consumer group of a log topic.
  *
  * <pre>
  *   version u8 (1), id u32, ack deadline millis u64, max in flight u32, max deliveries u32,
@@ -14,33 +14,33 @@ import java.util.Optional;
  *   position u64, redelivered u64, given up u64
  * </pre>
  *
- * @param id its number: no other group has it, nor this one after it started elsewhere
- * @param options how it hands out messages
- * @param position the last message that was handed out
- * @param redelivered how often a message was handed out again
- * @param givenUp how many messages were given up on
+ * @param id its unique id; a group gets a new one when it is repositioned
+ * @param options its delivery settings
+ * @param position the position of the last dispatched message
+ * @param redelivered the number of redeliveries
+ * @param givenUp how many messages were rejected or ran out of deliveries
  */
 public record GroupRecord(
     int id, GroupOptions options, long position, long redelivered, long givenUp) {
 
   private static final int VERSION = 1;
 
-  /** The same with other options. */
+  /** Returns a copy with other options. */
   public GroupRecord with(GroupOptions newOptions) {
     return new GroupRecord(id, newOptions, position, redelivered, givenUp);
   }
 
-  /** The same behind another position. */
+  /** Returns a copy with another position. */
   public GroupRecord at(long newPosition) {
     return new GroupRecord(id, options, newPosition, redelivered, givenUp);
   }
 
-  /** The same under another number, behind another position. */
+  /** Returns a copy with a new id and position. */
   public GroupRecord startedAt(int newId, long newPosition) {
     return new GroupRecord(newId, options, newPosition, redelivered, givenUp);
   }
 
-  /** The same after messages were handed out again, and given up on. */
+  /** Returns a copy with these amounts added to the counters. */
   public GroupRecord counting(long moreRedelivered, long moreGivenUp) {
     return new GroupRecord(
         id, options, position, redelivered + moreRedelivered, givenUp + moreGivenUp);

@@ -11,9 +11,9 @@ package io.levee.leveldb.key;
  * @param commitNumber the number of the batch that carries this; dense from 1
  * @param nextDestinationId the next destination's id
  * @param nextContentId the next chunked body's id
- * @param nextSubscriptionId the next subscription's id; no group ever had one that is higher
- * @param producersForgotten whether a producer was ever forgotten, so that one that is not
- *     remembered may all the same have messages stored
+ * @param nextSubscriptionId the next subscription's id; consumer groups never have a higher one
+ * @param producersForgotten whether a producer was ever forgotten, in which case an unknown
+ *     producer may still have stored messages
  */
 public record HeadRecord(
     long commitNumber,
@@ -28,32 +28,32 @@ public record HeadRecord(
   /** What the first batch of a store carries. */
   public static final HeadRecord FIRST = new HeadRecord(1, 1, 1, 1, false);
 
-  /** The same for the next batch. */
+  /** Returns the record for the next batch. */
   public HeadRecord nextCommit() {
     return new HeadRecord(
         commitNumber + 1, nextDestinationId, nextContentId, nextSubscriptionId, producersForgotten);
   }
 
-  /** The same after a destination took {@code id}. */
+  /** Returns the record after {@code id} was assigned to a destination. */
   public HeadRecord withDestination(int id) {
     return new HeadRecord(
         commitNumber, id + 1, nextContentId, nextSubscriptionId, producersForgotten);
   }
 
-  /** The same after a body took {@code id}. */
+  /** Returns the record after {@code id} was assigned to a body. */
   public HeadRecord withContent(long id) {
     long next = Math.max(nextContentId, id + 1);
     return new HeadRecord(
         commitNumber, nextDestinationId, next, nextSubscriptionId, producersForgotten);
   }
 
-  /** The same after a subscription, or a group, took {@code id}. */
+  /** Returns the record after {@code id} was assigned to a subscription or a consumer group. */
   public HeadRecord withSubscription(int id) {
     int next = Math.max(nextSubscriptionId, id + 1);
     return new HeadRecord(commitNumber, nextDestinationId, nextContentId, next, producersForgotten);
   }
 
-  /** The same after a producer was forgotten. */
+  /** Returns the record after a producer was forgotten. */
   public HeadRecord withProducersForgotten() {
     return new HeadRecord(commitNumber, nextDestinationId, nextContentId, nextSubscriptionId, true);
   }

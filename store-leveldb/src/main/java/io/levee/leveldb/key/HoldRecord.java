@@ -4,8 +4,8 @@ import io.levee.store.BranchOperation.Kind;
 import io.levee.store.Position;
 
 /**
- * A message that a prepared branch holds: it stays where it lies until the branch is ended, and is
- * neither shown nor changed. One that is to be settled is held for its subscription only.
+ * A message that a prepared branch holds: it stays in place until the branch completes, and can be
+ * neither read nor changed. A message that the branch settles is held only for that subscription.
  *
  * <pre>
  *   kind u8, destination u32, lane u8, sequence u64, bytes u64,
@@ -13,10 +13,10 @@ import io.levee.store.Position;
  * </pre>
  *
  * @param kind what the commit does with it
- * @param position where it lies
- * @param bytes what it counts for
+ * @param position where it is stored
+ * @param bytes its size in the counters
  * @param subscriptionId the subscription that settles it; 0 for other kinds
- * @param targetId where it goes; 0 when it goes for good
+ * @param targetId the destination that it moves to; 0 if it is deleted
  * @param reason why it is dead-lettered; empty for other kinds
  */
 public record HoldRecord(

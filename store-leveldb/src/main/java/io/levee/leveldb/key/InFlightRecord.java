@@ -1,14 +1,14 @@
 package io.levee.leveldb.key;
 
 /**
- * A message that a group has handed out, and that nobody has settled.
+ * A message that a consumer group has dispatched and not yet settled.
  *
  * <pre>
  *   due at u64, deliveries u32
  * </pre>
  *
- * @param dueAtMillis when it is handed out again
- * @param deliveries how often it was handed out
+ * @param dueAtMillis when it is due for redelivery
+ * @param deliveries how often it was dispatched
  */
 public record InFlightRecord(long dueAtMillis, int deliveries) {
 

@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The first byte of every key. A number that was given is never given again, also when its family
- * is gone; a store that holds an unknown one is not opened.
+ * The first byte of every key. A tag is never reused, even if its family is retired. A store with
+ * an unknown tag is not opened.
  *
  * <p>Numbers are {@code u8}, {@code u32}, {@code u64}, unsigned and big-endian, so that the order
- * of the bytes is the order of the numbers; text and a program's own keys stand only at the end of
- * a key.
+ * of the bytes is the order of the numbers; text and application keys appear only at the end of a
+ * key.
  */
 public enum KeyFamily {
-  /** Facts of the store as a whole. */
+  /** Store-wide metadata. */
   STORE(0x00, "name utf8", "format: magic, version, store id; head: commit number, next ids"),
   /** The dictionary of destinations. */
   DESTINATION(0x10, "kind u8, name utf8", "destination id, options, created"),
@@ -24,7 +24,7 @@ public enum KeyFamily {
   ENTRY(0x20, "destination u32, lane u8, sequence u64", "header, metadata, body when small"),
   /** A piece of a large body. */
   CHUNK(0x21, "content u64, ordinal u32", "bytes"),
-  /** Where the message of an identity lies. */
+  /** The position of the message with an identity. */
   IDENTITY(
       0x22, "producer hash 16 bytes, producer sequence u64, destination u32", "lane, sequence"),
   /** Messages in the order of their expiry. */
@@ -34,7 +34,7 @@ public enum KeyFamily {
   /** Dead letters by origin, and the fence of each origin. */
   DEAD_LETTER(
       0x25, "channel u32, origin u32, sequence u64", "origin's name and sequence, reason, at"),
-  /** A streamed body that no message has taken yet. */
+  /** A streamed body that no message references yet. */
   UNFINISHED(0x26, "content u64", "chunk size"),
   /** The retained last value of a destination. */
   RETAINED(0x27, "destination u32", "message"),
@@ -43,21 +43,21 @@ public enum KeyFamily {
       0x28,
       "destination u32, generation u32, due-at u64, number u64",
       "a job: lane, message; a retry: nothing"),
-  /** Messages of a topic that were appended together, and the fence behind each topic. */
+  /** Messages of a log topic that were appended together, and the fence after each topic. */
   MESSAGE_PACK(0x30, "topic u32, last position u64", "count, appended-at, bytes before, messages"),
-  /** Where the message of an identity lies in a topic. */
+  /** The position of the message with an identity in a log topic. */
   TOPIC_IDENTITY(0x31, "topic u32, identity utf8", "position"),
-  /** A topic that keeps its messages: its options, where they begin and end. */
+  /** A log topic: its options, and its first and last positions. */
   TOPIC(0x32, "topic u32", "removed, name, options, first, last, bytes, erase-from"),
   /** Where a named reader of a topic is. */
   READER(0x33, "topic u32, name utf8", "position"),
-  /** A group of workers that share a topic. */
+  /** A consumer group of a log topic. */
   GROUP(0x34, "topic u32, name utf8", "id, options, position, counters"),
-  /** A message that a group has handed out, and the fence before all of them. */
+  /** A message that a consumer group has dispatched, and the fence before all of them. */
   IN_FLIGHT(0x35, "topic u32, group u32, position u64", "due-at, deliveries"),
   /** The last sequence of a producer. */
   PRODUCER(0x36, "producer hash 16 bytes", "last sequence, commit number"),
-  /** The message of a topic that keeps out its repetitions. */
+  /** A deduplication key of a log topic, with the position of the original message. */
   REPETITION(0x37, "topic u32, deduplication key", "position, appended-at"),
   /** The messages of a compacted topic by their keys, the newest first. */
   TOPIC_KEY(0x38, "topic u32, key hash 16 bytes, inverted position u64", "nothing"),
@@ -65,24 +65,24 @@ public enum KeyFamily {
   SUBSCRIPTION(0x3A, "topic u32, subscription u32", "name, data, settled-through, settled totals"),
   /** A range of messages that a subscription settled ahead of others. */
   SETTLED(0x3B, "topic u32, subscription u32, first u64", "last"),
-  /** What is known of a producer that numbers its messages for a topic. */
+  /** The last sequence of a log topic's producer, and the positions of its last messages. */
   TOPIC_PRODUCER(
       0x3C, "topic u32, name utf8", "commit number, last sequence, where its last messages lie"),
-  /** A message that a topic will have when it is due. */
+  /** A delayed message of a log topic. */
   DELAYED(0x3D, "topic u32, due-at u64, number u64", "message"),
-  /** The delayed messages of a topic, together. */
+  /** The totals of a log topic's delayed messages. */
   SCHEDULE(0x3E, "topic u32", "count, bytes, from"),
-  /** What compaction removes from a topic later, in the order in which it is due. */
+  /** The tombstones and deduplication keys that compaction removes later, by due time. */
   REMOVAL(0x3F, "topic u32, due-at u64, position u64", "deduplication key"),
-  /** A branch of a distributed transaction, prepared and not ended, or not forgotten. */
+  /** An XA branch that is in doubt, or has a heuristic outcome that is not yet forgotten. */
   BRANCH(0x40, "branch u64", "state, xid, prepared-at, operations, destinations"),
   /** A message that a branch will store. */
   PREPARED(0x42, "branch u64, ordinal u32", "destination, lane, message without its body"),
   /** A message that a branch holds. */
   HOLD(0x43, "branch u64, ordinal u32", "kind, position, subscription, target, reason"),
-  /** What a branch will do in collections and in topics that keep their messages. */
+  /** An operation of a prepared branch on a collection or a log topic. */
   PROMISE(0x44, "branch u64, ordinal u32", "kind, place, name, key, number, group, value"),
-  /** An item of a collection, and the fence behind each collection. */
+  /** An item of a collection, and the fence after each collection. */
   ITEM(0x50, "collection u32, user key", "user value"),
   /** A collection and its counters. */
   COLLECTION(0x51, "collection u32", "removed, name, created, count, bytes");
@@ -102,12 +102,12 @@ public enum KeyFamily {
     return tag;
   }
 
-  /** The parts of its keys after the tag, for people. */
+  /** Describes the parts of its keys after the tag. */
   public String keyParts() {
     return keyParts;
   }
 
-  /** The parts of its values, for people. */
+  /** Describes the parts of its values. */
   public String valueParts() {
     return valueParts;
   }

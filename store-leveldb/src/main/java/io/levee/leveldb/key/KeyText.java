@@ -82,7 +82,7 @@ public final class KeyText {
     return StandardCharsets.UTF_8.decode(in).toString();
   }
 
-  /** A value as its fields; of a fence and of other empty values nothing. */
+  /** Formats a value as its fields. Returns an empty string for a fence or another empty value. */
   public static String value(byte[] key, byte[] stored) {
     KeyFamily family = KeyFamily.of(key).orElseThrow(() -> Seal.corrupt(key, "unknown family"));
     if (stored.length == 4) {

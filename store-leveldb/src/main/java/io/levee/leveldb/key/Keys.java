@@ -10,13 +10,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** One factory for each key, the ranges that are scanned, and the readers of key parts. */
+/**
+ * Builds keys and scan ranges, and extracts the parts of keys. A <em>fence</em> is a live key with
+ * an empty value that stops a scan before it walks over deleted keys.
+ */
 public final class Keys {
 
-  /** The sequence of a fence: the end of a lane or of an origin. It is never given to a message. */
+  /** The sequence of a fence, which ends a lane or a dead-letter origin. No message has it. */
   public static final long FENCE = -1L;
 
-  /** A range behind every key that is ever written. */
+  /** A range after every key that is ever written. */
   public static final KeyRange BEYOND_ALL =
       KeyRange.closed(new byte[] {-1, -1, -1, -1}, new byte[] {-1, -1, -1, -1});
 
@@ -30,7 +33,7 @@ public final class Keys {
 
   private Keys() {}
 
-  /** A fact of the store: {@code format} or {@code head}. */
+  /** A key of store-wide metadata: {@code format} or {@code head}. */
   public static byte[] store(String name) {
     byte[] text = name.getBytes(StandardCharsets.US_ASCII);
     return start(KeyFamily.STORE, text.length).put(text).array();
@@ -69,14 +72,14 @@ public final class Keys {
     return entry(position.destinationId(), position.lane(), position.sequence());
   }
 
-  /** The live key behind the last message of a lane; it bounds what a scan can walk. */
+  /** The fence after the last message of a lane. */
   public static byte[] entryFence(int destinationId, int lane) {
     return entry(destinationId, lane, FENCE);
   }
 
   /**
-   * The live key before all messages: what reads the small families before them, or looks for
-   * unknown ones, ends here and does not walk over the acknowledged messages of the first queue.
+   * The fence before all messages. Scans of the small families before it, and the search for
+   * unknown families, stop here instead of walking over the first queue's acknowledged messages.
    */
   public static byte[] entriesFence() {
     return place(KeyFamily.ENTRY, 0, 0xFF, FENCE);
@@ -97,7 +100,7 @@ public final class Keys {
     return KeyRange.closed(chunk(fromContentId, 0), chunk(throughContentId, -1));
   }
 
-  /** Where the message of an identity lies in one destination. */
+  /** The key that maps an identity to its position in one destination. */
   public static byte[] identity(MessageIdentity identity, int destinationId) {
     return start(KeyFamily.IDENTITY, ProducerHash.BYTES + 12)
         .put(ProducerHash.of(identity.producer()))
@@ -106,7 +109,7 @@ public final class Keys {
         .array();
   }
 
-  /** Where messages of an identity lie, in all destinations. */
+  /** The keys of an identity in all destinations. */
   public static KeyRange identities(MessageIdentity identity) {
     byte[] first = identity(identity, 0);
     return KeyRange.prefix(Arrays.copyOf(first, first.length - 4));
@@ -134,7 +137,7 @@ public final class Keys {
         .array();
   }
 
-  /** The live key behind all expiries. */
+  /** The fence after all expiries. */
   public static byte[] expiryFence() {
     byte[] key = new byte[22];
     Arrays.fill(key, (byte) 0xFF);
@@ -197,7 +200,7 @@ public final class Keys {
         deadLetter(channelId, originId, from), deadLetter(channelId, originId, LAST_SEQUENCE));
   }
 
-  /** Everything by origin in a channel, fences included, from an origin on. */
+  /** A channel's dead-letter keys from an origin on, including the fences. */
   public static KeyRange deadLettersOf(int channelId, int fromOriginId) {
     return KeyRange.closed(
         deadLetter(channelId, fromOriginId, 0), deadLetter(channelId, -1, FENCE));
@@ -218,7 +221,7 @@ public final class Keys {
     return ByteBuffer.wrap(key).getLong(9);
   }
 
-  /** A streamed body that no message has taken. */
+  /** A streamed body that no message references yet. */
   public static byte[] unfinished(long contentId) {
     return start(KeyFamily.UNFINISHED, 8).putLong(contentId).array();
   }
@@ -277,7 +280,7 @@ public final class Keys {
     return start(KeyFamily.HOLD, 12).putLong(branch).putInt(ordinal).array();
   }
 
-  /** What a branch will do in collections and topics. */
+  /** An operation of a prepared branch on a collection or a log topic. */
   public static byte[] promise(long branch, int ordinal) {
     return start(KeyFamily.PROMISE, 12).putLong(branch).putInt(ordinal).array();
   }
@@ -287,13 +290,13 @@ public final class Keys {
     return ByteBuffer.wrap(key).getInt(9);
   }
 
-  /** The live keys before all branches, and behind each kind of what branches are made of. */
+  /** The fence before all branches, and the fences after each of the four branch families. */
   public static List<byte[]> branchFences() {
     return List.of(
         branch(0), branch(FENCE), prepared(FENCE, -1), hold(FENCE, -1), promise(FENCE, -1));
   }
 
-  /** All branches, or all that belongs to them of one family, without the fences. */
+  /** The keys of all branches in one family, without the fences. */
   public static KeyRange branches(KeyFamily family) {
     byte[] first = start(family, 8).putLong(1).array();
     return KeyRange.closedOpen(first, start(family, 8).putLong(FENCE).array());
@@ -307,8 +310,8 @@ public final class Keys {
   }
 
   /**
-   * The live key behind all items of a collection; behind number 0, which no collection has, it
-   * lies before all items.
+   * The fence after all items of a collection. No collection has id 0, so the fence of that id
+   * precedes all items.
    */
   public static byte[] itemFence(int collectionId) {
     return item(collectionId + 1, Bytes.EMPTY);
@@ -318,7 +321,7 @@ public final class Keys {
    * The items of a collection from a key to before another.
    *
    * @param from the first key; empty for that of the first item
-   * @param until the first key that is above {@code from} and not meant; empty for none
+   * @param until the exclusive end, above {@code from}; empty for no limit
    */
   public static KeyRange items(int collectionId, Bytes from, Bytes until) {
     byte[] first = item(collectionId, from.isEmpty() ? FIRST_USER_KEY : from);
@@ -326,7 +329,7 @@ public final class Keys {
     return KeyRange.closedOpen(first, end);
   }
 
-  /** A program's own key in the key of an item; empty in a fence. */
+  /** The application's key within the key of an item; empty in a fence. */
   public static Bytes userKeyOf(byte[] key) {
     return Bytes.copyOf(key, ITEM_PREFIX_BYTES, key.length - ITEM_PREFIX_BYTES);
   }
@@ -347,31 +350,31 @@ public final class Keys {
   }
 
   /**
-   * The live key behind all messages of a topic; behind number 0, which no topic has, it lies
-   * before all messages of topics.
+   * The fence after all messages of a log topic. No topic has id 0, so the fence of that id
+   * precedes all topics.
    */
   public static byte[] packFence(int topicId) {
     return pack(topicId, FENCE);
   }
 
-  /** The packs that end with one position to another, both inclusive. */
+  /** The packs whose last position is between {@code from} and {@code through}, both inclusive. */
   public static KeyRange packs(int topicId, long from, long through) {
     return KeyRange.closed(pack(topicId, from), pack(topicId, through));
   }
 
-  /** Where the message of an identity lies in a topic. */
+  /** The key that maps an identity to its position in a log topic. */
   public static byte[] topicIdentity(int topicId, String identity) {
     return named(KeyFamily.TOPIC_IDENTITY, topicId, identity);
   }
 
-  /** The message of a topic that keeps out its repetitions. */
+  /** The key that maps a deduplication key to the original message. */
   public static byte[] repetition(int topicId, Bytes deduplicationKey) {
     byte[] key = start(KeyFamily.REPETITION, 4 + deduplicationKey.size()).putInt(topicId).array();
     deduplicationKey.copyTo(0, key, 5, deduplicationKey.size());
     return key;
   }
 
-  /** A message of a compacted topic by its own key. */
+  /** An entry of a compacted topic's key index. */
   public static byte[] topicKey(int topicId, Bytes messageKey, long position) {
     return start(KeyFamily.TOPIC_KEY, 4 + ProducerHash.BYTES + 8)
         .putInt(topicId)
@@ -386,7 +389,7 @@ public final class Keys {
     return KeyRange.closed(newest, topicKey(topicId, messageKey, 0));
   }
 
-  /** The position in the key of a message by its own key. */
+  /** The position in an entry of the key index. */
   public static long positionOfTopicKey(byte[] key) {
     return ~ByteBuffer.wrap(key).getLong(5 + ProducerHash.BYTES);
   }
@@ -425,7 +428,7 @@ public final class Keys {
     return named(KeyFamily.READER, topicId, name);
   }
 
-  /** A group of workers. */
+  /** A consumer group. */
   public static byte[] group(int topicId, String name) {
     return named(KeyFamily.GROUP, topicId, name);
   }
@@ -435,7 +438,7 @@ public final class Keys {
     return named(KeyFamily.TOPIC_PRODUCER, topicId, name);
   }
 
-  /** A message that a topic will have when it is due. */
+  /** A delayed message of a log topic. */
   public static byte[] delayed(int topicId, Due due) {
     return start(KeyFamily.DELAYED, DELAYED_BYTES - 1)
         .putInt(topicId)
@@ -444,7 +447,7 @@ public final class Keys {
         .array();
   }
 
-  /** The delayed messages of a topic from a place on. */
+  /** The delayed messages of a log topic from {@code first} on. */
   public static KeyRange delayedFrom(int topicId, Due first) {
     return KeyRange.closed(delayed(topicId, first), delayed(topicId, Due.NEVER));
   }
@@ -455,23 +458,25 @@ public final class Keys {
     return new Due(in.getLong(), in.getLong());
   }
 
-  /** The first place whose key is {@code from}, which may have any length, or lies behind it. */
+  /**
+   * Returns the first {@link Due} whose key is at or after {@code from}, which may have any length.
+   */
   public static Due firstDueFrom(byte[] from, int keyBytes) {
     Due place = dueOf(Arrays.copyOf(from, keyBytes));
     return from.length > keyBytes ? place.next() : place;
   }
 
-  /** The delayed messages of a topic, together. */
+  /** The totals of a log topic's delayed messages. */
   public static byte[] schedule(int topicId) {
     return start(KeyFamily.SCHEDULE, 4).putInt(topicId).array();
   }
 
-  /** A message that a group has handed out. */
+  /** A message that a consumer group has dispatched. */
   public static byte[] inFlight(int topicId, int groupId, long position) {
     return start(KeyFamily.IN_FLIGHT, 16).putInt(topicId).putInt(groupId).putLong(position).array();
   }
 
-  /** The live key before everything in flight, which comes and goes all the time. */
+  /** The fence before all in-flight keys, which are constantly written and deleted. */
   public static byte[] inFlightFence() {
     return inFlight(0, 0, 0);
   }
@@ -496,7 +501,7 @@ public final class Keys {
     return new String(key, 5, key.length - 5, StandardCharsets.UTF_8);
   }
 
-  /** The number behind the tag: the id of a destination in most families. */
+  /** The u32 after the tag: the id of a destination in most families. */
   public static int idOf(byte[] key) {
     return ByteBuffer.wrap(key).getInt(1);
   }

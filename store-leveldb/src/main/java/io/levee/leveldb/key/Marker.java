@@ -1,6 +1,8 @@
 package io.levee.leveldb.key;
 
-/** The value of keys that say everything by being there: fences and expiries. */
+/**
+ * The empty value of keys that carry all their information in the key, such as fences and expiries.
+ */
 public final class Marker {
 
   private static final byte[] NOTHING = new byte[0];

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Messages of a topic that were appended together, under the position of the last of them: so a
- * seek for a position ends at the pack that has it.
+ * Messages of a topic that were appended together, keyed by the position of the last one, so that a
+ * seek for a position lands on the pack that contains it.
  *
  * <pre>
  *   version u8 (1), count u32, appended-at u64, bytes before u64, bytes u64, message*
@@ -83,17 +83,20 @@ public final class MessagePack {
     return appendedAtMillis;
   }
 
-  /** The sizes of all messages that the topic ever had before these, summed. */
+  /** The total size of all messages that were ever appended to the topic before this pack. */
   public long bytesBefore() {
     return bytesBefore;
   }
 
-  /** The sizes of all messages that the topic had when these were appended, summed. */
+  /** The same total, including this pack. */
   public long bytesThrough() {
     return bytesBefore + bytes;
   }
 
-  /** The sizes of all messages that the topic ever had before one of these, summed. */
+  /**
+   * The total size of all messages that were ever appended before {@code position}, which is in
+   * this pack.
+   */
   public long bytesBefore(long position) {
     long[] before = {bytesBefore};
     read(
@@ -106,7 +109,7 @@ public final class MessagePack {
     return before[0];
   }
 
-  /** Hands out the messages from a position on, until {@code taker} wants no more. */
+  /** Passes the messages at or after {@code from} to {@code taker}, until it returns false. */
   public void read(long from, Predicate<StoredTopicMessage> taker) {
     Seal.reading(key, stored, in -> readAll(in, from, taker));
   }
@@ -153,7 +156,7 @@ public final class MessagePack {
     return headers;
   }
 
-  /** For people: where it lies and how much it is. */
+  /** Describes the pack's positions and sizes, for diagnostics. */
   @Override
   public String toString() {
     return "MessagePack[first=%d, last=%d, appendedAtMillis=%d, bytesBefore=%d, bytes=%d]"

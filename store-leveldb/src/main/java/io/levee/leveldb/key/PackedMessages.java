@@ -9,28 +9,28 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Messages on their way into a topic, encoded by the thread that appends them: the committing
- * thread adds only what the commit decides. {@link MessagePack} reads what comes of it, and draws
- * the format.
+ * Messages to append to a log topic, encoded by the appending thread. The committing thread adds
+ * only the position, the time and the running size. {@link MessagePack} reads the result and
+ * documents the format.
  */
 public final class PackedMessages {
 
-  /** A larger pack costs who reads one message of it more than it spares the others. */
+  /** With larger packs, the cost of reading a single message outweighs the savings. */
   private static final int MAX_BYTES = 64 << 10;
 
   /**
-   * A message that has a name of its own.
+   * A message that has an identity.
    *
-   * @param ordinal its place in the pack, from 0
+   * @param ordinal its index in the pack, from 0
    * @param name its identity
    */
   public record Identified(int ordinal, String name) {}
 
   /**
-   * A message that is about something.
+   * A message that has a key.
    *
-   * @param ordinal its place in the pack, from 0
-   * @param key what it is about
+   * @param ordinal its index in the pack, from 0
+   * @param key its key
    */
   public record Keyed(int ordinal, Bytes key) {}
 
@@ -49,9 +49,9 @@ public final class PackedMessages {
   }
 
   /**
-   * Packs of consecutive messages. One that may turn out to be a repetition has a pack of its own,
-   * which is then left out; but those that a producer has numbered lie together, for only the first
-   * of them can be repetitions.
+   * Splits messages into packs, in order. A message with a deduplication key gets its own pack,
+   * which is omitted if it is a duplicate. Messages with consecutive producer sequences share a
+   * pack, because only a prefix of them can be duplicates.
    */
   public static List<PackedMessages> of(List<TopicMessage> messages) {
     List<PackedMessages> packs = new ArrayList<>();
@@ -129,37 +129,43 @@ public final class PackedMessages {
     return largest;
   }
 
-  /** Those with a name of their own. */
+  /** The messages that have an identity. */
   public List<Identified> identities() {
     return identities;
   }
 
-  /** Those with a key. */
+  /** The messages that have a key. */
   public List<Keyed> keys() {
     return keys;
   }
 
-  /** What the one message of this pack is recognized by as a repetition. */
+  /** The deduplication key of the pack's only message, if it has one. */
   public Optional<Bytes> deduplicationKey() {
     return deduplicationKey;
   }
 
-  /** What the producer of these messages calls the first; the others have the next numbers. */
+  /** The producer sequence of the first message. The others follow consecutively. */
   public Optional<ProducerSequence> firstSequence() {
     return firstSequence;
   }
 
-  /** The messages behind the first ones. Seldom needed, and so they are read and packed anew. */
+  /**
+   * Returns the pack without its first {@code skipped} messages. This is rare, so it simply decodes
+   * and repacks them.
+   */
   public PackedMessages behind(int skipped) {
     return of(messages(unplaced()).subList(skipped, count)).get(0);
   }
 
-  /** The stored form of messages without a place, sealed as if they were the first of a topic. */
+  /**
+   * The stored form of messages that have no positions yet, sealed as if they were the first of a
+   * topic.
+   */
   byte[] unplaced() {
     return toBytes(Keys.pack(0, count), 0, 0);
   }
 
-  /** The messages of such a form. */
+  /** Decodes the result of {@link #unplaced}. */
   static List<TopicMessage> messages(byte[] unplaced) {
     List<TopicMessage> messages = new ArrayList<>();
     MessagePack.fromBytes(Keys.pack(0, MessagePack.countOf(unplaced)), unplaced)

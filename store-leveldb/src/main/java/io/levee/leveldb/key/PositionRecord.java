@@ -1,7 +1,7 @@
 package io.levee.leveldb.key;
 
 /**
- * A position in a topic: where a named reader is, or where the message of an identity lies.
+ * A position in a topic: that of a named reader, or of the message with an identity.
  *
  * <pre>
  *   position u64

@@ -1,17 +1,17 @@
 package io.levee.leveldb.key;
 
 /**
- * A message that the commit of a branch will store. Its body lies in chunks at its final place; the
- * commit writes the rest of it there too.
+ * A message that the commit of a branch will store. Its body is already stored in chunks under
+ * their final keys, so the commit writes only the entry.
  *
  * <pre>
- *   destination u32, lane u8, entry                 the entry as {@link EntryRecord} draws it
+ *   destination u32, lane u8, entry                 the entry as in {@link EntryRecord}
  *   lane + 80 hex, a delayed job: due-at u64 precedes the entry
  * </pre>
  *
- * @param destinationId where it will lie
- * @param lane the lane it will end
- * @param entry the message; its instant of storing and its previous sequence are the commit's
+ * @param destinationId the destination that it is added to
+ * @param lane the lane that it is appended to
+ * @param entry the message; the commit sets its stored-at time and previous sequence
  * @param dueAtMillis when a delayed job is due, or 0
  */
 public record PreparedRecord(int destinationId, int lane, EntryRecord entry, long dueAtMillis) {

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * 128 bits that stand for a producer's name in keys: fixed width, and no name is a prefix of
- * another. SHA-256 cut off, so that two names with one hash need 2^64 producers.
+ * The 128-bit hash that represents a producer's name in keys. It has a fixed width, so no name is a
+ * prefix of another. It is SHA-256 truncated, so a collision takes about 2^64 producers.
  *
- * <p>Producers send many messages, and each message asks several times, so that the hashes of those
- * that are at work are kept.
+ * <p>The hashes of active producers are cached, because each of their many messages needs the hash
+ * several times.
  */
 final class ProducerHash {
 
@@ -24,7 +24,7 @@ final class ProducerHash {
 
   private ProducerHash() {}
 
-  /** The hash of a producer's name; not to be changed. */
+  /** Returns the hash of a producer's name. The caller must not modify the array. */
   static byte[] of(Bytes producer) {
     byte[] hash = known.get(producer);
     if (hash == null) {
@@ -36,7 +36,9 @@ final class ProducerHash {
     return hash;
   }
 
-  /** When it is full everything goes: whoever is at work comes back with the next message. */
+  /**
+   * Clears the whole cache when it is full. Active producers return to it with their next message.
+   */
   private static void keep(Bytes producer, byte[] hash) {
     if (known.size() >= KEPT) {
       known.clear();
@@ -44,7 +46,7 @@ final class ProducerHash {
     known.put(producer, hash);
   }
 
-  /** The hash of any name or key, of which there may be too many to keep. */
+  /** Hashes a name or a message key without caching, because there may be too many to cache. */
   static byte[] digest(Bytes name) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");

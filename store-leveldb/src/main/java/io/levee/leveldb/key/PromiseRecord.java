@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a prepared branch will do in a collection, or in a topic that keeps its messages. Until then
- * it holds the keys of the store that it will write, or has decided from.
+ * An operation of a prepared branch on a collection or a log topic. Until the branch completes, it
+ * locks the store keys that it will write or that its outcome depends on.
  *
  * <pre>
  *   kind u8, place u32, name text, key length u32, key, number u64, group u32, value
@@ -20,41 +20,41 @@ import java.util.Set;
  * @param kind what the commit does
  * @param placeId the collection or the topic
  * @param name the reader or the group; empty for other kinds
- * @param key the key of the item; of a delayed message the key of the store; empty for other kinds
- * @param number the place of the reader, or the position that is acknowledged; 0 for other kinds
- * @param groupId the number of the group; 0 for other kinds
- * @param value the value of the item; of messages their packs, each behind its length u32
+ * @param key the key of the item; the store key of a delayed message; empty for other kinds
+ * @param number the position of the reader, or the position that is acknowledged; 0 for other kinds
+ * @param groupId the id of the group; 0 for other kinds
+ * @param value the value of the item; for messages their packs, each preceded by its length u32
  */
 public record PromiseRecord(
     Kind kind, int placeId, String name, Bytes key, long number, int groupId, Bytes value) {
 
-  /** An item gets a value. */
+  /** Puts an item. */
   public static PromiseRecord put(int collectionId, Bytes key, Bytes value) {
     return new PromiseRecord(Kind.PUT, collectionId, "", key, 0, 0, value);
   }
 
-  /** An item is deleted, or stays as it is. */
+  /** Deletes an item, or expects it to stay unchanged. */
   public static PromiseRecord item(Kind kind, int collectionId, Bytes key) {
     return new PromiseRecord(kind, collectionId, "", key, 0, 0, Bytes.EMPTY);
   }
 
-  /** A reader moves on. */
+  /** Advances a named reader. */
   public static PromiseRecord read(int topicId, String reader, long to) {
     return new PromiseRecord(Kind.READ, topicId, reader, Bytes.EMPTY, to, 0, Bytes.EMPTY);
   }
 
-  /** A message that was handed out is settled. */
+  /** Acknowledges a delivery of a consumer group. */
   public static PromiseRecord acknowledge(int topicId, String group, int groupId, long position) {
     return new PromiseRecord(
         Kind.ACKNOWLEDGE_DELIVERY, topicId, group, Bytes.EMPTY, position, groupId, Bytes.EMPTY);
   }
 
-  /** Messages are appended. */
+  /** Appends messages. */
   public static PromiseRecord append(int topicId, List<PackedMessages> packs) {
     return new PromiseRecord(Kind.APPEND, topicId, "", Bytes.EMPTY, 0, 0, value(packs));
   }
 
-  /** A message is appended later, or one that was to be is taken back, if it is there. */
+  /** Schedules a delayed message, or cancels one if it exists. */
   public static PromiseRecord delayed(
       Kind kind, int topicId, Due due, Optional<PackedMessages> message) {
     Bytes key = Bytes.wrap(Keys.delayed(topicId, due));
@@ -69,18 +69,18 @@ public record PromiseRecord(
     return Bytes.wrap(value.toArray());
   }
 
-  /** The place of a delayed message. */
+  /** The due time and number of a delayed message. */
   public Due due() {
     return Keys.dueOf(key.toArray());
   }
 
-  /** The messages of an append, to be given their places. */
+  /** The messages of an append, packed and ready to get their positions. */
   public List<PackedMessages> packs() {
     List<TopicMessage> messages = messages();
     return messages.isEmpty() ? List.of() : PackedMessages.of(messages);
   }
 
-  /** The messages that are appended, now or later, or taken back. */
+  /** The messages that are appended, scheduled or cancelled. */
   public List<TopicMessage> messages() {
     List<TopicMessage> messages = new ArrayList<>();
     byte[] packs = value.toArray();
@@ -91,7 +91,7 @@ public record PromiseRecord(
     return messages;
   }
 
-  /** The keys of the store that nobody else may write until the branch is ended. */
+  /** The store keys that no other transaction may write until the branch completes. */
   public List<Bytes> heldKeys() {
     return switch (kind) {
       case PUT, DELETE, EXPECT -> List.of(Bytes.wrap(Keys.item(placeId, key)));
@@ -123,7 +123,7 @@ public record PromiseRecord(
     return List.copyOf(keys);
   }
 
-  /** The bytes that it counts for. */
+  /** The size of its messages, or of its key and value. */
   public long countedBytes() {
     return switch (kind) {
       case APPEND, APPEND_LATER, CANCEL_DELAYED ->

@@ -1,6 +1,8 @@
 package io.levee.leveldb.key;
 
-/** What is known of a producer, for as long as it is one of those that stored last. */
+/**
+ * The record of a producer. It is kept while the producer is among the most recently active ones.
+ */
 public interface RememberedProducer {
 
   /** The commit of its last message. */

@@ -3,14 +3,14 @@ package io.levee.leveldb.key;
 import io.levee.store.Bytes;
 
 /**
- * What compaction removes later of a message: the tombstone itself, or the deduplication key that a
- * message has left behind and that still keeps out its repetitions.
+ * A removal that compaction has deferred: of a tombstone, or of the deduplication key of a removed
+ * message, which still rejects duplicates until then.
  *
  * <pre>
  *   deduplication key
  * </pre>
  *
- * @param deduplicationKey what the message has left behind; empty for a tombstone
+ * @param deduplicationKey the key to remove; empty for a tombstone
  */
 public record RemovalRecord(Bytes deduplicationKey) {
 

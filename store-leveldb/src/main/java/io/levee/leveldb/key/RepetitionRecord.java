@@ -1,13 +1,13 @@
 package io.levee.leveldb.key;
 
 /**
- * The message that keeps out others of the same deduplication key.
+ * The original message of a deduplication key. Later messages with that key are duplicates.
  *
  * <pre>
  *   position u64, appended-at u64
  * </pre>
  *
- * @param position where it lies, or lay
+ * @param position its position; the message may have been removed since
  * @param appendedAtMillis when it was appended
  */
 public record RepetitionRecord(long position, long appendedAtMillis) {
@@ -18,8 +18,8 @@ public record RepetitionRecord(long position, long appendedAtMillis) {
   }
 
   /**
-   * Whether it was appended less than {@code millis} ago. One from a time that is as far ahead was
-   * appended while the clock was wrong: nobody knows when.
+   * Whether it was appended less than {@code millis} ago. A time that is {@code millis} or more in
+   * the future came from a wrong clock, so its age is unknown and it does not count.
    */
   public boolean isWithin(long millis, long nowMillis) {
     return Math.abs(nowMillis - appendedAtMillis) < millis;

@@ -1,7 +1,7 @@
 package io.levee.leveldb.key;
 
 /**
- * The delayed messages of a topic, together; there is none for a topic without any.
+ * The totals of a log topic's delayed messages. It is not stored if there are none.
  *
  * <pre>
  *   count u64, bytes u64, from: due-at u64, number u64
@@ -9,19 +9,19 @@ package io.levee.leveldb.key;
  *
  * @param count how many there are
  * @param bytes their sizes, summed
- * @param from no message is due before this place, so that nobody has to walk over those that were
+ * @param from the low watermark: no message is before it, so scans skip the deleted keys there
  */
 public record ScheduleRecord(long count, long bytes, Due from) {
 
-  /** Of a topic without any. */
+  /** The totals of a topic without delayed messages. */
   public static final ScheduleRecord NONE = new ScheduleRecord(0, 0, Due.NEVER);
 
-  /** The same with one more. */
+  /** Returns the totals with one more message. */
   public ScheduleRecord with(Due due, long moreBytes) {
     return new ScheduleRecord(count + 1, bytes + moreBytes, due.compareTo(from) < 0 ? due : from);
   }
 
-  /** The same without some, and with nothing left before a place. */
+  /** Returns the totals with fewer messages and a new low watermark. */
   public ScheduleRecord without(long fewer, long fewerBytes, Due newFrom) {
     return count == fewer ? NONE : new ScheduleRecord(count - fewer, bytes - fewerBytes, newFrom);
   }

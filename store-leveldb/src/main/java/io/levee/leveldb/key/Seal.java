@@ -49,7 +49,7 @@ public final class Seal {
     return reading(key, stored, decoder);
   }
 
-  /** The same for a value whose seal was looked at before. */
+  /** Like {@link #read}, for a value whose checksum was already verified. */
   static <T> T reading(byte[] key, byte[] stored, Function<FieldReader, T> decoder) {
     try {
       return decoder.apply(new FieldReader(stored, 0, stored.length - SEAL_BYTES));

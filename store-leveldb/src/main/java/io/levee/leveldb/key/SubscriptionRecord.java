@@ -3,16 +3,16 @@ package io.levee.leveldb.key;
 import io.levee.store.Bytes;
 
 /**
- * A durable subscription, and how far it has come.
+ * A durable subscription, and its progress.
  *
  * <pre>
  *   version u8 (1), name, data, settled-through u64, settled count u64, settled bytes u64
  * </pre>
  *
  * @param name its name
- * @param data what the subscriber keeps with it
+ * @param data the subscriber's own data
  * @param settledThrough every sequence up to this one is settled
- * @param settledCount how many of the messages ever added to the topic do not wait for it
+ * @param settledCount how many of the messages ever added to the topic are not pending for it
  * @param settledBytes their bytes
  */
 public record SubscriptionRecord(

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The last sequence of a producer in a topic, and where its last messages lie.
+ * The last sequence of a producer in a topic, and the positions of its last messages.
  *
  * <pre>
  *   commit number u64, last sequence u64, (first sequence u64, first position u64)*
@@ -13,13 +13,15 @@ import java.util.List;
  * @param commitNumber the commit of its last message; the producer with the lowest is forgotten
  *     first
  * @param lastSequence the sequence of its last message
- * @param runs where its messages lie one behind the other, the oldest first; each ends where the
- *     next one begins
+ * @param runs its runs of consecutive positions, oldest first; each ends where the next one begins
  */
 public record TopicProducerRecord(long commitNumber, long lastSequence, List<Run> runs)
     implements RememberedProducer {
 
-  /** So many runs are kept: a producer asks for the positions of what it did not hear of. */
+  /**
+   * The number of runs kept, so that a producer that missed a reply and resends gets the original
+   * positions.
+   */
   private static final int MAX_RUNS = 8;
 
   /** Messages with consecutive sequences under consecutive positions. */
@@ -33,12 +35,12 @@ public record TopicProducerRecord(long commitNumber, long lastSequence, List<Run
     runs = List.copyOf(runs);
   }
 
-  /** A producer's first messages. */
+  /** Returns the record after a producer's first append. */
   public static TopicProducerRecord begin(long commitNumber, Run first, int count) {
     return new TopicProducerRecord(commitNumber, first.firstSequence() + count - 1, List.of(first));
   }
 
-  /** The same after the next messages. */
+  /** Returns the record after another append. */
   public TopicProducerRecord appended(long newCommitNumber, long firstPosition, int count) {
     List<Run> all = runs;
     if (position(lastSequence) + 1 != firstPosition) {
@@ -48,7 +50,10 @@ public record TopicProducerRecord(long commitNumber, long lastSequence, List<Run
     return new TopicProducerRecord(newCommitNumber, lastSequence + count, all);
   }
 
-  /** Where the message of a sequence lies, or lay; 0 when that is not known any more. */
+  /**
+   * Returns the position that the message with {@code sequence} got, or 0 if that is no longer
+   * known.
+   */
   public long position(long sequence) {
     for (int i = runs.size() - 1; i >= 0; i--) {
       if (runs.get(i).firstSequence() <= sequence) {

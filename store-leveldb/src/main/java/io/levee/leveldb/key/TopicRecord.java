@@ -20,17 +20,17 @@ import java.util.Optional;
  *   unless never: min lag millis u64, tombstone millis u64, {@link Compacted}
  * </pre>
  *
- * @param removed whether it has no name any more and waits for being erased
+ * @param removed whether it was dropped and its messages are still to be erased
  * @param name its name
- * @param createdAtMillis when it was made
- * @param options what it keeps and takes
+ * @param createdAtMillis when it was created
+ * @param options its retention and limits
  * @param first the first position that is held; {@code last + 1} for none
- * @param last the last position that was given
- * @param bytesGone the sizes of all messages that it ever had and does not hold any more, summed
- * @param bytesEver the sizes of all messages that it ever had, summed
+ * @param last the last position that was assigned
+ * @param bytesGone the total size of the messages that were removed
+ * @param bytesEver the total size of all messages that were ever appended
  * @param eraseFrom nothing is left on disk below this position
  * @param lastAppendedAtMillis the instant of the last append
- * @param compacted what compaction has done to it
+ * @param compacted the progress of its compaction
  */
 public record TopicRecord(
     boolean removed,
@@ -79,7 +79,7 @@ public record TopicRecord(
     return isCompacted() ? compacted.gone() : first - 1;
   }
 
-  /** How many messages it has let go that none of their key had replaced. */
+  /** How many messages were removed other than by compaction. */
   public long lapsed() {
     return gone() - compacted.removed();
   }
@@ -94,12 +94,14 @@ public record TopicRecord(
     return Math.max(first, compacted.oldest());
   }
 
-  /** The first of the last positions all of whose messages are found by their keys. */
+  /** The position from which all later messages are in the key index. */
   public long indexedFrom() {
     return options.compaction().isPresent() ? compacted.indexedFrom() : last + 1;
   }
 
-  /** Whoever reads on behind the end would pass over what comes, and nobody would be told. */
+  /**
+   * Throws for a position past the end. A reader placed there would silently skip the next appends.
+   */
   public void requireInside(long position) {
     if (position > last) {
       throw new StoreException(
@@ -109,18 +111,18 @@ public record TopicRecord(
     }
   }
 
-  /** Whether it holds more than its options let it keep, the age of its messages aside. */
+  /** Whether it exceeds its retention limits on size or count. Age is not checked. */
   public boolean exceedsLimits() {
     return exceedsLimits(count(), bytes());
   }
 
-  /** Whether so many messages of so many bytes are more than its options let it keep. */
+  /** Whether this count or size exceeds its retention limits. */
   public boolean exceedsLimits(long messages, long messageBytes) {
     return (options.retainBytes() > 0 && messageBytes > options.retainBytes())
         || (options.retainMessages() > 0 && messages > options.retainMessages());
   }
 
-  /** The same after an append; its instant is not before that of the append before. */
+  /** Returns the record after an append. The append time never goes backwards. */
   public TopicRecord appended(int count, long moreBytes, long nowMillis) {
     return new TopicRecord(
         removed,
@@ -136,7 +138,7 @@ public record TopicRecord(
         compacted);
   }
 
-  /** The same without the messages before a new beginning. */
+  /** Returns the record after the messages before {@code beginning} were removed. */
   public TopicRecord from(Beginning beginning) {
     return new TopicRecord(
         removed,
@@ -152,7 +154,10 @@ public record TopicRecord(
         isCompacted() ? compacted.with(beginning) : compacted);
   }
 
-  /** The same with other options. What is there when compaction begins is not found by keys yet. */
+  /**
+   * Returns a copy with other options. When compaction is enabled, the existing messages are not
+   * yet in the key index.
+   */
   public TopicRecord with(TopicOptions newOptions) {
     boolean begins = options.compaction().isEmpty() && newOptions.compaction().isPresent();
     Compacted now = isCompacted() ? compacted : compacted.with(Beginning.dense(first, bytesGone));
@@ -170,7 +175,7 @@ public record TopicRecord(
         begins ? now.indexedFrom(last + 1) : compacted);
   }
 
-  /** The same after everything below a position was erased. */
+  /** Returns the record after everything below {@code position} was erased. */
   public TopicRecord erasedBelow(long position) {
     return new TopicRecord(
         removed,
@@ -186,18 +191,18 @@ public record TopicRecord(
         compacted);
   }
 
-  /** The same when more messages are found by their keys. */
+  /** Returns the record after the key index was extended back to {@code position}. */
   public TopicRecord indexedDownTo(long position) {
     return with(compacted.indexedFrom(position), 0);
   }
 
   /**
-   * The same after compaction came further.
+   * Returns the record after a step of compaction.
    *
-   * @param through how far
+   * @param through the last position that compaction has processed
    * @param oldest no message is left before this position
-   * @param count how many messages it has removed
-   * @param bytes their sizes, summed
+   * @param count how many messages the step removed
+   * @param bytes their total size
    */
   public TopicRecord compacted(long through, long oldest, long count, long bytes) {
     return with(compacted.passed(through, oldest, count), bytes);
@@ -218,7 +223,7 @@ public record TopicRecord(
         now);
   }
 
-  /** The same after it was dropped: it holds nothing. */
+  /** Returns the record of the dropped topic, which retains no message. */
   public TopicRecord asRemoved() {
     TopicRecord empty = from(Beginning.dense(last + 1, bytesEver));
     return new TopicRecord(

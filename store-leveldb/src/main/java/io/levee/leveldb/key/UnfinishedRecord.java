@@ -1,7 +1,7 @@
 package io.levee.leveldb.key;
 
 /**
- * A streamed body that no message has taken yet.
+ * A streamed body that no message references yet.
  *
  * <pre>
  *   chunk bytes u32

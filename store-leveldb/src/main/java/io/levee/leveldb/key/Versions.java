@@ -13,7 +13,7 @@ final class Versions {
     }
   }
 
-  /** The version of a record that this code reads in all its versions so far. */
+  /** Returns {@code found} if it is between 1 and {@code newest}, and throws otherwise. */
   static int requireUpTo(int newest, int found) {
     if (found < 1 || found > newest) {
       throw new IllegalArgumentException(

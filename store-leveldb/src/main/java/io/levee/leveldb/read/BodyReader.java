@@ -15,7 +15,9 @@ import java.io.InputStream;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Reads bodies, a chunk at a time. A chunk that is gone because its message went is no damage. */
+/**
+ * Reads bodies one chunk at a time. A missing chunk is not damage if its message has been removed.
+ */
 public final class BodyReader {
 
   private final Engine engine;

@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Makes, removes and reads collections. */
+/** Creates, removes and reads collections. */
 public final class CollectionReader implements Collections {
 
   private final StoreGateway access;
@@ -104,7 +104,10 @@ public final class CollectionReader implements Collections {
     return reading(collection, view -> page(view, request));
   }
 
-  /** What is read of a collection that is removed meanwhile may be erased already. */
+  /**
+   * Repeats the read if the collection was replaced meanwhile, and throws if it was removed. In
+   * both cases its items may have been partly erased.
+   */
   private <T> T reading(String collection, Function<View, T> read) {
     return access.reading(
         () -> {

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Lists dead letters, of a channel in their order or of one origin by its own keys. */
+/**
+ * Lists dead letters: all of a channel in order, or those of one origin through the by-origin keys.
+ */
 public final class DeadLetterReader implements DeadLetters {
 
   private final StoreGateway access;
@@ -91,10 +93,13 @@ public final class DeadLetterReader implements DeadLetters {
         });
   }
 
-  /** What the keys of an origin say of a dead letter, before its message is read. */
+  /** An entry of the by-origin keys, before its message is read. */
   private record Noted(long sequence, DeadLetterRecord record) {}
 
-  /** Notes up to one more than a page holds, without those held; whether there are still more. */
+  /**
+   * Collects up to one entry more than a page holds, skipping held messages. Returns whether more
+   * may follow.
+   */
   private boolean note(
       DestinationView channel, int originId, PageRequest request, List<Noted> noted) {
     int enough = noted.size() + request.limit() + 1;
@@ -128,7 +133,7 @@ public final class DeadLetterReader implements DeadLetters {
     return new Page<>(found, more);
   }
 
-  /** A name may have had several numbers, when it was removed and declared anew. */
+  /** Returns every id of an origin. It has several if it was removed and declared again. */
   private List<Integer> originIds(DestinationView channel, Destination origin) {
     List<Integer> ids = new ArrayList<>();
     forEachOrigin(

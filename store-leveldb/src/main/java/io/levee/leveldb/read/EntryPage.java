@@ -18,21 +18,21 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Gathers one page of a lane; ends at the page's bounds and at the lane's tail.
+ * Collects one page of a lane, up to the page's limits or the lane's tail.
  *
- * <p>What is not wanted is stepped over one by one while it is little, and hopped over by a new
- * seek when it is much, so that a page costs what it answers.
+ * <p>It steps over a few unwanted messages and seeks past many, so the cost of a page is
+ * proportional to its result.
  *
- * <p>A page ends before a message that cannot be read, and only one that would begin with it fails:
- * who reads in order is given all that lies before the damage. {@link DamagedMessages} says whether
- * it is passed over instead.
+ * <p>A page ends before a damaged message, and fails only if it would begin with one. A sequential
+ * reader therefore gets everything before the damage. {@link DamagedMessages} decides whether the
+ * message is skipped instead.
  */
 final class EntryPage {
 
   /** About how many steps cost as much as a seek. */
   private static final int HOP_MESSAGES = 64;
 
-  /** A message and where it lies. */
+  /** A message and its position. */
   record Found(Position position, EntryRecord entry) {}
 
   private final PageRequest request;
@@ -98,7 +98,10 @@ final class EntryPage {
     return new Page<>(page.found, page.more);
   }
 
-  /** Where reading can go on behind a part of a table that cannot be read; 0 for nowhere. */
+  /**
+   * Returns the sequence at which reading resumes after an unreadable part of a table, or 0 if
+   * there is none.
+   */
   private long skipBlock(Engine engine, int destinationId, RuntimeException damage) {
     long first = reached + 1;
     damaged.tell(Keys.entry(destinationId, request.lane(), first), damage, errors);

@@ -17,10 +17,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Gathers one page of a collection. It ends with the last item that it may hold and does not look
- * for another: behind it may lie any number of deleted ones. As a page of messages it ends before
- * an item that cannot be read, and only one that would begin with it fails, unless {@link
- * DamagedMessages} says that it is passed over.
+ * Collects one page of a collection. A full page does not look ahead for another item, because any
+ * number of deleted keys may follow. Like a page of messages, it ends before a damaged item and
+ * fails only if it would begin with one, unless {@link DamagedMessages} says to skip it.
  */
 final class ItemPage {
 
@@ -58,7 +57,7 @@ final class ItemPage {
     return new Page<>(items, false);
   }
 
-  /** Whether the page has room for more. */
+  /** Adds an item if it fits, and returns whether the page has room for more. */
   private boolean take(byte[] key, byte[] value) {
     long size = ItemRecord.countedBytes(key, value);
     if (!items.isEmpty() && bytes + size > request.maxBytes()) {

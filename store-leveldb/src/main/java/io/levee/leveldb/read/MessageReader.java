@@ -30,8 +30,8 @@ import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Reads messages, between the low watermark and the tail that the committed state names. A scan
- * never starts below the one and never steps past the other, where deleted entries lie.
+ * Reads messages between a lane's committed low watermark and its tail. A scan never leaves that
+ * range, because deleted entries are on both sides of it.
  */
 public final class MessageReader {
 
@@ -65,14 +65,14 @@ public final class MessageReader {
     return page(view, request, sequence -> sequence);
   }
 
-  /** A page of those messages of a lane whose sequence {@code nextWanted} gives back. */
+  /** Returns a page of the messages whose sequence {@code nextWanted} returns unchanged. */
   Page<StoredMessage> page(
       DestinationView view, PageRequest request, LongUnaryOperator nextWanted) {
     Page<EntryPage.Found> page = entries(view, request, nextWanted);
     return new Page<>(messages(page.items(), view), page.more());
   }
 
-  /** What was found in a lane, with how often each was redelivered; in the same order. */
+  /** Converts entries to messages with their redelivery counts, in the same order. */
   List<StoredMessage> messages(List<EntryPage.Found> entries, DestinationView view) {
     List<StoredMessage> messages =
         entries.stream().map(found -> message(found.position(), found.entry(), 0)).toList();
@@ -114,7 +114,10 @@ public final class MessageReader {
     return next;
   }
 
-  /** A branch that was committed meanwhile has released what it took; that is not there now. */
+  /**
+   * Drops the messages that no longer exist. A branch that committed during the scan has removed
+   * its messages and released their holds.
+   */
   private Page<EntryPage.Found> withoutWhatWasTaken(Page<EntryPage.Found> page) {
     List<EntryPage.Found> left =
         page.items().stream()
@@ -215,7 +218,10 @@ public final class MessageReader {
     return entry(position).map(entry -> message(position, entry, state(position).count()));
   }
 
-  /** A small body comes along also when it lies apart, as that of a branch's message does. */
+  /**
+   * Includes a small body even if it is stored as a chunk, as the body of a message from an XA
+   * branch is.
+   */
   private StoredMessage message(Position position, EntryRecord entry, int redeliveries) {
     StoredMessage message = entry.toMessage(position, redeliveries);
     if (!entry.chunked() || entry.bodySize() > inlineBytes || entry.chunkCount() > 1) {
@@ -269,7 +275,7 @@ public final class MessageReader {
     return visible.find(position.destinationId()).filter(view -> view.holds(position)).isPresent();
   }
 
-  /** Where messages of an identity lie. */
+  /** Returns the positions of the messages with this identity, in all destinations. */
   public List<Position> locate(MessageIdentity identity) {
     List<Position> found = new ArrayList<>();
     engine.scan(
@@ -282,7 +288,7 @@ public final class MessageReader {
     return List.copyOf(found);
   }
 
-  /** Where the message of an identity lies in one destination. */
+  /** Returns the position of the message with this identity in one destination. */
   public Optional<Position> locate(DestinationView view, MessageIdentity identity) {
     byte[] key = Keys.identity(identity, view.id());
     return engine.get(key).flatMap(value -> place(key, value)).filter(this::isLive);

@@ -32,7 +32,8 @@ public final class ProducerReader {
                     .map(OptionalLong::of)
                     .orElse(OptionalLong.empty()));
     if (access.mayWait()) {
-      // A write that is just being forced can be read already, and may still be lost.
+      // A write can be readable while its sync is still running, and could yet be lost. Wait for
+      // it.
       access.execute(List.of(), CommitDurability.BUFFERED);
     }
     return last;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Makes, removes and reads subscriptions. */
+/** Creates, removes and reads durable subscriptions. */
 public final class SubscriptionReader implements Subscriptions {
 
   private static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
@@ -73,9 +73,7 @@ public final class SubscriptionReader implements Subscriptions {
                             .map(subscription -> subscription.toInfo(current(view)))));
   }
 
-  /**
-   * The topic read after the subscription, so that nothing waiting is seen as less than nothing.
-   */
+  /** Reads the topic again after the subscription, so that the pending count is never negative. */
   private DestinationView current(DestinationView view) {
     return visible.find(view.id()).orElse(view);
   }

@@ -5,8 +5,8 @@ import io.levee.store.topic.Appended;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The answer of a commit that appends messages, with their positions in place of the receipt. It
- * fails with the same exception, and cancelling it cancels the commit.
+ * The future of an append. It returns the messages' positions instead of the commit's receipt, and
+ * fails with the commit's exception. Cancelling it cancels the commit.
  */
 final class AppendFuture extends CompletableFuture<Appended> {
 

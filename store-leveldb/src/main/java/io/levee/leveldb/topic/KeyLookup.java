@@ -11,9 +11,9 @@ import io.levee.store.topic.StoredTopicMessage;
 import java.util.Optional;
 
 /**
- * Finds the newest message of a key: in a compacted topic by one look-up, for what was appended to
- * it a moment ago as well. Messages that a topic had before its compaction began are read from the
- * end back, until the housekeeper has made them known by their keys. For any thread.
+ * Finds the newest message with a key. In a compacted topic this is one lookup in the key index,
+ * which includes the latest appends. Messages from before compaction was enabled are scanned
+ * backwards until the housekeeper has indexed them. May be used on any thread.
  */
 final class KeyLookup {
 
@@ -25,7 +25,7 @@ final class KeyLookup {
   private final long first;
   private final Bytes key;
 
-  /** A search among the messages from {@code first} on. */
+  /** Searches the messages at or after {@code first}. */
   KeyLookup(Engine engine, View view, long first, Bytes key) {
     this.engine = engine;
     this.view = view;
@@ -41,7 +41,10 @@ final class KeyLookup {
         : findBefore(unknownUntil).or(() -> known);
   }
 
-  /** One that was replaced between the two looks is found by the next. */
+  /**
+   * Looks the key up in the index. Retries if compaction removes the message between the lookup and
+   * the read.
+   */
   private Optional<StoredTopicMessage> findKnown() {
     long position = newestKnown();
     Optional<StoredTopicMessage> message = read(position);
@@ -56,7 +59,7 @@ final class KeyLookup {
     return message;
   }
 
-  /** Its position, or 0. */
+  /** Returns the newest indexed position of the key, or 0. */
   private long newestKnown() {
     long[] newest = {0};
     engine.scan(

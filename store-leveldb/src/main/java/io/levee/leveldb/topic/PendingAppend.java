@@ -13,7 +13,10 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Is told by the committing thread where messages came to lie, and tells whoever appended them. */
+/**
+ * Receives the positions of appended messages from the committing thread, and gives them to the
+ * caller after the commit.
+ */
 public final class PendingAppend implements Appended, AppendListener {
 
   private final SortedMap<Integer, Long> repeated = new TreeMap<>();
@@ -22,7 +25,7 @@ public final class PendingAppend implements Appended, AppendListener {
   private long first;
   private long last;
 
-  /** The messages, encoded by the calling thread. */
+  /** Encodes the messages on the calling thread and returns the intent that appends them. */
   public Intent.Append intent(String topic, List<TopicMessage> messages) {
     if (messages.isEmpty()) {
       throw new IllegalArgumentException("Cannot append an empty list of messages");
@@ -31,7 +34,7 @@ public final class PendingAppend implements Appended, AppendListener {
     return new Intent.Append(topic, PackedMessages.of(messages), this);
   }
 
-  /** A commit of nothing else. */
+  /** Returns a commit that contains only this append. */
   Commit commit(String topic, List<TopicMessage> messages, CommitDurability durability) {
     return new Commit(List.of(intent(topic, messages)), durability, receipt -> committed());
   }

@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What one poll was given by the committing thread; reads the messages to it. */
+/**
+ * Collects the positions that the committing thread assigned to one poll, and reads their messages.
+ */
 final class PollResult implements Intent.PollListener {
 
   private record Handed(int groupId, int deliveries, long dueAtMillis) {}
@@ -61,8 +63,9 @@ final class PollResult implements Intent.PollListener {
   }
 
   /**
-   * What the topic has let go since lapses with a later poll. What cannot be read keeps no other
-   * message from its worker; the poll fails when there is none.
+   * Reads the dispatched messages. One that retention has removed since is reported as lapsed by a
+   * later poll. A damaged message does not block the others; the poll fails only if it has nothing
+   * else to report.
    */
   Deliveries read(View view, TopicPages pages) {
     List<Delivery> deliveries = new ArrayList<>();
@@ -80,13 +83,15 @@ final class PollResult implements Intent.PollListener {
       }
       next = messages.higherKey(through);
     }
-    if (deliveries.isEmpty() && lapsed == 0) { // or it is told when the message is due again
+    if (deliveries.isEmpty() && lapsed == 0) { // otherwise reported at its redelivery
       damage.rethrow();
     }
     return new Deliveries(deliveries, lapsed);
   }
 
-  /** Neighbours are read together; answers the last position that was read, or passed over. */
+  /**
+   * Reads consecutive positions as one page. Returns the last position that was read or skipped.
+   */
   private long readRun(long first, View view, TopicPages pages, List<Delivery> deliveries) {
     int run = 1;
     while (messages.containsKey(first + run)) {

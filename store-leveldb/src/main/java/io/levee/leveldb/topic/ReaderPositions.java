@@ -26,7 +26,10 @@ public final class ReaderPositions {
     this.expectations = expectations;
   }
 
-  /** The messages behind the reader's place, and behind those that were read here before. */
+  /**
+   * Returns the messages after the reader's position, which includes its earlier moves in this
+   * transaction.
+   */
   public TopicPage read(String topic, String reader, int limit) {
     StoredTopics.requireName(reader);
     return topics.reading(topic, view -> read(view, reader, limit));
@@ -43,7 +46,7 @@ public final class ReaderPositions {
     return page;
   }
 
-  /** Where it is now: it may be elsewhere when this is asked again. */
+  /** Returns the reader's current position. Another commit may move it before the next call. */
   private OptionalLong place(View view, String name) {
     Long own = places.get(new Reader(view.id(), name));
     return own == null ? view.reader(name) : OptionalLong.of(own);
@@ -54,7 +57,7 @@ public final class ReaderPositions {
     places.put(new Reader(view.id(), name), to);
   }
 
-  /** Has the reader go on elsewhere. */
+  /** Moves the reader to {@code to} when the transaction commits. */
   public void seek(String topic, String reader, Seek to) {
     StoredTopics.requireName(reader);
     topics.reading(

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Counts the messages of a compacted topic, where positions do not tell how many there are. It
- * costs what it counts. For any thread.
+ * Counts the messages of a compacted topic, whose positions have gaps. The cost is proportional to
+ * the number of messages counted. May be used on any thread.
  */
 public final class RetainedMessageCounter {
 
@@ -50,8 +50,8 @@ public final class RetainedMessageCounter {
   }
 
   /**
-   * The position of the first message from a position on that is not {@code gone}; the place of
-   * what cannot be read, for that stays.
+   * Returns the position of the first message at or after {@code from} that is not {@code gone}.
+   * Stops at a damaged pack, because that stays in the topic.
    */
   public long next(long from, Predicate<Long> gone) {
     long[] passed = {from};
@@ -76,7 +76,7 @@ public final class RetainedMessageCounter {
     return all[0];
   }
 
-  /** How many there are from one position to before another. */
+  /** Counts the messages from {@code from}, inclusive, to {@code until}, exclusive. */
   long count(long from, long until) {
     long[] count = {0};
     engine.scan(
@@ -90,7 +90,10 @@ public final class RetainedMessageCounter {
     return count[0];
   }
 
-  /** The position of the message with that number from a position on, from 1; or the last one. */
+  /**
+   * Returns the position of the n-th message at or after {@code from}, counting from 1, or the
+   * topic's last position if there are fewer.
+   */
   long position(long from, long number) {
     long[] left = {number};
     long[] found = {last};
@@ -121,8 +124,8 @@ public final class RetainedMessageCounter {
   }
 
   /**
-   * The topic without the messages before a position. Where some of these cannot be read all others
-   * are counted instead.
+   * Returns the topic's beginning after removing the messages before {@code position}. If some of
+   * those are damaged, counts the remaining messages instead.
    */
   Beginning beginningAt(long position) {
     return CorruptionErrors.readUnlessCorrupt(() -> without(position))
@@ -168,12 +171,12 @@ public final class RetainedMessageCounter {
   }
 
   /**
-   * The position behind all that was appended before an instant, as far as it can be read. Unlike a
-   * search it looks at each.
+   * Returns the position after all readable messages that were appended before {@code millis}.
+   * Scans every pack up to there instead of searching, so it can skip damaged ones.
    */
   long firstSince(long millis) {
     long[] first = {view.record().first()};
-    records.scan( // a topic without messages has none that cannot be read
+    records.scan( // only reached after damage, so the topic has messages
         Keys.packs(view.id(), view.record().oldest(), last),
         (key, value) -> {
           MessagePack pack = MessagePack.fromBytes(key, value);
@@ -185,8 +188,9 @@ public final class RetainedMessageCounter {
   }
 
   /**
-   * The topic with no more than other options let it keep; empty when that is what it has. Nobody
-   * knows how much there was in what cannot be read: where that goes, the rest is counted anew.
+   * Returns the beginning at which the topic fits the limits in {@code options}, or empty if it
+   * already fits. The size of a damaged pack is unknown, so after removing one the remaining
+   * messages are recounted.
    */
   Optional<Beginning> beginningWithin(TopicOptions options) {
     TopicRecord topic = view.record().with(options);
@@ -202,8 +206,8 @@ public final class RetainedMessageCounter {
   }
 
   /**
-   * Takes messages until there are few enough, or some cannot be read: then it answers where what
-   * can be read goes on, and else 0.
+   * Passes messages to {@code taken} until the topic fits its limits, and returns 0. If damage
+   * comes first, returns the position at which readable messages resume.
    */
   private long take(long from, CompactedTopicTrimmer taken) {
     boolean[] interrupted = {false};
@@ -214,7 +218,7 @@ public final class RetainedMessageCounter {
           boolean intact = Seal.isIntact(key, value);
           long first = intact ? MessagePack.fromBytes(key, value).first() : Long.MAX_VALUE;
           interrupted[0] |= !intact;
-          // What cannot be read may lie before the place, with nothing missing behind it.
+          // The damage may be before the start position, in which case nothing is missing.
           if (first <= from || (intact && !interrupted[0])) {
             interrupted[0] = false;
             MessagePack.fromBytes(key, value).read(from, taken::take);

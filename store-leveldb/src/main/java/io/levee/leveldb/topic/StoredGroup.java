@@ -21,10 +21,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 
-/** Hands out messages of a topic to workers, and takes their answers. */
+/**
+ * A consumer group: dispatches a topic's messages to workers, and commits their acknowledgements,
+ * retries and rejections.
+ */
 public final class StoredGroup implements ConsumerGroup {
 
-  /** After a poll that was given nothing of what is due: a prepared branch may hold it for long. */
+  /**
+   * The pause after a poll that got nothing although a message is due. A prepared branch may hold
+   * that message for a long time.
+   */
   private static final long PAUSE_MILLIS = 10;
 
   private final String topic;
@@ -54,7 +60,7 @@ public final class StoredGroup implements ConsumerGroup {
     return state(view, name);
   }
 
-  /** The group of that name, or a refusal that says it. */
+  /** Returns the group's state, or throws {@code NOT_A_GROUP}. */
   public static GroupImage.State state(View view, String name) {
     GroupImage.State state = view.groups().get(name);
     if (state == null) {
@@ -90,14 +96,17 @@ public final class StoredGroup implements ConsumerGroup {
     return timeoutMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
   }
 
-  /** Whoever was given nothing because others were faster waits for the next message at once. */
+  /**
+   * Pauses only while a message still appears to be available. A worker that lost the race to other
+   * workers therefore goes straight back to waiting for the next message.
+   */
   private void awaitIdle(long timeoutMillis) {
     topics.await(topic, () -> millisUntilPoll() > 0 ? 0 : Long.MAX_VALUE, timeoutMillis);
   }
 
   /**
-   * When there may be something to hand out, unless the topic changes; 0 for now. Polling a group
-   * that has nothing would write nothing.
+   * Returns the time until a poll may find something if the topic does not change, or 0 if it may
+   * now. An earlier poll would have nothing to write.
    */
   private long millisUntilPoll() {
     return topics.reading(
@@ -117,7 +126,7 @@ public final class StoredGroup implements ConsumerGroup {
     return topics.pages().nowMillis();
   }
 
-  /** A power cut may take it: then the messages are handed out again. */
+  /** The commit is not synced. If a power cut loses it, the messages are dispatched again. */
   private Deliveries pollOnce(int limit) {
     PollResult handedOut = new PollResult(topic, name);
     Intent.Poll poll =
@@ -133,7 +142,10 @@ public final class StoredGroup implements ConsumerGroup {
     return topics.reading(topic, view -> handedOut.read(require(poll, view), topics.pages()));
   }
 
-  /** A topic that was made under the same name since has other messages at these positions. */
+  /**
+   * Throws if the topic was dropped and recreated, because the new topic has other messages at
+   * these positions.
+   */
   private View require(Intent.Poll poll, View view) {
     if (view.id() != poll.topicId()) {
       throw new StoreException(
@@ -212,7 +224,9 @@ public final class StoredGroup implements ConsumerGroup {
     return settle(counted -> settling(delivery, false, how, delayMillis, counted)) == 1;
   }
 
-  /** What settles one delivery, and nothing that was handed out since. */
+  /**
+   * Returns an intent that settles this delivery only, and not a later redelivery of its message.
+   */
   public static Intent settling(
       Delivery delivery, boolean strict, Settling how, long delayMillis, IntConsumer counted) {
     return new Intent.SettleDeliveries(

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** A reader whose place is committed with each read. */
+/** A named reader whose position is committed with each read. */
 final class StoredReader implements NamedReader {
 
   private final String topic;
@@ -40,7 +40,9 @@ final class StoredReader implements NamedReader {
         topic, view -> view.reader(name).orElseGet(() -> pages.firstHeld(view) - 1));
   }
 
-  /** Who meets another under the same name goes on behind what that one was given. */
+  /**
+   * If another reader with the same name commits first, retries after the messages that it read.
+   */
   @Override
   public TopicPage read(int limit) {
     while (true) {

@@ -36,13 +36,13 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Makes, alters, drops and finds topics. */
+/** Creates, alters, drops and finds log topics. */
 public final class StoredTopics implements Topics {
 
   /** While a deadline is pending, a waiter checks this often whether the wall clock has jumped. */
   private static final long LONGEST_WAIT_MILLIS = 1_000;
 
-  /** The time from now to the last instant is above this. */
+  /** A wait at least this long means that there is no deadline. */
   private static final long NO_DEADLINE_MILLIS = Long.MAX_VALUE / 2;
 
   private static final long DUE_AGAIN_MILLIS = 50;
@@ -52,7 +52,7 @@ public final class StoredTopics implements Topics {
   private final TopicPages pages;
   private final LongSupplier numbers;
 
-  /** Topics; {@code numbers} gives each delayed message another one. */
+  /** {@code numbers} supplies a unique number for each delayed message. */
   public StoredTopics(
       StoreGateway access, VisibleTopics visible, TopicPages pages, LongSupplier numbers) {
     this.access = access;
@@ -77,7 +77,10 @@ public final class StoredTopics implements Topics {
     return get(name);
   }
 
-  /** Text that has a form in UTF-8: others could not be told apart. */
+  /**
+   * Requires a non-empty name that UTF-8 can encode. Different malformed names could get the same
+   * key.
+   */
   static String requireName(String name) {
     if (name.isEmpty() || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
       throw new IllegalArgumentException(
@@ -87,8 +90,8 @@ public final class StoredTopics implements Topics {
   }
 
   /**
-   * What a compacted topic may not keep any more has to be read one after the other. That is done
-   * here, and not while all commits wait for it.
+   * Trimming a compacted topic to new limits has to read the messages one by one. That is done on
+   * the caller's thread, so that it does not block all commits.
    */
   @Override
   public void alter(String name, TopicOptions options) {
@@ -147,7 +150,7 @@ public final class StoredTopics implements Topics {
             .toList());
   }
 
-  /** Of a reader that has moved since the view was taken no lag is less than nothing. */
+  /** Clamps the lag to 0, because the reader may have moved since the view was taken. */
   private static ReaderInfo reader(String name, long position, long last) {
     return new ReaderInfo(name, position, Math.max(0, last - position));
   }
@@ -165,7 +168,7 @@ public final class StoredTopics implements Topics {
         record.givenUp());
   }
 
-  /** What a message is called that is appended later. */
+  /** Assigns a delayed message the handle that identifies it. */
   public DelayedMessage delay(String topic, TopicMessage message, long dueAtMillis) {
     DelayedAppend append = new DelayedAppend(topic, dueAtMillis, numbers.getAsLong());
     return new DelayedMessage(append, message);
@@ -192,14 +195,17 @@ public final class StoredTopics implements Topics {
     return visible;
   }
 
-  /** What somebody waits for. It is asked again after each change of the topic. */
+  /** The condition that a caller waits for. It is checked again after each change of the topic. */
   @FunctionalInterface
   interface Question {
-    /** In how many milliseconds it may be answered without a change; 0 when it is now. */
+    /**
+     * Returns the milliseconds until it may be met if the topic does not change, or 0 if it is met
+     * now.
+     */
     long millisUntilAnswered();
   }
 
-  /** Waits until a question about a topic is answered; whether it was in time. */
+  /** Waits until {@code question} is met. Returns false after the timeout. */
   boolean await(String name, Question question, long timeoutMillis) {
     long begin = System.nanoTime();
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
@@ -214,7 +220,7 @@ public final class StoredTopics implements Topics {
         }
         access.requireMayWait();
         longest = Math.min(longest, millisUntilDue(view));
-        boolean replaced = visible.require(name).id() != view.id(); // its changes have ended
+        boolean replaced = visible.require(name).id() != view.id(); // the old view signals no more
         if (replaced || longest < NO_DEADLINE_MILLIS) {
           longest = Math.min(longest, LONGEST_WAIT_MILLIS);
         }
@@ -226,21 +232,25 @@ public final class StoredTopics implements Topics {
     }
   }
 
-  /** Where what is due cannot be written it is tried again now and then. */
+  /**
+   * Returns the time until the next delayed message is due. If one is overdue because it could not
+   * be written, returns a short retry interval.
+   */
   private long millisUntilDue(View view) {
     long millis = view.schedule().get().from().atMillis() - pages.nowMillis();
     return millis > 0 ? millis : DUE_AGAIN_MILLIS;
   }
 
-  /** The topic with all that it has now. */
+  /** Returns the topic's view after appending the delayed messages that are due. */
   private View current(String name) {
     View view = visible.require(name);
     return appendDue(view) ? visible.require(name) : view;
   }
 
   /**
-   * Has delayed messages appended when they are due, which every commit does; whether any were.
-   * Where that cannot be written they come later, and what is there is read.
+   * Appends the delayed messages that are due, with an empty commit: every commit appends them.
+   * Returns whether any were appended. A non-fatal failure is ignored, so that the existing
+   * messages can still be read; the delayed ones are appended later.
    */
   public boolean appendDue(View view) {
     ScheduleRecord before = view.schedule().get();
@@ -258,9 +268,10 @@ public final class StoredTopics implements Topics {
   }
 
   /**
-   * Removes messages of a topic that were counted before: nobody else removes any meanwhile.
+   * Counts messages and removes them under the topic's removal lock, so that no other caller
+   * removes any in between.
    *
-   * @param counted what is to be done; nothing when there are none
+   * @param counted returns the intents to commit; none if there is nothing to remove
    */
   void removing(String name, Function<View, List<Intent>> counted) {
     access.requireMayWait(); // before the lock, whose owner may be waiting for this thread
@@ -281,8 +292,9 @@ public final class StoredTopics implements Topics {
   }
 
   /**
-   * Reads from a topic. Messages that are missing were erased since its view was taken, which then
-   * has changed; if it has not, they are lost.
+   * Runs a read on the topic's current view. If messages are missing and the view has changed, they
+   * were erased meanwhile and the read is retried. If the view has not changed, they are lost and
+   * this throws.
    */
   public <T> T reading(String name, Function<View, T> read) {
     return access.reading(

@@ -37,8 +37,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Reads messages of topics, each page of one committed state. What is beyond its time counts as
- * gone, whether the housekeeper was there or not. For any thread.
+ * Reads pages of log topics, each from one committed state. Messages past their retention time are
+ * hidden, even if the housekeeper has not removed them yet. May be used on any thread.
  */
 public final class TopicPages {
 
@@ -61,7 +61,7 @@ public final class TopicPages {
     return errors;
   }
 
-  /** A page that takes messages until it is full. */
+  /** Collects messages up to a page's count and size limits. */
   private static final class Gathered {
     private final int limit;
     private final List<StoredTopicMessage> messages = new ArrayList<>();
@@ -74,7 +74,7 @@ public final class TopicPages {
       this.limit = limit;
     }
 
-    /** Whether there is room for another one. */
+    /** Adds a message, and returns whether there is room for another. */
     boolean add(StoredTopicMessage message) {
       messages.add(message);
       bytes += message.message().size();
@@ -99,15 +99,18 @@ public final class TopicPages {
   }
 
   /**
-   * The first position that readers are given. Where damage hides what is beyond its time nothing
-   * is: what can be read behind it shall be.
+   * Returns the first position that readers see. If damage prevents finding the expired messages,
+   * none counts as expired, so that the messages after the damage stay readable.
    */
   long firstHeld(View view) {
     return CorruptionErrors.readUnlessCorrupt(() -> firstInTime(view))
         .orElse(view.record().first());
   }
 
-  /** The same for whoever removes what is before it: that may be much, and is read then. */
+  /**
+   * Like {@link #firstHeld}, for a caller that removes the earlier messages. If damage prevents the
+   * search, this scans them instead, which may read a lot.
+   */
   public long firstToKeep(View view) {
     long retainMillis = view.record().options().retainMillis();
     return CorruptionErrors.readUnlessCorrupt(() -> firstInTime(view))
@@ -117,7 +120,7 @@ public final class TopicPages {
                     .firstSince(clock.millis() - retainMillis + 1));
   }
 
-  /** The first position that is held and not beyond its time. */
+  /** Returns the first position that is retained and not past the retention time. */
   long firstInTime(View view) {
     TopicRecord topic = view.record();
     long retainMillis = topic.options().retainMillis();
@@ -126,7 +129,10 @@ public final class TopicPages {
         : firstSince(view, topic.first(), clock.millis() - retainMillis + 1);
   }
 
-  /** The position behind all messages from {@code first} on that were appended before. */
+  /**
+   * Returns the position after the messages from {@code first} on that were appended before {@code
+   * millis}.
+   */
   private long firstSince(View view, long first, long millis) {
     long oldest = Math.max(first, view.record().oldest());
     long found =
@@ -135,7 +141,7 @@ public final class TopicPages {
     return found == oldest ? first : found;
   }
 
-  /** The position behind which a place is. */
+  /** Resolves a seek to the position after which reading starts. */
   long resolve(View view, Seek place) {
     long last = view.record().last();
     long first = firstHeld(view);
@@ -161,8 +167,8 @@ public final class TopicPages {
   }
 
   /**
-   * How many messages before {@code first} the topic has let go, and not replaced by others. Where
-   * some of them cannot be read only those count that have gone for good.
+   * Returns how many messages before {@code first} were removed other than by compaction. If some
+   * are damaged, counts only those that the topic record already shows as removed.
    */
   long lapsedBefore(View view, long first) {
     TopicRecord topic = view.record();
@@ -178,7 +184,7 @@ public final class TopicPages {
                 .orElse(0L);
   }
 
-  /** The messages behind a position. */
+  /** Returns the messages after {@code after}, oldest first. */
   TopicPage forward(View view, long after, int limit) {
     Gathered page = new Gathered(limit);
     long last = view.record().last();
@@ -190,8 +196,8 @@ public final class TopicPages {
   }
 
   /**
-   * As a page of a queue it ends before what cannot be read; only one that begins there fails.
-   * Answers whether there is nothing behind the page.
+   * Fills the page. Like a page of a queue it ends before a damaged message, and fails only if it
+   * would begin with one. Returns whether no message follows the page.
    */
   private boolean gather(View view, long from, Gathered page) {
     boolean gaps = view.record().isCompacted();
@@ -214,7 +220,7 @@ public final class TopicPages {
     } catch (StoreException | EngineException e) {
       endBefore(e, page, Keys.pack(view.id(), begin));
     }
-    // Without gaps what is missing was erased since the view was taken, or is lost.
+    // In a topic without gaps, a missing message was erased after the view was taken, or is lost.
     if (gaps ? !page.beginsAt(begin) && isErased(view, from) : page.messages.isEmpty()) {
       throw new MissingMessages(view.id(), from);
     }
@@ -232,7 +238,7 @@ public final class TopicPages {
     }
   }
 
-  /** Tells that a view may be outdated. */
+  /** Signals that expected messages are missing, possibly because the view is outdated. */
   static final class MissingMessages extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final int topicId;
@@ -249,7 +255,7 @@ public final class TopicPages {
     }
   }
 
-  /** The messages up to a position, the last one first. */
+  /** Returns the messages at or before {@code from}, newest first. */
   TopicPage backward(View view, long from, int limit) {
     Gathered page = new Gathered(limit);
     long first = firstHeld(view);
@@ -264,7 +270,7 @@ public final class TopicPages {
     return new TopicPage(page.messages, 0, Seek.after(page.lastOr(Math.max(first, 1)) - 1));
   }
 
-  /** Takes the messages of one pack, backwards; answers the position before them. */
+  /** Adds the messages of one pack, newest first, and returns the position before the pack. */
   private long takePack(View view, long first, long position, Gathered page) {
     PackSearch search = new PackSearch(engine, view.id());
     Optional<MessagePack> found =
@@ -302,13 +308,15 @@ public final class TopicPages {
         .flatMap(stored -> find(view, PositionRecord.fromBytes(key, stored).position()));
   }
 
-  /** How a group has handed out a message; empty when it has not, or somebody has settled it. */
+  /**
+   * Returns a message's delivery state in a group, or empty if it was not dispatched or is settled.
+   */
   public Optional<InFlightRecord> inFlight(View view, int groupId, long position) {
     byte[] key = Keys.inFlight(view.id(), groupId, position);
     return engine.get(key).map(stored -> InFlightRecord.fromBytes(key, stored));
   }
 
-  /** The delayed message of an identity. */
+  /** Returns the delayed message with this identity. */
   Optional<DelayedMessage> findDelayed(View view, String identity) {
     byte[] name = Keys.topicIdentity(view.id(), identity);
     return engine
@@ -317,7 +325,7 @@ public final class TopicPages {
         .flatMap(key -> engine.get(key).map(stored -> delayed(view, key, stored)));
   }
 
-  /** The delayed messages behind a place. */
+  /** Returns the delayed messages after {@code after}, in order of due time. */
   Page<DelayedMessage> delayed(View view, Due after, int limit) {
     int most = PageRequest.first(limit).limit();
     Due from = Collections.max(List.of(after.next(), view.schedule().get().from()));
@@ -341,7 +349,10 @@ public final class TopicPages {
         DelayedRecord.fromBytes(key, stored).message());
   }
 
-  /** The number that a producer gave to its last message; empty when nobody remembers it. */
+  /**
+   * Returns the sequence of a producer's last message, or empty if the producer is unknown or was
+   * forgotten.
+   */
   OptionalLong lastProducerSequence(View view, String producer) {
     byte[] key = Keys.topicProducer(view.id(), producer);
     return engine.get(key).stream()
@@ -353,14 +364,17 @@ public final class TopicPages {
     return new KeyLookup(engine, view, firstHeld(view), key).find();
   }
 
-  /** The topic without the messages before a position. */
+  /** Returns the topic's beginning after removing the messages before {@code position}. */
   public Beginning beginningAt(View view, long position) {
     return view.record().isCompacted()
         ? new RetainedMessageCounter(engine, view).beginningAt(position)
         : Beginning.dense(position, bytesBefore(view, position));
   }
 
-  /** The topic with no more than other options let it keep; empty when that is what it has. */
+  /**
+   * Returns the beginning at which the topic fits the limits in {@code options}, or empty if it
+   * already fits.
+   */
   public Optional<Beginning> beginningWithin(View view, TopicOptions options) {
     return new RetainedMessageCounter(engine, view).beginningWithin(options);
   }

@@ -6,27 +6,29 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Wakes those who wait for something to change. Each then looks for himself, on his own thread.
- * There is no lock that whoever tells of a change, or whoever is woken, would have to wait for. For
- * any thread.
+ * Wakes the threads that wait for a change. Each then checks its own condition. Neither the
+ * notifier nor the woken threads wait for a lock. Thread-safe.
  */
 public final class Changes {
 
   private final AtomicReference<Next> next = new AtomicReference<>(new Next());
 
-  /** The change that comes next. Ask for it before looking: then none is missed in between. */
+  /**
+   * Returns the next change. Call this before checking the condition, so that no change is missed
+   * in between.
+   */
   public Next next() {
     return next.get();
   }
 
-  /** Something has changed, and can be seen. */
+  /** Signals a change that is already visible. */
   void tell() {
     next.getAndSet(new Next()).happen();
   }
 
   /**
-   * A change, until it has happened and for those who waited for it. Each of them wakes some
-   * others: so it costs whoever tells of it the same however many they are.
+   * One future change and the threads that wait for it. Each woken thread wakes a few more, so the
+   * notifier's cost does not depend on their number.
    */
   public static final class Next {
     private static final int WOKEN_BY_EACH = 4;
@@ -62,7 +64,7 @@ public final class Changes {
           left = timeoutNanos - (System.nanoTime() - begin);
         }
       } finally {
-        if (happened || !waiting.remove(self)) { // whoever was woken owes it to the others
+        if (happened || !waiting.remove(self)) { // a woken thread must wake the next ones
           wakeSome();
         }
       }

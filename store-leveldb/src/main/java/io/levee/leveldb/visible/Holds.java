@@ -6,18 +6,18 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which messages prepared branches hold, for readers. Changed by the committing thread after each
- * write; for any thread.
+ * The messages that prepared branches hold, for readers. The committing thread updates it after
+ * each write. Thread-safe.
  *
- * <p>A reader asks message by message, while it walks a snapshot that is a little older. So it may
- * meet a message that a commit has just taken, and that is not held any more. The {@link #version}
- * tells it that something was released meanwhile, and that it has to look again.
+ * <p>A reader checks each message while it scans a slightly older snapshot. It may therefore find a
+ * message that a branch's commit has just removed and released. A changed {@link #version} tells it
+ * to check its results again.
  */
 public final class Holds {
 
   private record Lane(int destinationId, int lane) {}
 
-  /** What is held of a destination. */
+  /** The count and size of a destination's held messages. */
   record Total(long count, long bytes) {
 
     static final Total NONE = new Total(0, 0);
@@ -65,7 +65,7 @@ public final class Holds {
     return totals.getOrDefault(destinationId, Total.NONE);
   }
 
-  /** Another one when something was released since. */
+  /** Returns a number that increases whenever a hold is released. */
   public synchronized long version() {
     return version;
   }

@@ -4,8 +4,8 @@ import io.levee.leveldb.key.CountersRecord;
 import io.levee.store.StoreMetrics.Volume;
 
 /**
- * What came into destinations and what left them, read off their counters: it costs the same for
- * one message and for thousands in a commit.
+ * The volume of messages that entered and left the destinations. It is derived from their counters,
+ * so the cost does not depend on the number of messages in a commit.
  */
 public final class Traffic {
 
@@ -18,7 +18,7 @@ public final class Traffic {
   /** A commit changed the counters of a destination. */
   void changed(CountersRecord before, CountersRecord after) {
     long came = after.addedCount() - before.addedCount();
-    // A header that was replaced by a shorter one takes from what was ever added.
+    // Replacing a header with a shorter one reduces addedBytes.
     long cameBytes = Math.max(0, after.addedBytes() - before.addedBytes());
     long left = came + before.count() - after.count();
     long leftBytes = cameBytes + before.bytes() - after.bytes();
@@ -30,7 +30,7 @@ public final class Traffic {
     return new Volume(volume.messages() + messages, volume.bytes() + bytes);
   }
 
-  /** Forgets what was counted. Nobody changes anything meanwhile. */
+  /** Resets the totals. No commit may run concurrently. */
   void startOver() {
     in = NONE;
     out = NONE;

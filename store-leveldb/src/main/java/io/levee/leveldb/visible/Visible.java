@@ -144,21 +144,24 @@ public final class Visible {
     return listener;
   }
 
-  /** Shows readers what was read from disk; messages are counted as traffic from here on. */
+  /** Publishes the state that was read from disk. Traffic is counted from here on. */
   public void open(Image.Touched everything) {
     publish(Update.of(everything), true);
     traffic.startOver();
   }
 
-  /** Shows readers what a written batch changed; when {@code durable}, all before it is so too. */
+  /**
+   * Publishes the changes of a written batch. If it is {@code durable}, so are all earlier batches.
+   */
   public void publish(Update update, boolean durable) {
     Image.Touched touched = update.touched();
     collections.publish(touched.collections());
     topics.publish(touched.topics(), durable);
-    // Before the topics: who sees that a sweep is due does not see the subscription that went.
+    // Before the topics, so that a reader that sees a due sweep no longer sees the removed
+    // subscription.
     for (SubscriptionImage image : touched.removedSubscriptions()) {
       if (touched.subscriptions().stream().anyMatch(image::hasNameOf)) {
-        continue; // it is replaced below, so that nobody finds neither
+        continue; // replaced below, so that a reader always finds one of the two
       }
       ofTopic(image.topicId())
           .computeIfPresent(image.name(), (name, view) -> view.image() == image ? null : view);
@@ -167,15 +170,18 @@ public final class Visible {
     for (int id : touched.forgottenDestinations()) {
       waitingForErasing.remove(id);
     }
-    // After the topics: what waits for a subscription is never seen as less than nothing.
+    // After the topics, so that a subscription's pending count is never negative.
     for (SubscriptionView view : update.subscriptions()) {
       ofTopic(view.image().topicId()).put(view.image().name(), view);
     }
-    // Last: what a branch took is gone before it is released.
+    // Last, so that the messages a branch removed are gone before their holds are released.
     touched.branches().forEach(this::publish);
   }
 
-  /** One that an operator ends is replaced: whoever asks meanwhile finds the one or the other. */
+  /**
+   * Replaces a heuristically completed branch in place, so that a concurrent lookup finds either
+   * its old or its new state.
+   */
   private void publish(long number, Optional<BranchImage> branch) {
     BranchImage before = branches.get(number);
     branchesInDoubt.addAndGet(inDoubt(branch) - inDoubt(Optional.ofNullable(before)));
@@ -208,7 +214,7 @@ public final class Visible {
 
   private void publish(DestinationView view) {
     DestinationView before = byId.get(view.id());
-    if (before != null || !view.counters().removed()) { // it is erased, and was counted before
+    if (before != null || !view.counters().removed()) { // a removal is counted only once
       traffic.changed(before == null ? CountersRecord.NONE : before.counters(), view.counters());
     }
     if (view.counters().removed()) {
@@ -232,7 +238,7 @@ public final class Visible {
     return subscriptions.computeIfAbsent(topicId, id -> new ConcurrentSkipListMap<>());
   }
 
-  /** What came and went since the store was opened. */
+  /** The messages that entered and left since the store was opened. */
   public Traffic traffic() {
     return traffic;
   }
@@ -255,14 +261,14 @@ public final class Visible {
     return holds;
   }
 
-  /** The first branch that needs a destination. Looks at all of them. */
+  /** Returns the first branch that uses a destination. Scans all branches. */
   public Optional<BranchImage> branchNeeding(int destinationId) {
     return branches.values().stream()
         .filter(branch -> branch.record().destinations().contains(destinationId))
         .findFirst();
   }
 
-  /** The first branch that has promised to settle something for a subscription. As costly. */
+  /** Returns the first branch that will settle a message for a subscription. Scans all branches. */
   public Optional<BranchImage> branchSettlingFor(SubscriptionImage subscription) {
     return branches.values().stream().filter(branch -> branch.settlesFor(subscription)).findFirst();
   }
@@ -271,7 +277,7 @@ public final class Visible {
     return Optional.ofNullable(branchesById.get(id));
   }
 
-  /** The branches behind a number, in the order of their prepares. */
+  /** Returns the branches after {@code number}, in the order of their prepares. */
   public Collection<BranchImage> branchesAfter(long number) {
     return branches.tailMap(number, false).values();
   }
@@ -284,7 +290,7 @@ public final class Visible {
     return Optional.ofNullable(byName.get(destination));
   }
 
-  /** The declared destination, or a refusal that names it. */
+  /** Returns the destination's view, or throws if it is not declared. */
   public DestinationView require(Destination destination) {
     return find(destination)
         .orElseThrow(

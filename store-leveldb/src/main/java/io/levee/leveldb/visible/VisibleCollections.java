@@ -21,7 +21,9 @@ public final class VisibleCollections {
   private final NavigableMap<String, View> byName = new ConcurrentSkipListMap<>();
   private final Set<Integer> removed = ConcurrentHashMap.newKeySet();
 
-  /** Shows what a batch changed; empty for what is gone to the last trace. */
+  /**
+   * Publishes the changes of a batch. An empty record means that the collection is fully erased.
+   */
   void publish(Map<Integer, Optional<CollectionRecord>> changed) {
     changed.forEach(
         (id, now) -> {
@@ -50,7 +52,7 @@ public final class VisibleCollections {
                     "Collection " + name + " does not exist. Create it first."));
   }
 
-  /** The name of a collection that a branch needs, so that it is there. */
+  /** Returns the name of a collection that a branch uses, and that therefore exists. */
   public String nameOf(int id) {
     return byName.values().stream()
         .filter(view -> view.id() == id)
@@ -63,7 +65,7 @@ public final class VisibleCollections {
     return byName.values();
   }
 
-  /** The numbers of those that wait for being erased. */
+  /** Returns the ids of the removed collections that are not yet erased. */
   public List<Integer> removed() {
     return List.copyOf(removed);
   }

@@ -27,11 +27,11 @@ public final class VisibleTopics {
    * A topic as of its last committed change.
    *
    * @param durable the last position that survives a power cut
-   * @param readers where its named readers are, now
-   * @param groups its groups, now
-   * @param schedule its delayed messages together, now
-   * @param changes tells of its changes, from the first one on
-   * @param removing is held by whoever counts messages and then removes them
+   * @param readers the current positions of its named readers; shared by all views of the topic
+   * @param groups the current states of its consumer groups; also shared
+   * @param schedule the current totals of its delayed messages; also shared
+   * @param changes signals each change since the topic was created
+   * @param removing held while a caller counts messages and then removes them
    */
   public record View(
       int id,
@@ -63,7 +63,7 @@ public final class VisibleTopics {
       return new View(id, record, record.last(), readers, groups, schedule, changes, removing);
     }
 
-    /** The last message that somebody is given who waits for it. */
+    /** Returns the last position that a waiter with this {@code visibility} may see. */
     public long last(Visibility visibility) {
       return visibility == Visibility.DURABLE ? durable : record.last();
     }
@@ -83,7 +83,7 @@ public final class VisibleTopics {
     this.isDeclared = isDeclared;
   }
 
-  /** Shows what a batch changed; when {@code durable}, all before it is so too. */
+  /** Publishes the changes of a batch. If it is {@code durable}, so are all earlier batches. */
   void publish(Map<Integer, TopicTable.Touched> touched, boolean durable) {
     touched.forEach(
         (id, now) -> {
@@ -101,7 +101,7 @@ public final class VisibleTopics {
 
   private void tell(int id) {
     View view = byId.get(id);
-    if (view != null) { // nobody waits for one that was dropped before
+    if (view != null) { // an erased topic has no waiters
       view.changes().tell();
     }
   }
@@ -142,7 +142,7 @@ public final class VisibleTopics {
     return Optional.ofNullable(byName.get(name));
   }
 
-  /** The topic of that number, also one that was dropped and not yet erased. */
+  /** Returns the topic with this id, even if it was dropped and is not yet erased. */
   public Optional<View> find(int id) {
     return Optional.ofNullable(byId.get(id));
   }
@@ -151,23 +151,23 @@ public final class VisibleTopics {
     return find(name).orElseThrow(() -> UnknownNames.logTopic(name, isDeclared));
   }
 
-  /** The name of a topic that a branch needs, so that it is there. */
+  /** Returns the name of a topic that a branch uses, and that therefore exists. */
   public String nameOf(int id) {
     View view = byId.get(id);
     return view == null ? "" : view.record().name();
   }
 
-  /** All that have a name, in its order. */
+  /** Returns the topics that are not dropped, sorted by name. */
   public Collection<View> all() {
     return byName.values();
   }
 
-  /** All there are, also those that were dropped and not yet erased. */
+  /** Returns all topics, including those that were dropped and are not yet erased. */
   public Collection<View> stored() {
     return byId.values();
   }
 
-  /** Lets everybody look again who waits for something to change. */
+  /** Wakes all waiters, so that they check their conditions again. */
   public void wake() {
     byId.values().forEach(view -> view.changes().tell());
   }

@@ -38,7 +38,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** Prepares, ends and lists branches. */
+/** Prepares, completes and lists XA branches. */
 public final class Branches implements DtxStore {
 
   private final StoreGateway access;

@@ -31,12 +31,13 @@ import org.slf4j.LoggerFactory;
 public final class CommitLog implements AutoCloseable {
 
   /**
-   * How the log is written.
+   * The settings of the log.
    *
    * @param segmentBytes a segment ends before the record that would make it longer, unless that is
    *     its first record
-   * @param loggedKeys the keys whose values may stay in the log
-   * @param loggedBytes the length from which they do
+   * @param loggedKeys the keys whose values may stay in the log instead of being copied to the
+   *     index
+   * @param loggedBytes the minimum length of such a value
    */
   public record Settings(long segmentBytes, KeyRange loggedKeys, int loggedBytes) {}
 
@@ -46,7 +47,7 @@ public final class CommitLog implements AutoCloseable {
   private static final int PAGE_BYTES = 4 << 10;
   private static final int PREALLOCATION_BYTES = 256 << 10;
 
-  /** Only for syncs up to this size does writing zeros first pay. */
+  /** Preallocating with zeros pays off only for syncs up to this size. */
   private static final int SMALL_SYNC_BYTES = 64 << 10;
 
   private static final int SMALL_SYNCS_BEFORE_ZEROS = 8;
@@ -140,9 +141,9 @@ public final class CommitLog implements AutoCloseable {
   }
 
   /**
-   * Linux reports a writeback error once per open file, so of two concurrent syncs of one open
-   * file, one could succeed wrongly. Each therefore has its own. If none is idle, this syncs the
-   * log at once, and returns empty.
+   * Returns an idle file descriptor for one sync. Linux reports a writeback error once per open
+   * file, so if two concurrent syncs shared one, one of them could wrongly succeed. If none is
+   * idle, this syncs the log at once and returns empty.
    */
   private Optional<PositionalFile> takeSyncFile() throws IOException {
     if (!idleSyncFiles.isEmpty()) {
@@ -175,7 +176,8 @@ public final class CommitLog implements AutoCloseable {
         idleSyncFiles.add(oldest.syncedFile().get());
       }
     }
-    // Later records are left out: losing one of them in a power cut loses no commit.
+    // The tail omits later records: they are unconfirmed, so losing one in a power cut loses no
+    // commit.
     tail.write(new LogTail(storeId, record.end(), syncedOffset, true).encode(), 0);
   }
 
@@ -242,8 +244,8 @@ public final class CommitLog implements AutoCloseable {
   }
 
   /**
-   * Fails unless the newest segment still has its name. Called after a write and before its
-   * confirmation: a new owner takes the names away first and reads the log afterwards, so it sees
+   * Throws unless the newest segment still exists at its path. Called after a write and before its
+   * confirmation. A new owner invalidates the old owner's paths before it reads the log, so it sees
    * every write that passes this check.
    */
   public void requireOwned() throws IOException {
@@ -265,7 +267,8 @@ public final class CommitLog implements AutoCloseable {
       beginSegmentAfter(end);
       writeTail();
       tail.sync();
-      // Without its end mark, this segment cannot pass for the newest if the next one is lost.
+      // Erase the end mark, so that this segment is not mistaken for the newest if the next one is
+      // lost.
       long markBytes = Math.min(RecordFormat.END_MARK_BYTES, sealedBytes - end.offset());
       sealed.write(ByteBuffer.allocate((int) markBytes), end.offset());
       sealed.truncate(sealedBytes);
@@ -309,7 +312,7 @@ public final class CommitLog implements AutoCloseable {
     return taken;
   }
 
-  /** Frees segments. For any thread. */
+  /** Returns the pool that frees segments. May be called on any thread. */
   public SegmentPool pool() {
     return pool;
   }

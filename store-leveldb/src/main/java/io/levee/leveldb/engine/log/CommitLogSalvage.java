@@ -179,7 +179,7 @@ public final class CommitLogSalvage {
       }
     }
     tail.ifPresent(known -> visitor.reached(known.written()));
-    return whole; // the tail cannot excuse it: after a power cut it may be older than the last sync
+    return whole; // whatever the tail says: after a power cut it may be older than the last sync
   }
 
   /** Reads a value without the usual reader. It is intact if its checksum or its seal matches. */

@@ -2,7 +2,10 @@ package io.levee.leveldb.engine.log;
 
 import java.io.IOException;
 
-/** Bytes of a segment are lost. Other I/O errors, such as too many open files, may pass. */
+/**
+ * Bytes of a segment are permanently lost. Other I/O errors, such as too many open files, may be
+ * transient.
+ */
 public final class DamagedSegmentException extends IOException {
 
   private static final long serialVersionUID = 1L;

@@ -15,8 +15,9 @@ import java.util.UUID;
 import java.util.function.LongConsumer;
 
 /**
- * Keeps files that an opening has found reason not to lose, in {@value #DIRECTORY}. A hard link is
- * enough, because no file of an earlier opening is overwritten. Only the operator deletes them.
+ * Preserves, in {@value #DIRECTORY}, files that recovery would truncate or delete but a repair may
+ * need. A hard link is enough, because files from an earlier open are never overwritten. Only the
+ * operator deletes them.
  */
 public final class KeptFiles {
   /** The subdirectory of the store. A repair reads the segments, tables and logs in it. */
@@ -27,9 +28,10 @@ public final class KeptFiles {
   private final Map<String, Path> byName = new TreeMap<>();
 
   /**
-   * For the store in {@code fencedPath}. Changes nothing before {@link #keep}.
+   * Creates the set for the store in {@code fencedPath}. Changes nothing before {@link #keep}.
    *
-   * @param requireRoom is told how much must be copied for lack of hard links, and may throw
+   * @param requireRoom receives the number of bytes to copy where hard links are unavailable, and
+   *     may throw
    */
   public KeptFiles(Path fencedPath, LongConsumer requireRoom) {
     this.requireRoom = requireRoom;
@@ -50,7 +52,9 @@ public final class KeptFiles {
     NumberedFiles.in(fencedPath, NumberedFiles.SEGMENT).values().forEach(this::add);
   }
 
-  /** Adds a log under a name that a repair ignores: its last record numbers are used again. */
+  /**
+   * Adds a log under a name that a repair ignores, because its last record numbers will be reused.
+   */
   public void addDropped(Path log) {
     byName.put("dropped-" + log.getFileName(), fencedPath.resolve(log.getFileName()));
   }

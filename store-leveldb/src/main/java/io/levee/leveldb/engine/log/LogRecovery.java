@@ -124,7 +124,7 @@ public final class LogRecovery {
       if (droppedBytes == 0
           && known.filter(LogTail::endMarked).isPresent()
           && !records.isEndMark(end.offset())) {
-        // A record has replaced the mark and is gone, and so may be any number after it.
+        // A record overwrote the end mark and is lost. Any number of later records may be lost too.
         droppedBytes = RecordFormat.END_MARK_BYTES;
         dropsLaterRecords = true;
       }
@@ -152,7 +152,10 @@ public final class LogRecovery {
     }
   }
 
-  /** A power cut may keep later unsynced records, but none that was written after a sync. */
+  /**
+   * Throws unless the invalid bytes are a torn write. Later unsynced records may survive a power
+   * cut, but a record that was written after these bytes were synced proves damage.
+   */
   private void requireTornEnd(RecordReader records) throws IOException {
     for (Optional<Header> later = records.findHeader(end.offset(), end.nextRecord());
         later.isPresent();
@@ -254,7 +257,9 @@ public final class LogRecovery {
     return droppedBytes;
   }
 
-  /** The newest segment, if more may be left out of it than one write that was never finished. */
+  /**
+   * Returns the newest segment if recovery may have dropped more from it than one unfinished write.
+   */
   public OptionalLong segmentWithDroppedCommits() {
     return dropsLaterRecords || (droppedBytes > 0 && (missingRecords > 0 || tailIgnored))
         ? OptionalLong.of(end.segment())

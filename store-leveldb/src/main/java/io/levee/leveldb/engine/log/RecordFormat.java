@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
  * <p>An end mark follows the last record, and the next record overwrites it. It shows that nothing
  * was lost from the end of the log, also where the last record has left no trace.
  *
- * <p>"Unsynced bytes" is how far before this record the segment had last been synced. It tells a
- * hole that a power cut left from damage.
+ * <p>"Unsynced bytes" is the distance from the segment's last synced offset to this record. It lets
+ * recovery distinguish a hole left by a power cut from damage.
  *
  * <p>Every checksum is a CRC-32C salted with store id, segment number and offset. So neither an old
  * record in a reused file nor a record inside a message body passes as a record.
@@ -30,7 +30,10 @@ final class RecordFormat {
   static final int OVERHEAD_BYTES = HEADER_BYTES + CHECKSUM_BYTES;
   static final int END_MARK_BYTES = HEADER_BYTES;
 
-  /** In place of the operation bytes. No reader takes a header with a negative length. */
+  /**
+   * Stands in the length field of an end mark. Readers reject a record header with a negative
+   * length.
+   */
   static final int END_MARK_LENGTH = -1;
 
   static final byte PUT = 'P';

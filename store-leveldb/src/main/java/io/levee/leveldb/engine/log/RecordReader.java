@@ -183,7 +183,7 @@ final class RecordReader {
       window.clear().limit((int) Math.min(window.capacity(), limit - offset));
       windowOffset = offset;
       if (!source.read(window, offset)) {
-        // A former owner trimmed the unused end of its segment. Zeros are no record.
+        // A former owner truncated the unused end of its segment. Zeros never parse as a record.
         window.put(new byte[window.remaining()]);
       }
     }

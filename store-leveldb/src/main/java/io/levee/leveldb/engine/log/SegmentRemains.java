@@ -19,8 +19,9 @@ import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
 
 /**
- * Finds the ends of freed segments in a reused file, after the records that overwrote their starts.
- * Their headers are gone, so their numbers are found by trying which salt makes a checksum match.
+ * Finds what is left of freed segments in a reused file, after the records that overwrote their
+ * starts. Their headers are gone, so each segment number is found by trying it as the checksum's
+ * salt.
  */
 final class SegmentRemains implements BatchScavenger.Format {
   /**

@@ -26,7 +26,7 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
    *
    * @param written where its records end. After that, a reused file has old operations
    * @param exact whether records after {@code written} were discarded
-   * @param synced up to where a power cut cannot have left old pages in it
+   * @param synced the synced offset, before which a power cut cannot have left old pages
    * @param marked whether an end mark was written after its last record
    */
   record End(OptionalLong written, boolean exact, long synced, boolean marked) {}
@@ -226,7 +226,11 @@ final class SegmentSalvage implements BatchScavenger.Format, AutoCloseable {
     return ByteBuffer.wrap(file.read(offset, Integer.BYTES)).getInt();
   }
 
-  /** In an unsynced part, a second break may be the end of an old page, whose values are sealed. */
+  /**
+   * Reports the readable operations of a damaged record. If an unsynced record has a second break,
+   * nothing after the first is reported: the bytes in between may be a stale page, whose values
+   * still have valid checksums.
+   */
   private boolean scavenge(long start, long recordEnd) {
     notes.add(path, "is damaged between offsets " + start + " and " + recordEnd);
     visitor.beginOperations(segment, start);
