@@ -6,7 +6,9 @@ import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.store.StoreException;
 import io.levee.store.worker.ResourceUnavailableException;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -21,6 +23,7 @@ import org.jboss.tm.LastResource;
  */
 final class JobBranch extends NamedResource implements LastResource {
 
+  private final List<DatabaseBranch> databases = new CopyOnWriteArrayList<>();
   private volatile StoreException refusal;
   private volatile ResourceUnavailableException outage;
 
@@ -33,6 +36,7 @@ final class JobBranch extends NamedResource implements LastResource {
     try {
       DatabaseBranch branch = pool.borrow();
       branch.reportMissingAsHazard(); // otherwise the job could run twice
+      databases.add(branch);
       return branch;
     } catch (SQLException e) {
       outage =
@@ -40,6 +44,10 @@ final class JobBranch extends NamedResource implements LastResource {
               "Cannot connect to the database %s: %s".formatted(pool.name(), e.getMessage()), e);
       throw e;
     }
+  }
+
+  List<DatabaseBranch> databases() {
+    return databases;
   }
 
   /** Notes that the handler has rejected the job, which it may do in an outage too. */

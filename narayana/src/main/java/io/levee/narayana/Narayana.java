@@ -273,6 +273,8 @@ public final class Narayana implements AutoCloseable {
    *       refusal by the store.
    *   <li>The transaction times out one to two seconds after {@link ConsumerOptions#maxRunMillis},
    *       which cancels a running statement.
+   *   <li>Once {@link QueueConsumer#close(java.time.Duration)} has interrupted a handler, any call
+   *       on the job's connections that has run for a second is cancelled.
    *   <li>A job whose outcome is unknown is not retried, whatever {@link QueueHandler#failed}
    *       returns. Unless its acknowledgement has committed, it moves to the queue's dead-letter
    *       channel, or without one to the channel {@code xa-unknown}.
@@ -351,7 +353,8 @@ public final class Narayana implements AutoCloseable {
    * Closes the {@linkplain #consume consumers}, stops recovery, waits for the running transactions,
    * and closes the database connections. A new instance can then be started, also with another log
    * or node identifier. If a handler or a {@link Work} has called {@code System.exit}, its
-   * transaction is rolled back, so a shutdown hook may call this method.
+   * transaction is rolled back, so a shutdown hook may call this method. After five seconds, and
+   * then every minute, it logs what it is waiting for.
    *
    * @throws IllegalStateException if a handler or a {@link Work} calls it; nothing is closed
    */
@@ -362,8 +365,13 @@ public final class Narayana implements AutoCloseable {
           "Cannot close Narayana in a handler or inside transact: it would wait for this thread's"
               + " own transaction. Close it from another thread. A handler may close its consumer.");
     }
-    consumers.forEach(QueueConsumer::close); // without the lock, which a handler may need
-    stop();
+    Thread watcher = running.watchClose();
+    try {
+      consumers.forEach(QueueConsumer::close); // without the lock, which a handler may need
+      stop();
+    } finally {
+      watcher.interrupt();
+    }
   }
 
   private synchronized void stop() throws SQLException {

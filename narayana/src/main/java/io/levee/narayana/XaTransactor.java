@@ -1,6 +1,7 @@
 package io.levee.narayana;
 
 import io.levee.dtx.XaResourceManager;
+import io.levee.narayana.jdbc.DatabaseBranch;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Destination;
@@ -24,8 +25,10 @@ import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -40,8 +43,9 @@ final class XaTransactor implements Transactor {
   private static final long HOLD_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final Pattern HOLDER =
       Pattern.compile("XA branch (-?\\d+:\\p{XDigit}+:\\p{XDigit}*) holds");
-  private static final ThreadLocal<JobBranch> CURRENT_JOB = new ThreadLocal<>();
+  private static final long CANCEL_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+  private final Map<Thread, JobBranch> handling = new ConcurrentHashMap<>(); // until the commit
   private final TransactionManager manager;
   private final Enlistments enlistments;
   private final RunningWork running;
@@ -78,7 +82,7 @@ final class XaTransactor implements Transactor {
           throws Exception {
         Settlement settlement = handler.handle(delivery, transaction);
         if (settlement != null && settlement.kind() == Settlement.Kind.REJECT) {
-          CURRENT_JOB.get().rejected();
+          handling.get(Thread.currentThread()).rejected();
         }
         return settlement;
       }
@@ -110,7 +114,7 @@ final class XaTransactor implements Transactor {
     JobBranch job = null;
     try {
       job = enlist();
-      CURRENT_JOB.set(job);
+      handling.put(Thread.currentThread(), job);
       work.accept(enlistments.transaction(name, branches));
       requireCurrent(transaction);
       return job;
@@ -121,7 +125,31 @@ final class XaTransactor implements Transactor {
       }
       throw e;
     } finally {
-      CURRENT_JOB.remove();
+      handling.remove(Thread.currentThread());
+    }
+  }
+
+  /** Uses a thread for each job, because a cancel blocks if the database does not answer. */
+  @Override
+  public void interruptedByClose(Thread worker) {
+    JobBranch job = handling.get(worker);
+    if (job != null) {
+      Thread canceller =
+          new Thread(() -> cancelBlockedCalls(worker, job), "levee-cancel " + worker.getName());
+      canceller.setDaemon(true);
+      canceller.start();
+    }
+  }
+
+  /** Keeps watching, because the handler may block in a later call. */
+  private void cancelBlockedCalls(Thread worker, JobBranch job) {
+    while (job.equals(handling.get(worker))) {
+      for (DatabaseBranch database : job.databases()) {
+        if (job.equals(handling.get(worker))) { // the last cancel may have taken long
+          database.cancelIfBlocked();
+        }
+      }
+      LockSupport.parkNanos(CANCEL_CHECK_NANOS);
     }
   }
 

@@ -15,17 +15,22 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ShutdownHookTest {
 
   private static final Destination JOBS = Destination.queue("jobs");
   private static final int STATUS = 7;
 
-  @Test
-  void aHookClosesNarayanaAfterAHandlerHasCalledExit(@TempDir Path directory) throws Exception {
+  /** A second job waits for a row lock of the first, and then commits. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aHookClosesNarayanaAfterAHandlerHasCalledExit(int jobs, @TempDir Path directory)
+      throws Exception {
     Path output = directory.resolve("output");
     Process program =
         new ProcessBuilder(
@@ -35,7 +40,8 @@ final class ShutdownHookTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Program.class.getName(),
-                directory.toString())
+                directory.toString(),
+                String.valueOf(jobs))
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
@@ -45,7 +51,7 @@ final class ShutdownHookTest {
       program.destroyForcibly().waitFor();
     }
 
-    assertThat(output).content().contains("closed with 1 job and 0 rows");
+    assertThat(output).content().contains("closed with 1 job and %d rows".formatted(jobs - 1));
     assertThat(program.exitValue()).isEqualTo(STATUS);
   }
 
@@ -59,26 +65,35 @@ final class ShutdownHookTest {
           LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT);
       store.declare(JOBS);
       StoreTransaction send = store.begin();
-      send.enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+      int jobs = Integer.parseInt(arguments[1]);
+      for (int job = 0; job < jobs; job++) {
+        send.enqueue(JOBS, Message.of(Bytes.EMPTY, Bytes.EMPTY));
+      }
       send.commit();
       JdbcDataSource database = new JdbcDataSource();
       database.setURL(
-          "jdbc:h2:mem:exit;DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE;"
-              + "INIT=create table if not exists rows_ (n int)");
+          "jdbc:h2:mem:exit;DB_CLOSE_DELAY=-1;DB_CLOSE_ON_EXIT=FALSE;LOCK_TIMEOUT=600000;"
+              + "INIT=create table if not exists rows_ (n int unique)");
       Narayana narayana =
           Narayana.builder(directory.resolve("log"), "test")
               .store("queues", store)
               .database("rows", database)
               .start();
       Runtime.getRuntime().addShutdownHook(new Thread(() -> close(narayana, store, database)));
+      CountDownLatch running = new CountDownLatch(jobs);
+      AtomicBoolean first = new AtomicBoolean(true);
       narayana.consume(
           store,
           store.workQueue(JOBS),
           2,
           ConsumerOptions.DEFAULT,
           (job, tx) -> {
+            running.countDown();
+            running.await();
             TestDatabase.execute(narayana.connection(database), "insert into rows_ values (1)");
-            System.exit(STATUS);
+            if (first.getAndSet(false)) {
+              System.exit(STATUS);
+            }
             return Settlement.ACKNOWLEDGE;
           });
       new CountDownLatch(1).await();

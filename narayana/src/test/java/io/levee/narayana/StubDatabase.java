@@ -34,6 +34,8 @@ final class StubDatabase {
   volatile int errorCode = XAException.XAER_RMERR;
   volatile Narayana.Work afterPrepare = () -> {};
   volatile Narayana.Work beforeSecondPhase = () -> {};
+  volatile Narayana.Work onCancel = () -> {};
+  volatile Narayana.Work onExecute = () -> {};
 
   private final List<Session> sessions = new CopyOnWriteArrayList<>();
 
@@ -85,6 +87,8 @@ final class StubDatabase {
           throw new SQLException("Socket closed", "08006");
         }
         case "setAutoCommit" -> autoCommit = (boolean) arguments[0];
+        case "cancel" -> onCancel.run();
+        case "execute" -> onExecute.run();
         case "abort" -> ended.countDown();
         default -> {}
       }

@@ -3,6 +3,7 @@ package io.levee.narayana;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
 import io.levee.dtx.narayana.NamedResource;
@@ -26,8 +27,10 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
+import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.UnknownOutcomeException;
 import jakarta.transaction.RollbackException;
+import jakarta.transaction.Synchronization;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -40,8 +43,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Logger;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterAll;
@@ -111,6 +116,8 @@ final class XaConsumerTest {
     stub.down = false;
     stub.afterPrepare = () -> {};
     stub.beforeSecondPhase = () -> {};
+    stub.onCancel = () -> {};
+    stub.onExecute = () -> {};
     stub.outcomes.clear();
     send(store, 1);
   }
@@ -204,7 +211,7 @@ final class XaConsumerTest {
 
     assertThat(attempts).containsExactly(1, 2, 3);
     assertThat(preparedInTheStore).containsExactly(0, 0, 0);
-    assertThat(deadLetter().reason()).contains("deferred constraint");
+    assertThat(deadLetter().reason()).containsOnlyOnce("deferred constraint");
   }
 
   @Test
@@ -219,6 +226,7 @@ final class XaConsumerTest {
 
     assertThat(attempts).containsExactly(1, 2, 3);
     assertThat(deadLetter().reason()).startsWith(StoreException.class.getName());
+    assertThat(deadLetter().reason().split("; caused by ")).doesNotHaveDuplicates();
   }
 
   @Test
@@ -573,6 +581,147 @@ final class XaConsumerTest {
 
     assertThat(database.rows()).isZero();
     assertThat(store.workQueue(JOBS).receive(0).orElseThrow().attempt()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void closeWithATimeoutCancelsABlockedStatement(boolean startsAfterTheInterrupt) throws Exception {
+    options = options.withMaxRunMillis(15_000); // ends the statement if the close does not
+    CountDownLatch written = new CountDownLatch(1);
+    QueueConsumer consumer =
+        start(
+            ONE_ATTEMPT,
+            (job, tx) -> {
+              writeBoth(tx);
+              written.countDown();
+              if (startsAfterTheInterrupt) {
+                awaitInterrupt();
+              }
+              TestDatabase.execute(
+                  narayana.connection(database.source()), TestDatabase.endlessInsert());
+              return Settlement.ACKNOWLEDGE;
+            });
+    written.await();
+
+    assertThat(consumer.close(Duration.ofMillis(200))).isFalse();
+
+    assertReturnedUncounted(consumer);
+  }
+
+  @Test
+  void closeWithATimeoutDoesNotWaitForADatabaseThatIgnoresTheCancel() throws Exception {
+    options = options.withMaxRunMillis(15_000);
+    CountDownLatch answer = new CountDownLatch(1);
+    CountDownLatch cancelling = new CountDownLatch(1);
+    stub.onCancel =
+        () -> {
+          cancelling.countDown();
+          answer.await();
+        };
+    stub.fetching.drainPermits();
+    QueueConsumer consumer =
+        start(
+            ONE_ATTEMPT,
+            (job, tx) -> {
+              writeBoth(tx);
+              var rows = narayana.connection(stub.source).createStatement().executeQuery("endless");
+              try {
+                rows.next();
+              } catch (RuntimeException interrupted) {
+                rows.next();
+              }
+              return Settlement.ACKNOWLEDGE;
+            });
+    stub.fetching.acquire();
+
+    try {
+      assertThat(consumer.close(Duration.ZERO)).isFalse();
+      cancelling.await();
+      assertThat(consumer.close(Duration.ZERO)).isFalse();
+    } finally {
+      answer.countDown();
+    }
+
+    assertReturnedUncounted(consumer);
+  }
+
+  private void assertReturnedUncounted(QueueConsumer consumer) throws SQLException {
+    consumer.close();
+    assertThat(failures).isEmpty();
+    assertThat(database.rows() + count(RESULTS)).isZero();
+    assertThat(store.workQueue(JOBS).receive(0).orElseThrow().attempt()).isOne();
+  }
+
+  /** JPA flushes at that point of the commit. */
+  @Test
+  void anInterruptedHandlerMayFinishAndRunASlowStatementInItsCommit() throws Exception {
+    CountDownLatch running = new CountDownLatch(1);
+    List<String> cancels = new CopyOnWriteArrayList<>();
+    stub.onCancel = () -> cancels.add("cancel");
+    stub.onExecute = () -> Thread.sleep(1_300);
+    Synchronization flush =
+        new Synchronization() {
+          @Override
+          public void beforeCompletion() {
+            assertThatNoException()
+                .isThrownBy(() -> TestDatabase.execute(narayana.connection(stub.source), "slow"));
+          }
+
+          @Override
+          public void afterCompletion(int status) {}
+        };
+    QueueConsumer consumer =
+        start(
+            ONE_ATTEMPT,
+            (job, tx) -> {
+              narayana.transactionManager().getTransaction().registerSynchronization(flush);
+              running.countDown();
+              awaitInterrupt();
+              return writeAll(job, tx);
+            });
+    running.await();
+
+    assertThat(consumer.close(Duration.ZERO)).isFalse();
+    consumer.close();
+
+    assertThat(cancels).isEmpty();
+    assertCommitted(1);
+  }
+
+  private static void awaitInterrupt() {
+    while (!Thread.interrupted()) {
+      LockSupport.park();
+    }
+  }
+
+  @Test
+  void closingNarayanaLogsTheJobThatItWaitsForAndLetsItCommit() throws Exception {
+    CountDownLatch running = new CountDownLatch(1);
+    CountDownLatch logged = new CountDownLatch(1);
+    Logger log = Logger.getLogger(ConsumerLog.NAME);
+    log.setFilter(
+        entry -> {
+          if (entry.getMessage().matches("Narayana.close.. has waited .*levee-consumer.*jobs.*")) {
+            logged.countDown();
+          }
+          return true;
+        });
+    start(
+        ONE_ATTEMPT,
+        (job, tx) -> {
+          running.countDown();
+          assertThat(logged.await(15, TimeUnit.SECONDS)).isTrue();
+          return writeBoth(tx);
+        });
+    running.await();
+
+    narayana.close();
+    try {
+      assertCommitted(1);
+    } finally {
+      log.setFilter(null);
+      startNarayana();
+    }
   }
 
   @Test

@@ -60,6 +60,11 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
   }
 
   @Override
+  protected void interruptedByClose(Thread worker) {
+    transactor.interruptedByClose(worker);
+  }
+
+  @Override
   protected void acknowledge(QueueDelivery delivery, StoreTransaction transaction) {
     transaction.acknowledge(delivery);
   }
@@ -131,11 +136,12 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
             });
   }
 
-  /** The exception and its causes. A chain of causes can be circular. */
+  /** The exception and its causes. They can be circular, and a rethrown copy repeats its text. */
   private static String reason(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(5)
         .map(Throwable::toString)
+        .distinct()
         .collect(Collectors.joining("; caused by "));
   }
 

@@ -16,13 +16,25 @@ final class CallGate {
   private static final System.Logger log = System.getLogger(CallGate.class.getName());
   private static final long CANCEL_INTERVAL_MILLIS = 50;
   private static final long ABORT_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final List<Object> running = new ArrayList<>(); // the target of each call
+  private long busySinceNanos;
   private boolean closed;
 
   /** Returns false if the gate is closed. Otherwise the caller must {@link #exit}. */
   synchronized boolean enter(Object target) {
+    if (running.isEmpty()) {
+      busySinceNanos = System.nanoTime();
+    }
     return !closed && running.add(target);
+  }
+
+  /** Returns whether a call has run for a second. If so, no more calls are admitted. */
+  synchronized boolean closeIfBlocked() {
+    boolean blocked = !running.isEmpty() && System.nanoTime() - busySinceNanos >= BLOCKED_NANOS;
+    closed |= blocked;
+    return blocked;
   }
 
   synchronized void exit(Object target) {

@@ -239,7 +239,19 @@ public final class DatabaseBranch extends NamedResource {
     }
   }
 
-  private void closeGate() {
+  /**
+   * Cancels a call that has run for a second, and waits for it. The connection then refuses further
+   * calls, but the transaction manager still decides the outcome.
+   */
+  public synchronized void cancelIfBlocked() {
+    if (gate.closeIfBlocked()) {
+      cancelled = true;
+      closeGate();
+    }
+  }
+
+  /** Synchronized, so that a cancel from another thread cannot overlap the prepare or commit. */
+  private synchronized void closeGate() {
     if (gate.close(this::disconnect)) {
       cancelled = true;
     }

@@ -32,6 +32,10 @@ final class Job<D> {
     newest = delivery;
   }
 
+  Thread worker() {
+    return worker;
+  }
+
   /** Waits for a renewal in progress. */
   void setRenewing(boolean on) {
     renewal.lock();

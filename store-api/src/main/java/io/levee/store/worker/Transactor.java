@@ -17,4 +17,10 @@ public interface Transactor {
    * @throws UnknownOutcomeException if the work must not be repeated
    */
   void transact(Consumer<StoreTransaction> work);
+
+  /**
+   * Called once a close has interrupted the handler on {@code worker}, to end calls that ignore the
+   * interrupt. Must not block.
+   */
+  default void interruptedByClose(Thread worker) {}
 }

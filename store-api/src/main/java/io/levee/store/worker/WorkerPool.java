@@ -120,6 +120,9 @@ public abstract class WorkerPool<D> {
   /** Reports why the pool stopped by itself. */
   protected abstract void ended(Throwable reason);
 
+  /** See {@link Transactor#interruptedByClose}. */
+  protected void interruptedByClose(Thread worker) {}
+
   public final void start() {
     workers.addAll(IntStream.range(0, size).mapToObj(number -> newWorker()).toList());
     watchdog = new Watchdog<>(name, jobs, options.maxRunMillis(), this::leaseMillis, this::extend);
@@ -174,9 +177,11 @@ public abstract class WorkerPool<D> {
     }
     if (!workers.contains(Thread.currentThread())) {
       abandoning = true;
-      jobs.values().stream()
-          .filter(job -> survivesRelease(job.newest))
-          .forEach(job -> job.interruptAfter(0, Interruption.CLOSE));
+      for (Job<D> job : jobs.values()) {
+        if (survivesRelease(job.newest) && job.interruptAfter(0, Interruption.CLOSE)) {
+          interruptedByClose(job.worker());
+        }
+      }
       // The store may be closed before the workers have released their jobs.
       for (Job<D> job : jobs.values()) {
         if (job.newest instanceof TrackedDelivery tracked && !job.isExitingTheJvm()) {
