@@ -1,8 +1,8 @@
 package io.levee.cli.browse;
 
 import io.levee.cli.message.FoundMessage;
-import io.levee.cli.message.JmsEnvelope;
-import io.levee.cli.message.Payload;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class BodyStream {
     if (message.jms().isEmpty()) {
       return Type.RAW;
     }
-    return switch (message.jms().get().message().getDataStructureType()) {
+    return switch (message.jms().get().headers().getDataStructureType()) {
       case CommandTypes.ACTIVEMQ_TEXT_MESSAGE -> Type.TEXT;
       case CommandTypes.ACTIVEMQ_BYTES_MESSAGE -> Type.BYTES;
       case CommandTypes.ACTIVEMQ_MAP_MESSAGE -> Type.MAP;
@@ -49,18 +49,18 @@ final class BodyStream {
   }
 
   /** The body as it is stored; empty if a JMS message has none. */
-  static Optional<Payload> stored(FoundMessage message) {
-    return message.jms().map(JmsEnvelope::content).orElse(Optional.of(message.body()));
+  static Optional<RawBody> stored(FoundMessage message) {
+    return message.jms().map(JmsMessage::content).orElse(Optional.of(message.body()));
   }
 
   /** The caller closes the stream. A message without a body has an empty one. */
   static InputStream open(FoundMessage message) throws IOException {
-    Optional<Payload> stored = stored(message).filter(body -> body.size() > 0);
+    Optional<RawBody> stored = stored(message).filter(body -> body.size() > 0);
     if (stored.isEmpty()) {
       return InputStream.nullInputStream();
     }
     InputStream in = stored.get().open();
-    if (message.jms().filter(jms -> jms.message().isCompressed()).isPresent()) {
+    if (message.jms().filter(jms -> jms.headers().isCompressed()).isPresent()) {
       if (type(message) == Type.BYTES) {
         // The client also compresses the unused end of its buffer.
         int length = readLength(in);

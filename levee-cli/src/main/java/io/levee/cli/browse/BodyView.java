@@ -2,7 +2,7 @@ package io.levee.cli.browse;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.message.FoundMessage;
-import io.levee.cli.message.Payload;
+import io.levee.cli.message.RawBody;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,7 +34,7 @@ record BodyView(String format, Object value, boolean truncated, String error) {
 
   /** Empty if the message has no body. At most about {@code limit} bytes are shown. */
   static Optional<BodyView> of(FoundMessage message, int limit, boolean hex) throws IOException {
-    Optional<Payload> stored = BodyStream.stored(message);
+    Optional<RawBody> stored = BodyStream.stored(message);
     if (stored.isEmpty()) {
       return Optional.empty();
     }

@@ -4,7 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import io.levee.cli.message.FoundMessage;
-import io.levee.cli.message.Payload;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -45,7 +46,7 @@ record MessageView(
       }
       fields.put(field.getKey(), value instanceof BodyView ? value : plain(value));
     }
-    Message jms = found.jms().map(envelope -> envelope.message()).orElse(null);
+    Message jms = found.jms().map(JmsMessage::headers).orElse(null);
     return new MessageView(
         found.position().toString(),
         found.id().orElse(null),
@@ -54,7 +55,7 @@ record MessageView(
         fields,
         jms == null ? null : headers(jms),
         jms == null ? null : properties(jms),
-        BodyStream.stored(found).map(Payload::size).orElse(0L),
+        BodyStream.stored(found).map(RawBody::size).orElse(0L),
         BodyView.of(found, limit, hex).orElse(null));
   }
 

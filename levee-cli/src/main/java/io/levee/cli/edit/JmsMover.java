@@ -8,10 +8,9 @@ import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.FoundMessage;
-import io.levee.cli.message.JmsEnvelope;
-import io.levee.cli.message.Payload;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
-import io.levee.store.ContentWriter;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.Message.Body;
@@ -19,7 +18,6 @@ import io.levee.store.Message.Inline;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +33,7 @@ import org.apache.activemq.command.Message;
  */
 final class JmsMover {
 
-  /** A larger body is copied in pieces of this size, ahead of its transaction. */
+  /** A larger body is streamed into the store ahead of its transaction. */
   private static final int COPY_BYTES = 256 << 10;
 
   /** A target as it was before the edit. */
@@ -59,8 +57,8 @@ final class JmsMover {
     if (obstacle.isPresent()) {
       return new Leave(obstacle.get());
     }
-    JmsEnvelope jms = found.jms().orElseThrow();
-    reroute(jms.message(), target.name());
+    JmsMessage jms = found.jms().orElseThrow();
+    reroute(jms.headers(), target.name());
     return target.name().isTopic()
         ? toTopic(found, destination, target)
         : toQueue(found, destination, target);
@@ -116,7 +114,7 @@ final class JmsMover {
   private Step toQueue(FoundMessage found, Destination queue, Target target) {
     StoredMessage stored = found.stored().orElseThrow();
     boolean duplicate = isIn(target, stored);
-    int priority = found.jms().orElseThrow().message().getPriority();
+    int priority = found.jms().orElseThrow().headers().getPriority();
     int lane = lanes.lane(target.info(), priority, stored.position().lane());
     return new Change(
         Optional.of(queue),
@@ -137,7 +135,7 @@ final class JmsMover {
   private Step toTopic(FoundMessage found, Destination topic, Target target) throws IOException {
     StoredMessage stored = found.stored().orElseThrow();
     TopicSubscribers subscribers = target.subscribers();
-    List<Bytes> unmatched = subscribers.rejecting(found.jms().orElseThrow().message());
+    List<Bytes> unmatched = subscribers.rejecting(found.jms().orElseThrow().headers());
     if (unmatched.size() == subscribers.count()) {
       return new Leave(topic + " has no matching durable subscription");
     }
@@ -167,36 +165,26 @@ final class JmsMover {
   }
 
   private io.levee.store.Message copy(FoundMessage found, int lane) throws IOException {
-    JmsEnvelope jms = found.jms().orElseThrow();
-    Optional<Payload> content = jms.content();
+    JmsMessage jms = found.jms().orElseThrow();
+    Optional<RawBody> content = jms.content();
     return new io.levee.store.Message(
         header(jms),
         content.isPresent() ? body(content.get()) : new Inline(Bytes.EMPTY),
         found.stored().orElseThrow().identity(),
-        Math.max(0, jms.message().getExpiration()),
+        Math.max(0, jms.headers().getExpiration()),
         lane);
   }
 
-  private Bytes header(JmsEnvelope jms) throws IOException {
+  private Bytes header(JmsMessage jms) throws IOException {
     return jms.content().isEmpty()
-        ? codec.header(jms.message())
+        ? codec.header(jms.headers())
         : new DetachedContent(codec)
-            .header(jms.message(), Math.toIntExact(jms.content().get().size()));
+            .header(jms.headers(), Math.toIntExact(jms.content().get().size()));
   }
 
-  private Body body(Payload content) throws IOException {
-    try (InputStream in = content.open()) {
-      if (content.size() <= COPY_BYTES) {
-        return new Inline(Bytes.wrap(in.readAllBytes()));
-      }
-      try (ContentWriter writer = store.newContent()) {
-        byte[] piece = in.readNBytes(COPY_BYTES);
-        while (piece.length > 0) {
-          writer.write(piece, 0, piece.length);
-          piece = in.readNBytes(COPY_BYTES);
-        }
-        return writer.finish();
-      }
-    }
+  private Body body(RawBody content) throws IOException {
+    return content.size() <= COPY_BYTES
+        ? new Inline(Bytes.wrap(content.readAll()))
+        : content.copyInto(store);
   }
 }

@@ -59,7 +59,7 @@ final class RetryCommand extends TransferCommand {
           : new Leave("the origin " + origin + " no longer exists; use 'levee move'");
     }
     ActiveMQDestination original =
-        message.jms().map(jms -> jms.message().getOriginalDestination()).orElse(null);
+        message.jms().map(jms -> jms.headers().getOriginalDestination()).orElse(null);
     if (original == null) {
       return new Leave("no original destination is recorded; use 'levee move'");
     }

@@ -37,7 +37,7 @@ public final class DestinationSource implements MessageSource {
   private final DestinationInfo info;
   private final Optional<SubscriptionInfo> subscription;
   private final NavigableMap<Position, BranchId> held;
-  private final JmsDecoder decoder = new JmsDecoder();
+  private final JmsDecoder decoder = JmsDecoder.strict();
 
   DestinationSource(
       MessageStore store, DestinationInfo info, Optional<SubscriptionInfo> subscription) {
@@ -156,13 +156,8 @@ public final class DestinationSource implements MessageSource {
 
   private FoundMessage found(StoredMessage message, Map<String, Object> fields) {
     Position at = message.position();
-    Payload body =
-        message
-            .body()
-            .map(Payload::of)
-            .orElseGet(
-                () -> new Payload(message.bodySize(), () -> store.openBody(at).orElseThrow()));
-    Optional<JmsEnvelope> jms = decoder.decode(message.header(), body);
+    RawBody body = RawBody.of(store, message);
+    Optional<JmsMessage> jms = decoder.decode(message.header(), body);
     fields.put("storedAt", Instant.ofEpochMilli(message.storedAtMillis()));
     if (jms.isEmpty()) {
       if (message.expiresAtMillis() != 0) {

@@ -23,8 +23,8 @@ public record FoundMessage(
     Bookmark position,
     Optional<String> id,
     Map<String, Object> fields,
-    Payload body,
-    Optional<JmsEnvelope> jms,
+    RawBody body,
+    Optional<JmsMessage> jms,
     Optional<StoredMessage> stored,
     Optional<BranchId> heldBy,
     Optional<Consumer<StoreTransaction>> removal) {
@@ -34,7 +34,7 @@ public record FoundMessage(
 
   static final String JOB_ID = "jobId";
 
-  static Optional<String> idOf(Optional<JmsEnvelope> jms) {
-    return jms.map(envelope -> envelope.message().getMessageId().toString());
+  static Optional<String> idOf(Optional<JmsMessage> jms) {
+    return jms.map(message -> message.headers().getMessageId().toString());
   }
 }

@@ -1,7 +1,7 @@
 package io.levee.cli.message;
 
+import io.levee.cli.admin.BranchPages;
 import io.levee.store.BranchId;
-import io.levee.store.BranchInfo;
 import io.levee.store.BranchOperation;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;
@@ -24,25 +24,22 @@ final class HeldMessages {
   static NavigableMap<Position, BranchId> in(
       DtxStore branches, DestinationInfo destination, Optional<Bytes> subscription) {
     NavigableMap<Position, BranchId> held = new TreeMap<>();
-    long after = 0;
-    boolean more = branches.needing(destination.destination()).isPresent();
-    while (more) {
-      Page<BranchInfo> page = branches.list(after, PAGE);
-      for (BranchInfo branch : page.items()) {
-        after = branch.number();
-        forEachOperation(
-            branches,
-            branch.id(),
-            operation -> {
-              if (subscription.isEmpty() || subscription.equals(operation.subscription())) {
-                operation
-                    .position()
-                    .filter(position -> position.destinationId() == destination.id())
-                    .ifPresent(position -> held.put(position, branch.id()));
-              }
-            });
-      }
-      more = page.more();
+    if (branches.needing(destination.destination()).isEmpty()) {
+      return held;
+    }
+    for (BranchPages pages = new BranchPages(branches); pages.hasNext(); ) {
+      BranchId branch = pages.next().id();
+      forEachOperation(
+          branches,
+          branch,
+          operation -> {
+            if (subscription.isEmpty() || subscription.equals(operation.subscription())) {
+              operation
+                  .position()
+                  .filter(position -> position.destinationId() == destination.id())
+                  .ifPresent(position -> held.put(position, branch));
+            }
+          });
     }
     return held;
   }

@@ -18,34 +18,55 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.CommandTypes;
-import org.apache.activemq.command.Message;
 import org.apache.activemq.openwire.OpenWireFormat;
-import org.apache.activemq.util.ByteSequence;
 
 /**
  * Recognises the broker's messages among stored bytes of any origin, and decodes their headers. The
  * stored form is described in {@link JmsMessages}. Not thread-safe.
  */
-final class JmsDecoder {
+public final class JmsDecoder {
+
+  /** The header of a log message that holds the broker's message without its content. */
+  public static final String LOG_HEADER = "jms";
 
   private static final int VERSION_AT = 1;
 
   private final Map<Integer, OpenWireFormat> formats = new HashMap<>();
+  private final boolean strict;
 
-  /** Empty if the adapter did not write {@code header}. */
-  Optional<JmsEnvelope> decode(Bytes header, Payload body) {
+  private JmsDecoder(boolean strict) {
+    this.strict = strict;
+  }
+
+  /** Accepts only the exact form that the adapter writes. */
+  static JmsDecoder strict() {
+    return new JmsDecoder(true);
+  }
+
+  /** Accepts what a broker would deliver: it ignores the bytes that follow a message. */
+  public static JmsDecoder lenient() {
+    return new JmsDecoder(false);
+  }
+
+  /**
+   * Returns the message, or empty if the adapter did not write {@code header}.
+   *
+   * @throws UncheckedIOException if the headers are stored in the body and it cannot be read
+   */
+  public Optional<JmsMessage> decode(Bytes header, RawBody body) {
     return switch (DetachedContent.layout(header, body.size())) {
       case FOREIGN -> Optional.empty();
       case ALL_IN_HEADER ->
-          unmarshal(version(header), header.toArray(), PREFIX_BYTES).map(JmsDecoder::whole);
+          unmarshal(version(header), header.toArray(), PREFIX_BYTES).map(JmsMessage::split);
       case ALL_IN_BODY ->
-          StoredHeader.messageId(header)
-              .flatMap(id -> unmarshal(version(header), readAll(body), 0))
-              .map(JmsDecoder::whole);
+          strict && StoredHeader.messageId(header).isEmpty()
+              ? Optional.empty()
+              : unmarshal(version(header), readAll(body), 0).map(JmsMessage::split);
       case CONTENT_IN_BODY ->
           unmarshal(version(header), withEmptyContent(header), PREFIX_BYTES)
-              .map(message -> new JmsEnvelope(message, Optional.of(body)));
+              .map(message -> new JmsMessage(message, Optional.of(body)));
     };
   }
 
@@ -60,47 +81,35 @@ final class JmsDecoder {
   }
 
   /** The message of a scheduled job. The store does not record its OpenWire version. */
-  Optional<JmsEnvelope> decodeScheduled(Bytes payload) {
+  Optional<JmsMessage> decodeScheduled(Bytes payload) {
     byte[] bytes = payload.toArray();
-    Optional<Message> message = Optional.empty();
+    Optional<ActiveMQMessage> message = Optional.empty();
     for (int version = CommandTypes.PROTOCOL_VERSION;
         message.isEmpty() && version >= CommandTypes.PROTOCOL_LEGACY_STORE_VERSION;
         version--) {
       message = unmarshal(version, bytes, Integer.BYTES); // after the size prefix
     }
-    return message.map(JmsDecoder::whole);
+    return message.map(JmsMessage::split);
   }
 
-  private static JmsEnvelope whole(Message message) {
-    ByteSequence content = message.getContent();
-    return new JmsEnvelope(
-        message,
-        Optional.ofNullable(content)
-            .map(
-                bytes ->
-                    new Payload(
-                        bytes.length,
-                        () -> new ByteArrayInputStream(bytes.data, bytes.offset, bytes.length))));
-  }
-
-  private static byte[] readAll(Payload body) {
-    try (InputStream in = body.open()) {
-      return in.readAllBytes();
+  private static byte[] readAll(RawBody body) {
+    try {
+      return body.readAll();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private Optional<Message> unmarshal(int version, byte[] bytes, int from) {
+  private Optional<ActiveMQMessage> unmarshal(int version, byte[] bytes, int from) {
     try {
       OpenWireFormat format = formats.computeIfAbsent(version, OpenWire::format);
       // A length in foreign bytes must not allocate more than there is.
       format.setMaxFrameSizeEnabled(true);
       format.setMaxFrameSize(bytes.length);
       InputStream in = new ByteArrayInputStream(bytes, from, bytes.length - from);
-      return format.unmarshal(new DataInputStream(in)) instanceof Message message
+      return format.unmarshal(new DataInputStream(in)) instanceof ActiveMQMessage message
               && message.getMessageId() != null
-              && in.available() == 0
+              && (!strict || in.available() == 0)
           ? Optional.of(message)
           : Optional.empty();
     } catch (IOException | RuntimeException e) {

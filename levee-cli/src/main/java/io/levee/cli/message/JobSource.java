@@ -20,7 +20,7 @@ final class JobSource implements MessageSource {
   private final MessageStore store;
   private final CollectionInfo collection;
   private final String scheduler;
-  private final JmsDecoder decoder = new JmsDecoder();
+  private final JmsDecoder decoder = JmsDecoder.strict();
 
   JobSource(MessageStore store, CollectionInfo collection) {
     this.store = store;
@@ -62,12 +62,12 @@ final class JobSource implements MessageSource {
       fields.put("periodMillis", job.periodMillis());
       fields.put("repeat", job.repeat());
     }
-    Optional<JmsEnvelope> jms = decoder.decodeScheduled(job.payload());
+    Optional<JmsMessage> jms = decoder.decodeScheduled(job.payload());
     return new FoundMessage(
         new Bookmark(job.dueAtMillis(), job.number()),
         FoundMessage.idOf(jms),
         fields,
-        Payload.of(job.payload()),
+        RawBody.of(job.payload()),
         jms,
         Optional.empty(),
         Optional.empty(),

@@ -18,10 +18,9 @@ final class LogSource implements MessageSource {
   static final String SCHEME = "log://";
 
   private static final int PAGE = 500;
-  private static final String JMS_HEADER = "jms";
 
   private final Topic topic;
-  private final JmsDecoder decoder = new JmsDecoder();
+  private final JmsDecoder decoder = JmsDecoder.strict();
 
   LogSource(Topic topic) {
     this.topic = topic;
@@ -58,9 +57,9 @@ final class LogSource implements MessageSource {
 
   private FoundMessage found(StoredTopicMessage stored) {
     TopicMessage message = stored.message();
-    Payload body = Payload.of(message.value());
-    Optional<JmsEnvelope> jms =
-        Optional.ofNullable(message.headers().get(JMS_HEADER))
+    RawBody body = RawBody.of(message.value());
+    Optional<JmsMessage> jms =
+        Optional.ofNullable(message.headers().get(JmsDecoder.LOG_HEADER))
             .flatMap(header -> decoder.decode(header, body));
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("storedAt", Instant.ofEpochMilli(stored.appendedAtMillis()));

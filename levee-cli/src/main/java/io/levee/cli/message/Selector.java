@@ -76,7 +76,7 @@ public final class Selector {
   /** The fields of a message that is not a JMS message stand in for its properties. */
   boolean matches(FoundMessage found) throws IOException {
     if (found.jms().isPresent()) {
-      return matches(found.jms().get().message());
+      return matches(found.jms().get().headers());
     }
     ActiveMQMessage message = new ActiveMQMessage();
     for (Map.Entry<String, Object> field : found.fields().entrySet()) {

@@ -1,4 +1,4 @@
-/** Finds, selects and decodes the messages of a stopped store, for browsing and editing. */
+/** Finds and selects messages for browsing and editing, and decodes them for export too. */
 @Internal
 package io.levee.cli.message;
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SequenceWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.levee.activemq.xa.PartIndex;
+import io.levee.cli.admin.BranchPages;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;

@@ -1,14 +1,14 @@
 package io.levee.cli.transfer.dump;
 
 import io.levee.activemq.cursor.PriorityBand;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.JmsFields;
-import io.levee.cli.transfer.format.JmsMessage;
 import io.levee.cli.transfer.format.JmsNames;
 import io.levee.cli.transfer.format.JsonObject;
 import io.levee.cli.transfer.format.OptionFields;
-import io.levee.cli.transfer.format.RawBody;
 import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.RecordWriter;
 import io.levee.cli.transfer.format.Totals;
@@ -140,7 +140,7 @@ final class DestinationExport {
       DestinationInfo info, StoredMessage stored, boolean jms, List<Integer> acknowledgedBy)
       throws IOException {
     Optional<JmsMessage> message =
-        jms ? codec.decode(stored.header(), MessageScan.body(store, stored)) : Optional.empty();
+        jms ? codec.decode(stored.header(), RawBody.of(store, stored)) : Optional.empty();
     JsonObject record =
         record(message.isPresent() ? RecordType.MESSAGE : RecordType.ENTRY, info)
             .put("sequence", stored.position().sequence())
@@ -198,7 +198,7 @@ final class DestinationExport {
         .number("expiration", stored.expiresAtMillis())
         .number("redeliveryCount", stored.redeliveries())
         .put("header", stored.header().isEmpty() ? null : stored.header())
-        .body(MessageScan.body(store, stored));
+        .body(RawBody.of(store, stored));
   }
 
   private void retained(DestinationInfo info, Message message) throws IOException {

@@ -1,13 +1,13 @@
 package io.levee.cli.transfer.dump;
 
 import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.JmsFields;
-import io.levee.cli.transfer.format.JmsMessage;
 import io.levee.cli.transfer.format.JmsNames;
 import io.levee.cli.transfer.format.JsonObject;
 import io.levee.cli.transfer.format.Layout;
-import io.levee.cli.transfer.format.RawBody;
 import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.RecordWriter;
 import io.levee.cli.transfer.format.Totals;

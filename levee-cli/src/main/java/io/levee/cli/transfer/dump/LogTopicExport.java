@@ -1,13 +1,14 @@
 package io.levee.cli.transfer.dump;
 
 import io.levee.cli.console.Plural;
+import io.levee.cli.message.JmsDecoder;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.JmsFields;
-import io.levee.cli.transfer.format.JmsMessage;
 import io.levee.cli.transfer.format.JsonObject;
 import io.levee.cli.transfer.format.OptionFields;
-import io.levee.cli.transfer.format.RawBody;
 import io.levee.cli.transfer.format.RecordType;
 import io.levee.cli.transfer.format.RecordWriter;
 import io.levee.cli.transfer.format.Totals;
@@ -136,10 +137,10 @@ final class LogTopicExport {
   private void message(JsonObject record, String topic, TopicMessage message) throws IOException {
     RawBody value = RawBody.of(message.value());
     Map<String, Bytes> headers = new TreeMap<>(message.headers());
-    Bytes header = headers.get(JmsCodec.LOG_HEADER);
+    Bytes header = headers.get(JmsDecoder.LOG_HEADER);
     Optional<JmsMessage> jms = header == null ? Optional.empty() : codec.decode(header, value);
     if (jms.isPresent()) {
-      headers.remove(JmsCodec.LOG_HEADER);
+      headers.remove(JmsDecoder.LOG_HEADER);
     }
     message.eventAtMillis().ifPresent(millis -> record.put("eventAt", millis));
     record

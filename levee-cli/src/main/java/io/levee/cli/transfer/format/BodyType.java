@@ -1,5 +1,6 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.cli.message.RawBody;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;

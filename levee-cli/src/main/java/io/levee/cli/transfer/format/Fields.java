@@ -1,5 +1,6 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.util.Map;
 import java.util.Optional;

@@ -2,16 +2,18 @@ package io.levee.cli.transfer.format;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.codec.DetachedContent;
-import io.levee.activemq.codec.DetachedContent.Layout;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.cli.message.JmsDecoder;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQMessage;
@@ -20,12 +22,10 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.util.ByteSequence;
 
-/** Converts between the adapter's stored forms and {@link JmsMessage}. */
+/** Converts between the adapter's stored forms and {@link JmsMessage}. Not thread-safe. */
 public final class JmsCodec {
 
-  /** The header of a log message that holds the broker's message without its content. */
-  public static final String LOG_HEADER = "jms";
-
+  private final JmsDecoder decoder = JmsDecoder.lenient();
   private final JmsMessages messages;
   private final DetachedContent detached;
   private final OpenWireFormat jobs = new OpenWireFormat(); // as in the broker's scheduler
@@ -58,20 +58,10 @@ public final class JmsCodec {
 
   /** The message in a stored header and body; empty if a broker did not write them. */
   public Optional<JmsMessage> decode(Bytes header, RawBody body) throws IOException {
-    Layout layout = DetachedContent.layout(header, body.size());
-    if (layout == Layout.FOREIGN) {
-      return Optional.empty();
-    }
-    byte[] whole = layout == Layout.ALL_IN_BODY ? body.readAll() : new byte[0];
     try {
-      JmsMessage message =
-          layout == Layout.CONTENT_IN_BODY
-              ? new JmsMessage((ActiveMQMessage) detached.unmarshal(header), Optional.of(body))
-              : JmsMessage.split(
-                  (ActiveMQMessage) messages.unmarshal(header, new ByteArrayInputStream(whole)));
-      return Optional.of(message).filter(JmsCodec::isComplete);
-    } catch (IOException | RuntimeException e) {
-      return Optional.empty(); // an application's header that only starts like the adapter's
+      return decoder.decode(header, body).filter(JmsCodec::isComplete);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
   }
 

@@ -1,5 +1,7 @@
 package io.levee.cli.transfer.format;
 
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.IOException;
 import java.util.Arrays;

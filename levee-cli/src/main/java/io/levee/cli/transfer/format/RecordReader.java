@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.CharConversionException;

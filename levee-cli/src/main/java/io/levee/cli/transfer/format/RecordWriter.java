@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.CharacterEscapes;
 import com.fasterxml.jackson.core.io.SerializedString;
+import io.levee.cli.message.RawBody;
 import io.levee.store.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,8 +2,9 @@ package io.levee.cli.transfer.kahadb;
 
 import io.levee.activemq.cursor.PriorityBand;
 import io.levee.cli.console.Plural;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.JmsCodec;
-import io.levee.cli.transfer.format.JmsMessage;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.scan.ExportSource;
@@ -151,7 +152,7 @@ public final class KahaDbExport {
         continue;
       }
       Optional<JmsMessage> message =
-          codec.decode(stored.header(), MessageScan.body(source.store(), stored));
+          codec.decode(stored.header(), RawBody.of(source.store(), stored));
       if (message.isEmpty()) {
         foreign++;
         continue;

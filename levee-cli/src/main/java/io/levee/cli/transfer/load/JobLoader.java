@@ -2,8 +2,8 @@ package io.levee.cli.transfer.load;
 
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.cli.message.JmsMessage;
 import io.levee.cli.transfer.format.Fields;
-import io.levee.cli.transfer.format.JmsMessage;
 import io.levee.cli.transfer.format.JmsNames;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Value;

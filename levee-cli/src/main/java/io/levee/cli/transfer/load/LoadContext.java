@@ -1,8 +1,8 @@
 package io.levee.cli.transfer.load;
 
+import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.JmsFields;
-import io.levee.cli.transfer.format.RawBody;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;

@@ -1,11 +1,11 @@
 package io.levee.cli.transfer.load;
 
+import io.levee.cli.message.JmsDecoder;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Fields;
-import io.levee.cli.transfer.format.JmsCodec;
-import io.levee.cli.transfer.format.JmsMessage;
 import io.levee.cli.transfer.format.OptionFields;
-import io.levee.cli.transfer.format.RawBody;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.cli.transfer.format.Value;
 import io.levee.leveldb.topic.SkippedPositions;
@@ -199,7 +199,7 @@ final class LogTopicLoader {
                   in,
                   ActiveMQDestination.createDestination(
                       log.topic.name(), ActiveMQDestination.TOPIC_TYPE));
-      headers.put(JmsCodec.LOG_HEADER, context.codec().header(jms));
+      headers.put(JmsDecoder.LOG_HEADER, context.codec().header(jms));
       body = jms.content().orElse(RawBody.of(Bytes.EMPTY));
     } else {
       body = in.body();

@@ -2,17 +2,16 @@ package io.levee.cli.transfer.load;
 
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.PriorityBand;
+import io.levee.cli.message.JmsMessage;
+import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
 import io.levee.cli.transfer.format.Address.Kind;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsCodec;
-import io.levee.cli.transfer.format.JmsMessage;
-import io.levee.cli.transfer.format.RawBody;
 import io.levee.cli.transfer.format.Totals.Unit;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
-import io.levee.store.ContentWriter;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions;
 import io.levee.store.Message;
@@ -22,7 +21,6 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreTransaction;
 import io.levee.store.StoreTransaction.OnDuplicate;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -227,14 +225,7 @@ final class MessageLoader {
       return new Message.Inline(Bytes.wrap(body.readAll()));
     }
     batch.commit(); // a streamed body cannot be retried with a refused batch
-    try (InputStream in = body.open();
-        ContentWriter writer = store.newContent()) {
-      byte[] buffer = new byte[256 << 10];
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        writer.write(buffer, 0, count);
-      }
-      return writer.finish();
-    }
+    return body.copyInto(store);
   }
 
   private void enqueue(Destination destination, Message message, Consumer<Position> then)

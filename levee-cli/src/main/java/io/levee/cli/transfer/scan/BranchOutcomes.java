@@ -2,6 +2,7 @@ package io.levee.cli.transfer.scan;
 
 import io.levee.activemq.xa.BranchParts;
 import io.levee.activemq.xa.PartIndex;
+import io.levee.cli.admin.BranchPages;
 import io.levee.cli.console.Plural;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -9,15 +10,12 @@ import io.levee.leveldb.StoreOptions;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.MessageStore;
-import io.levee.store.Page;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Completes the XA branches of a store in memory, as the operator chose. */
 final class BranchOutcomes {
-
-  private static final int PAGE = 1_000;
 
   private BranchOutcomes() {}
 
@@ -68,11 +66,7 @@ final class BranchOutcomes {
 
   private static List<BranchInfo> branches(MessageStore store) {
     List<BranchInfo> all = new ArrayList<>();
-    Page<BranchInfo> page;
-    do {
-      page = store.dtx().list(all.isEmpty() ? 0 : all.get(all.size() - 1).number(), PAGE);
-      all.addAll(page.items());
-    } while (page.more());
+    BranchPages.forEach(store.dtx(), all::add);
     return all;
   }
 }

@@ -1,6 +1,6 @@
 package io.levee.cli.transfer.scan;
 
-import io.levee.cli.transfer.format.RawBody;
+import io.levee.cli.message.RawBody;
 import io.levee.leveldb.key.Due;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.DestinationInfo;

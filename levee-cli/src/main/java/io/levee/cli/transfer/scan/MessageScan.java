@@ -1,12 +1,10 @@
 package io.levee.cli.transfer.scan;
 
 import io.levee.activemq.cursor.LaneScan;
-import io.levee.cli.transfer.format.RawBody;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -50,28 +48,5 @@ public final class MessageScan {
     }
     read++;
     return message;
-  }
-
-  /** The body of {@code message}. A large one is read only when it is opened. */
-  public static RawBody body(MessageStore store, StoredMessage message) {
-    if (message.body().isPresent()) {
-      return RawBody.of(message.body().get());
-    }
-    return new RawBody() {
-      @Override
-      public long size() {
-        return message.bodySize();
-      }
-
-      @Override
-      public InputStream open() throws IOException {
-        return store
-            .openBody(message.position())
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "The body of the message at " + message.position() + " is missing."));
-      }
-    };
   }
 }

@@ -1,4 +1,4 @@
-package io.levee.cli.transfer.format;
+package io.levee.cli.message;
 
 import io.levee.store.Bytes;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.levee.cli.xa;
+package io.levee.cli.admin;
 
 import io.levee.store.BranchInfo;
 import io.levee.store.DtxStore;
@@ -9,33 +9,33 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Goes through the branches of a store in the order of their prepares, page by page: there may be
- * more than one wants to have in memory at once. A branch that was passed may be ended meanwhile.
+ * Iterates over the XA branches of a store in prepare order, with one page in memory. The caller
+ * may complete a branch that was already returned.
  */
-final class BranchPages implements Iterator<BranchInfo> {
+public final class BranchPages implements Iterator<BranchInfo> {
 
   private static final int PAGE = 1_000;
 
   private final DtxStore branches;
   private Page<BranchInfo> page;
   private Iterator<BranchInfo> items;
-  private long passed;
+  private long lastNumber;
 
-  BranchPages(DtxStore branches) {
+  public BranchPages(DtxStore branches) {
     this.branches = branches;
-    turn();
+    readPage();
   }
 
-  private void turn() {
-    page = branches.list(passed, PAGE);
+  private void readPage() {
+    page = branches.list(lastNumber, PAGE);
     items = page.items().iterator();
   }
 
-  static void forEach(DtxStore branches, Consumer<BranchInfo> action) {
+  public static void forEach(DtxStore branches, Consumer<BranchInfo> action) {
     new BranchPages(branches).forEachRemaining(action);
   }
 
-  static long count(DtxStore branches, Predicate<BranchInfo> counted) {
+  public static long count(DtxStore branches, Predicate<BranchInfo> counted) {
     long[] count = {0};
     forEach(branches, branch -> count[0] += counted.test(branch) ? 1 : 0);
     return count[0];
@@ -44,7 +44,7 @@ final class BranchPages implements Iterator<BranchInfo> {
   @Override
   public boolean hasNext() {
     if (!items.hasNext() && page.more()) {
-      turn();
+      readPage();
     }
     return items.hasNext();
   }
@@ -55,7 +55,7 @@ final class BranchPages implements Iterator<BranchInfo> {
       throw new NoSuchElementException();
     }
     BranchInfo branch = items.next();
-    passed = branch.number();
+    lastNumber = branch.number();
     return branch;
   }
 }
