@@ -1,5 +1,6 @@
 package io.levee.cli.transfer;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.levee.cli.admin.SnapshotInfo;
 import io.levee.cli.console.Plural;
@@ -15,6 +16,7 @@ record TransferReport(
     String target,
     long destinations,
     long messages,
+    @JsonIgnore long delayedJobs,
     long subscriptions,
     long jobs,
     long items,
@@ -29,6 +31,7 @@ record TransferReport(
         target.toString(),
         totals.of(Unit.DESTINATIONS),
         totals.of(Unit.MESSAGES),
+        totals.of(Unit.DELAYED_JOBS),
         totals.of(Unit.SUBSCRIPTIONS),
         totals.of(Unit.JOBS),
         totals.of(Unit.ITEMS),
@@ -38,9 +41,10 @@ record TransferReport(
 
   /** The counts in words. */
   String summary() {
-    return "%s, %s, %s%s and %s"
+    return "%s%s, %s, %s%s and %s"
         .formatted(
             Plural.of(messages, "message"),
+            delayedJobs == 0 ? "" : " (including " + Plural.of(delayedJobs, "delayed job") + ")",
             Plural.of(destinations, "destination"),
             Plural.of(subscriptions, "subscription"),
             items == 0 ? "" : ", " + Plural.of(items, "collection item"),

@@ -349,6 +349,37 @@ final class DelayedJobsTest {
   }
 
   @Test
+  void theSummarySaysHowManyMessagesAreDelayedJobs() throws IOException {
+    fillWithEachKind();
+    Path file = root.resolve("all.jsonl");
+    Path copy = root.resolve("copy");
+    String counts =
+        "3 messages (including 2 delayed jobs), 1 destination, 0 subscriptions and 0 scheduled jobs";
+
+    assertThat(succeed("export", source(), file).out())
+        .containsExactly("Exported " + counts + " to " + file);
+    assertThat(succeed("import", file, copy).out())
+        .containsExactly("Imported " + counts + " into " + copy);
+    // The job with an identity is now a duplicate.
+    assertThat(succeed("import", file, copy, "--again").text())
+        .startsWith("Imported 2 messages (including 1 delayed job), ");
+    assertThat(succeed("import", write(root, "{'destination':'q','body':'b'}"), copy).text())
+        .startsWith("Imported 1 message, 1 destination, ");
+    assertThat(json("export", source(), root.resolve("again.jsonl"), "--json").fieldNames())
+        .toIterable()
+        .containsExactly(
+            "source",
+            "target",
+            "destinations",
+            "messages",
+            "subscriptions",
+            "jobs",
+            "items",
+            "duplicates",
+            "warnings");
+  }
+
+  @Test
   void aTopicTakesNoDelays() throws IOException {
     assertThat(fail("import", write(root, job("").replace("work", "topic://t")), source()))
         .contains("topic://t");

@@ -172,6 +172,7 @@ final class DestinationExport {
               .number("expiration", entry.expiresAtMillis())
               .put("header", entry.header().isEmpty() ? null : entry.header())
               .body(scan.body(job)));
+      totals.add(Unit.DELAYED_JOBS);
     }
   }
 

@@ -12,6 +12,8 @@ public final class Totals {
   public enum Unit {
     DESTINATIONS,
     MESSAGES,
+    /** The delayed jobs of queues, which also count as {@link #MESSAGES}. */
+    DELAYED_JOBS,
     SUBSCRIPTIONS,
     JOBS,
     ITEMS,

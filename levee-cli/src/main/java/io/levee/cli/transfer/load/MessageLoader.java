@@ -146,7 +146,10 @@ final class MessageLoader {
       }
       context.totals().add(Unit.DUPLICATES);
     } else {
-      add(job, transaction -> transaction.enqueueAt(queue, job, dueAtMillis), outcome -> {});
+      add(
+          job,
+          transaction -> transaction.enqueueAt(queue, job, dueAtMillis),
+          outcome -> context.totals().add(Unit.DELAYED_JOBS));
     }
   }
 
