@@ -10,9 +10,9 @@ import io.levee.cli.browse.BrowseCommand;
 import io.levee.cli.client.ReceiveCommand;
 import io.levee.cli.client.SendCommand;
 import io.levee.cli.cluster.ClusterCommand;
-import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.convert.ConvertCommand;
 import io.levee.cli.demo.DemoCommand;
 import io.levee.cli.edit.DeleteCommand;
@@ -192,15 +192,15 @@ public final class Main implements Callable<Integer> {
 
   private int report(Exception e, CommandLine command, ParseResult parsed) {
     String name = command.getCommandSpec().qualifiedName();
-    boolean brokenOff = e instanceof BrokenOff;
-    command.getErr().printf("%s: %s%n", name, brokenOff ? e.getMessage() : ErrorLine.of(e));
+    boolean partial = e instanceof PartialFailureException;
+    command.getErr().printf("%s: %s%n", name, partial ? e.getMessage() : ErrorLine.of(e));
     if (verbose) {
       e.printStackTrace(command.getErr());
     }
-    return brokenOff ? Exit.BAD : Exit.FAILED;
+    return partial ? Exit.BAD : Exit.FAILED;
   }
 
-  /** The version that stands in the jar. */
+  /** The version in the jar's manifest. */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

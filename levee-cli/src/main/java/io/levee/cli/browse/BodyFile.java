@@ -39,7 +39,7 @@ final class BodyFile {
     switch (type) {
       case TEXT -> {
         try (Writer text = new OutputStreamWriter(out, StandardCharsets.UTF_8)) {
-          new Utf8Reader(in).transferTo(text);
+          new OpenWireStringReader(in).transferTo(text);
         }
       }
       case MAP -> new ObjectMapper().writeValue(out, PrimitiveValues.map(in, UNLIMITED).value());

@@ -41,7 +41,7 @@ record BodyView(String format, Object value, boolean truncated, String error) {
     try (InputStream in = BodyStream.open(message)) {
       return Optional.of(
           switch (hex ? BodyStream.Type.OBJECT : BodyStream.type(message)) {
-            case TEXT -> text(new Utf8Reader(in), limit);
+            case TEXT -> text(new OpenWireStringReader(in), limit);
             case MAP -> PrimitiveValues.map(in, limit);
             case STREAM -> PrimitiveValues.list(in, limit);
             case OBJECT -> bytes(in, limit, true);

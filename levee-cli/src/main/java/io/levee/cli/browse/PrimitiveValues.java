@@ -79,7 +79,8 @@ final class PrimitiveValues {
     in.readFully(name);
     budget -= name.length;
     return (String)
-        BodyView.text(new Utf8Reader(new ByteArrayInputStream(name)), name.length).value();
+        BodyView.text(new OpenWireStringReader(new ByteArrayInputStream(name)), name.length)
+            .value();
   }
 
   /** The stream is in memory, so every failure means malformed content. */
@@ -95,7 +96,7 @@ final class PrimitiveValues {
     int limit = Math.max(0, budget);
     if (value instanceof UTF8Buffer text) {
       InputStream in = new ByteArrayInputStream(text.data, text.offset, text.length);
-      return spend(BodyView.text(new Utf8Reader(in), limit), text.length);
+      return spend(BodyView.text(new OpenWireStringReader(in), limit), text.length);
     }
     if (value instanceof byte[] bytes) {
       return spend(BodyView.bytes(new ByteArrayInputStream(bytes), limit, true), bytes.length);

@@ -5,13 +5,13 @@ import org.apache.activemq.ActiveMQSession;
 
 /** When messages are acknowledged. */
 enum AckMode {
-  /** Each, as it is received. */
+  /** The session acknowledges each message when it is received. */
   AUTO(Session.AUTO_ACKNOWLEDGE),
-  /** Each, by itself. */
+  /** One explicit acknowledgement per message. */
   INDIVIDUAL(ActiveMQSession.INDIVIDUAL_ACKNOWLEDGE),
-  /** Many at a time. */
+  /** One acknowledgement per batch. */
   CLIENT(Session.CLIENT_ACKNOWLEDGE),
-  /** Many at a time, by a commit. */
+  /** One commit per batch. */
   TRANSACTED(Session.SESSION_TRANSACTED);
 
   private final int sessionMode;
@@ -20,7 +20,7 @@ enum AckMode {
     this.sessionMode = sessionMode;
   }
 
-  /** The number that a session is made with. */
+  /** The JMS acknowledgement mode of the session. */
   int sessionMode() {
     return sessionMode;
   }

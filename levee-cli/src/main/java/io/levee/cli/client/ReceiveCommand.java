@@ -1,10 +1,10 @@
 package io.levee.cli.client;
 
-import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
+import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Progress;
+import io.levee.cli.console.ProgressDisplay;
 import io.levee.cli.console.Stopwatch;
 import io.levee.cli.option.Counts;
 import io.levee.cli.option.NameConverter;
@@ -117,7 +117,8 @@ public final class ReceiveCommand implements Callable<Integer> {
         throw e;
       }
       output.print(ClientReport.of(target, received.sum(), watch, false), out -> {});
-      throw BrokenOff.of(e, target.url(), Plural.of(received.sum(), "confirmed acknowledgement"));
+      throw PartialFailureException.of(
+          e, target.url(), Plural.of(received.sum(), "confirmed acknowledgement"));
     }
     boolean complete = count == null || received.sum() == count;
     output.print(
@@ -128,15 +129,15 @@ public final class ReceiveCommand implements Callable<Integer> {
 
   @SuppressWarnings("try") // the progress display only has to be closed
   private void receiveAll() throws Exception {
-    try (Crew crew = new Crew();
-        Progress progress = output.narration(this::progress)) {
+    try (WorkerPool workers = new WorkerPool();
+        ProgressDisplay progress = output.narration(this::progress)) {
       for (int consumer = 0; consumer < consumers; consumer++) {
-        crew.start(this::receive);
+        workers.start(this::receive);
       }
       try {
-        crew.join();
+        workers.join();
       } catch (JMSException e) {
-        crew.stop();
+        workers.stop();
         throw e;
       }
     }
@@ -157,7 +158,7 @@ public final class ReceiveCommand implements Callable<Integer> {
   private String progress() {
     return count == null
         ? String.format("%,d received", received.sum())
-        : Progress.bar(received.sum(), count)
+        : ProgressDisplay.bar(received.sum(), count)
             + String.format(" %,d of %,d received", received.sum(), count);
   }
 
@@ -179,14 +180,16 @@ public final class ReceiveCommand implements Callable<Integer> {
     }
   }
 
-  /** A consumer whose connection is lost has no messages; that is no end of the queue. */
+  /**
+   * A receive also returns nothing on a lost connection, which must not pass for an empty queue.
+   */
   private static void requireConnected(Connection connection) throws JMSException {
     if (((ActiveMQConnection) connection).isTransportFailed()) {
       throw new ConnectionFailedException();
     }
   }
 
-  /** No more than wanted: what is handed out and not acknowledged counts as delivered before. */
+  /** Prefetches no more than requested, because surplus messages would count as redelivered. */
   private int prefetch() {
     return count == null ? PREFETCH : Math.max(1, Math.min(PREFETCH, count / consumers));
   }
@@ -224,7 +227,7 @@ public final class ReceiveCommand implements Callable<Integer> {
   private void acknowledge(Session session, Message message) throws JMSException {
     switch (ack) {
       case AUTO -> {
-        // The session does it.
+        // The session acknowledges by itself.
       }
       case INDIVIDUAL, CLIENT -> message.acknowledge();
       case TRANSACTED -> session.commit();

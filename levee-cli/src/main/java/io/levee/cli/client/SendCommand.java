@@ -1,11 +1,11 @@
 package io.levee.cli.client;
 
-import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
+import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Progress;
+import io.levee.cli.console.ProgressDisplay;
 import io.levee.cli.console.Stopwatch;
 import io.levee.cli.option.BodySizes;
 import io.levee.cli.option.Counts;
@@ -112,8 +112,8 @@ public final class SendCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     requireCompatibleOptions();
-    List<Bodies> shares =
-        files == null ? generatedShares() : List.of(new FileBodies(files, lines, binary));
+    List<BodySource> shares =
+        files == null ? generatedShares() : List.of(new FileBodySource(files, lines, binary));
     Stopwatch watch = new Stopwatch();
     try {
       sendAll(shares);
@@ -122,7 +122,7 @@ public final class SendCommand implements Callable<Integer> {
         throw e;
       }
       output.print(ClientReport.of(target, sent.sum(), watch, false), out -> {});
-      throw BrokenOff.of(e, target.url(), confirmed());
+      throw PartialFailureException.of(e, target.url(), confirmed());
     } catch (IOException e) {
       if (sent.sum() == 0) {
         throw e;
@@ -146,31 +146,33 @@ public final class SendCommand implements Callable<Integer> {
         throw new ParameterException(spec.commandLine(), option + problem);
       }
     }
-    if (files != null && Collections.frequency(files, FileBodies.STANDARD_INPUT) > 1) {
+    if (files != null && Collections.frequency(files, FileBodySource.STANDARD_INPUT) > 1) {
       throw new ParameterException(spec.commandLine(), "Standard input can be read only once");
     }
   }
 
-  private List<Bodies> generatedShares() {
+  private List<BodySource> generatedShares() {
     return IntStream.range(0, producers)
-        .mapToObj(producer -> Bodies.generated(share(producer), share(producer + 1), size))
+        .mapToObj(
+            producer ->
+                BodySource.generated(firstMessage(producer), firstMessage(producer + 1), size))
         .toList();
   }
 
-  /** Where the messages of a producer begin. */
-  private int share(int producer) {
+  /** The number of a producer's first message. */
+  private int firstMessage(int producer) {
     return (int) ((long) count * producer / producers);
   }
 
   @SuppressWarnings("try") // the progress display only has to be closed
-  private void sendAll(List<Bodies> shares) throws Exception {
-    try (Crew crew = new Crew();
-        Progress progress = output.narration(this::progress)) {
-      shares.forEach(bodies -> crew.start(() -> send(bodies)));
+  private void sendAll(List<BodySource> shares) throws Exception {
+    try (WorkerPool workers = new WorkerPool();
+        ProgressDisplay progress = output.narration(this::progress)) {
+      shares.forEach(bodies -> workers.start(() -> send(bodies)));
       try {
-        crew.join();
+        workers.join();
       } catch (JMSException e) {
-        crew.stop();
+        workers.stop();
         throw e;
       }
     }
@@ -182,11 +184,12 @@ public final class SendCommand implements Callable<Integer> {
 
   private String progress() {
     return files == null
-        ? Progress.bar(sent.sum(), count) + String.format(" %,d of %,d sent", sent.sum(), count)
+        ? ProgressDisplay.bar(sent.sum(), count)
+            + String.format(" %,d of %,d sent", sent.sum(), count)
         : String.format("%,d sent", sent.sum());
   }
 
-  private void send(Bodies bodies) throws IOException, JMSException {
+  private void send(BodySource bodies) throws IOException, JMSException {
     ActiveMQConnectionFactory connections = target.connections();
     try (bodies;
         Connection connection = connect(connections);

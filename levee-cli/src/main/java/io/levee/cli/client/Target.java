@@ -8,7 +8,7 @@ import org.apache.activemq.command.ActiveMQTopic;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** The options that say which destination of which broker is meant. */
+/** The options that name a broker and one of its destinations. */
 public final class Target {
 
   @Option(
@@ -18,10 +18,10 @@ public final class Target {
   private String url;
 
   @ArgGroup(multiplicity = "1")
-  private Place place;
+  private DestinationName name;
 
-  /** One of both. */
-  private static final class Place {
+  /** Either a queue or a JMS topic. */
+  private static final class DestinationName {
     @Option(
         names = "--queue",
         paramLabel = "NAME",
@@ -40,10 +40,9 @@ public final class Target {
   }
 
   ActiveMQDestination destination() {
-    return place.queue == null ? new ActiveMQTopic(place.topic) : new ActiveMQQueue(place.queue);
+    return name.queue == null ? new ActiveMQTopic(name.topic) : new ActiveMQQueue(name.queue);
   }
 
-  /** The broker. */
   String url() {
     return url;
   }
@@ -53,7 +52,7 @@ public final class Target {
     return confirmed(url);
   }
 
-  /** Connections to {@code url} on which nothing returns before the broker has confirmed it. */
+  /** As {@link #connections}, for the broker at {@code url}. */
   public static ActiveMQConnectionFactory confirmed(String url) {
     ActiveMQConnectionFactory factory = new ActiveMQConnectionFactory(url);
     factory.setWatchTopicAdvisories(false);

@@ -12,12 +12,12 @@ public final class Confirmation {
 
   private Confirmation() {}
 
-  /** Whether there is somebody to ask; the launcher knows, Java does not. */
+  /** Whether the user can be prompted. The launcher script detects this. */
   public static boolean isPossible() {
     return Boolean.getBoolean("levee.answers");
   }
 
-  /** Asks, and answers whether the next line of {@code in} is a yes; the end of it is none. */
+  /** Prompts, and returns whether the next line of {@code in} is "yes". End of input is no. */
   public static boolean given(String question, InputStream in, PrintWriter out) throws IOException {
     out.print(question + " Type yes to continue: ");
     out.flush();

@@ -11,10 +11,7 @@ public final class ErrorLine {
 
   private ErrorLine() {}
 
-  /**
-   * The line for {@code failure}. The broker wraps what the store says; the store's own words say
-   * more, so they are looked for first.
-   */
+  /** Returns the line for {@code failure}, preferring a store exception among its causes. */
   public static String of(Throwable failure) {
     return find(failure, StoreException.class)
         .or(() -> find(failure, EngineException.class))
@@ -29,7 +26,7 @@ public final class ErrorLine {
         .findFirst();
   }
 
-  /** Without the names of error codes, which are for programs. */
+  /** The message on one line, without leading error codes. */
   private static String message(Throwable failure) {
     String text = failure.getMessage();
     return text == null || text.isBlank()

@@ -63,10 +63,11 @@ public final class Output {
    * Starts a progress display that belongs to the text result: on standard output, unless that is
    * reserved for JSON.
    */
-  public Progress narration(Supplier<String> text) {
+  public ProgressDisplay narration(Supplier<String> text) {
     return json
-        ? new Progress(spec.commandLine().getErr(), Boolean.getBoolean("levee.errorTerminal"), text)
-        : new Progress(out(), Progress.onTerminal(), text);
+        ? new ProgressDisplay(
+            spec.commandLine().getErr(), Boolean.getBoolean("levee.errorTerminal"), text)
+        : new ProgressDisplay(out(), ProgressDisplay.onTerminal(), text);
   }
 
   private static String toJson(Object report) {

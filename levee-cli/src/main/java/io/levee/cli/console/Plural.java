@@ -12,7 +12,7 @@ public final class Plural {
     return of(count, one, one + "s");
   }
 
-  /** The same for a word that does not just take an s. */
+  /** As above, for an irregular plural. */
   public static String of(long count, String one, String many) {
     return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? one : many);
   }

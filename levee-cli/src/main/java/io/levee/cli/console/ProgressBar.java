@@ -9,11 +9,11 @@ public final class ProgressBar implements ProgressListener, AutoCloseable {
 
   private record State(String phase, long done, long total) {}
 
-  private final Progress display;
+  private final ProgressDisplay display;
   private volatile State state = new State("Starting", 0, 0);
 
   ProgressBar(PrintWriter out, boolean terminal) {
-    display = new Progress(out, terminal, this::text);
+    display = new ProgressDisplay(out, terminal, this::text);
   }
 
   @Override
@@ -33,7 +33,7 @@ public final class ProgressBar implements ProgressListener, AutoCloseable {
       return now.done() == 0 ? phase : String.format(Locale.ROOT, "%s: %,d", phase, now.done());
     }
     long percent = (long) (100.0 * Math.min(now.done(), now.total()) / now.total());
-    return phase + " " + Progress.bar(now.done(), now.total()) + " " + percent + "%";
+    return phase + " " + ProgressDisplay.bar(now.done(), now.total()) + " " + percent + "%";
   }
 
   @Override

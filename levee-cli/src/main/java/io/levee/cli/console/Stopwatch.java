@@ -2,7 +2,7 @@ package io.levee.cli.console;
 
 import java.util.Locale;
 
-/** The time since it was made, and rates in it. */
+/** Measures the time since its creation. */
 public final class Stopwatch {
 
   private static final double NANOS_PER_SECOND = 1e9;
@@ -13,7 +13,7 @@ public final class Stopwatch {
     return (System.nanoTime() - startedNanos) / NANOS_PER_SECOND;
   }
 
-  /** {@code count} things, how long they took, and how many that is in a second. */
+  /** Formats {@code count}, the elapsed time and the rate per second. */
   public String rate(long count) {
     double seconds = seconds();
     return String.format(

@@ -3,10 +3,10 @@ package io.levee.cli.demo;
 import io.levee.cli.admin.CheckCommand;
 import io.levee.cli.admin.StoreFigures;
 import io.levee.cli.admin.StorePlace;
-import io.levee.cli.client.Crew;
+import io.levee.cli.client.WorkerPool;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
-import io.levee.cli.console.Progress;
+import io.levee.cli.console.ProgressDisplay;
 import io.levee.cli.console.Stopwatch;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,9 +42,9 @@ final class Demo {
   private final Brokers brokers;
   private final Ledger ledger;
   private final Output output;
-  private final Progress progress;
-  private final Crew producers = new Crew();
-  private final Crew consumers = new Crew();
+  private final ProgressDisplay progress;
+  private final WorkerPool producers = new WorkerPool();
+  private final WorkerPool consumers = new WorkerPool();
   private volatile boolean drained;
 
   Demo(DemoPlan plan, Path directory, Brokers brokers, Output output) {
@@ -60,9 +60,9 @@ final class Demo {
     return String.format(
         Locale.ROOT,
         "%s %,9d sent %s %,9d received",
-        Progress.bar(ledger.sentCount(), plan.messages()),
+        ProgressDisplay.bar(ledger.sentCount(), plan.messages()),
         ledger.sentCount(),
-        Progress.bar(ledger.acknowledgedCount(), plan.messages()),
+        ProgressDisplay.bar(ledger.acknowledgedCount(), plan.messages()),
         ledger.acknowledgedCount());
   }
 

@@ -1,8 +1,8 @@
 package io.levee.cli.demo;
 
-import io.levee.cli.client.Crew;
-import io.levee.cli.client.Payload;
+import io.levee.cli.client.GeneratedBody;
 import io.levee.cli.client.Target;
+import io.levee.cli.client.WorkerPool;
 import io.levee.cli.demo.Ledger.Delivery;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
@@ -22,7 +22,7 @@ import org.apache.activemq.command.ActiveMQQueue;
  * <p>Its transport is the plain one, so that a commit without an answer is an error here, and not
  * something that the client sorts out by itself.
  */
-final class DemoConsumer implements Crew.Work {
+final class DemoConsumer implements WorkerPool.Work {
 
   private static final int BATCH = 100;
   private static final long FIRST_OF_BATCH_MILLIS = 500;
@@ -108,7 +108,7 @@ final class DemoConsumer implements Crew.Work {
     int id = message.getIntProperty(DemoProducer.ID);
     byte[] body = new byte[(int) message.getBodyLength()];
     message.readBytes(body);
-    if (!Payload.isOf(id, body, plan.sizeBytes())) {
+    if (!GeneratedBody.isOf(id, body, plan.sizeBytes())) {
       throw new IllegalStateException("The body of message " + id + " differs from the one sent.");
     }
     return id;

@@ -1,8 +1,8 @@
 package io.levee.cli.demo;
 
-import io.levee.cli.client.Crew;
-import io.levee.cli.client.Payload;
+import io.levee.cli.client.GeneratedBody;
 import io.levee.cli.client.Target;
+import io.levee.cli.client.WorkerPool;
 import jakarta.jms.BytesMessage;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -20,7 +20,7 @@ import org.apache.activemq.command.ActiveMQQueue;
  * answer under the same message id; broker and store recognize it. A send that fails for good is
  * repeated as another message, and the ledger is told that there may be two.
  */
-final class DemoProducer implements Crew.Work {
+final class DemoProducer implements WorkerPool.Work {
 
   /** The property that carries a message's number. */
   static final String ID = "id";
@@ -100,7 +100,7 @@ final class DemoProducer implements Crew.Work {
   private BytesMessage message(Session session, int id) throws JMSException {
     BytesMessage message = session.createBytesMessage();
     message.setIntProperty(ID, id);
-    message.writeBytes(Payload.of(id, plan.sizeBytes()));
+    message.writeBytes(GeneratedBody.of(id, plan.sizeBytes()));
     return message;
   }
 }

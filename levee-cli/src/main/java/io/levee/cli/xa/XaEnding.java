@@ -3,8 +3,8 @@ package io.levee.cli.xa;
 import io.levee.activemq.xa.BranchParts;
 import io.levee.activemq.xa.PartIndex;
 import io.levee.cli.admin.BranchPages;
-import io.levee.cli.console.BrokenOff;
 import io.levee.cli.console.Output;
+import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
 import io.levee.store.BranchInfo;
@@ -38,7 +38,7 @@ final class XaEnding {
   }
 
   /** Does it to all {@code chosen}, up to the first that is refused. */
-  void run(ChosenBranches chosen, PartIndex index, long count) throws BrokenOff {
+  void run(ChosenBranches chosen, PartIndex index, long count) throws PartialFailureException {
     // The text form shows its progress with a line for each branch.
     try (ProgressBar bar = output.isJson() ? output.progressBar() : null) {
       chosen.forEach(
@@ -55,12 +55,12 @@ final class XaEnding {
       if (ids.isEmpty()) {
         throw e;
       }
-      throw BrokenOff.of(e, done());
+      throw PartialFailureException.of(e, done());
     }
   }
 
   /** Lets the parts of large transactions follow their outcomes, as a broker's start would. */
-  void finishParts(MessageStore store) throws BrokenOff {
+  void finishParts(MessageStore store) throws PartialFailureException {
     if (action == BranchAction.FORGET) {
       return;
     }
@@ -68,7 +68,7 @@ final class XaEnding {
     try {
       BranchParts.recover(store);
     } catch (StoreException e) {
-      throw BrokenOff.of(e, done());
+      throw PartialFailureException.of(e, done());
     }
     long finished = before - partsInDoubt();
     if (finished > 0) {

@@ -11,7 +11,7 @@ import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 
 /** The bodies that one producer sends, in order. */
-interface Bodies extends Closeable {
+interface BodySource extends Closeable {
 
   /** Returns a message with the next body, or nothing after the last. */
   Optional<Message> next(Session session) throws IOException, JMSException;
@@ -20,11 +20,11 @@ interface Bodies extends Closeable {
   default void close() throws IOException {}
 
   /** Random test bodies for the message numbers from {@code first} up to {@code end}. */
-  static Bodies generated(int first, int end, int size) {
+  static BodySource generated(int first, int end, int size) {
     PrimitiveIterator.OfInt numbers = IntStream.range(first, end).iterator();
     return session ->
         numbers.hasNext()
-            ? Optional.of(bytesMessage(session, Payload.of(numbers.nextInt(), size)))
+            ? Optional.of(bytesMessage(session, GeneratedBody.of(numbers.nextInt(), size)))
             : Optional.empty();
   }
 

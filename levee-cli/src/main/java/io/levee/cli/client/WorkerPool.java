@@ -8,8 +8,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Several workers at the same work, each in a thread of its own; led by one thread. */
-public final class Crew implements AutoCloseable {
+/** Runs each worker in its own thread and reports their failures. Not thread-safe. */
+public final class WorkerPool implements AutoCloseable {
 
   /** What one worker does. */
   public interface Work {
@@ -22,7 +22,7 @@ public final class Crew implements AutoCloseable {
   private final CompletionService<Void> ended;
   private int running;
 
-  public Crew() {
+  public WorkerPool() {
     threads =
         Executors.newCachedThreadPool(
             work -> {
@@ -42,14 +42,14 @@ public final class Crew implements AutoCloseable {
         });
   }
 
-  /** Waits for all of them; the first one that fails ends the wait with its failure. */
+  /** Waits for all workers, or throws the first failure as soon as it happens. */
   public void join() throws Exception {
     for (; running > 0; running--) {
       result(ended.take());
     }
   }
 
-  /** Throws the failure of one that has failed; does not wait. */
+  /** Throws the exception of a failed worker, if there is one. Does not wait. */
   public void throwFailure() throws Exception {
     for (Future<Void> each = ended.poll(); each != null; each = ended.poll()) {
       running--;
@@ -65,13 +65,13 @@ public final class Crew implements AutoCloseable {
     }
   }
 
-  /** Interrupts those that still work, and waits for them, but not for ever. */
+  /** Interrupts the running workers, and waits a few seconds for them to end. */
   void stop() throws InterruptedException {
     threads.shutdownNow();
     threads.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Interrupts those that still work. */
+  /** Interrupts the running workers without waiting. */
   @Override
   public void close() {
     threads.shutdownNow();

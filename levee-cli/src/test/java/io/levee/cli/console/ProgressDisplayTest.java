@@ -7,20 +7,21 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 
-final class ProgressTest {
+final class ProgressDisplayTest {
 
   private final StringWriter printed = new StringWriter();
 
   @Test
   void theBarIsFullWhenAllIsDoneAndNeverFuller() {
-    assertThat(Progress.bar(0, 100)).isEqualTo("[" + ".".repeat(30) + "]");
-    assertThat(Progress.bar(50, 100)).isEqualTo("[" + "#".repeat(15) + ".".repeat(15) + "]");
-    assertThat(Progress.bar(101, 100)).isEqualTo("[" + "#".repeat(30) + "]");
+    assertThat(ProgressDisplay.bar(0, 100)).isEqualTo("[" + ".".repeat(30) + "]");
+    assertThat(ProgressDisplay.bar(50, 100)).isEqualTo("[" + "#".repeat(15) + ".".repeat(15) + "]");
+    assertThat(ProgressDisplay.bar(101, 100)).isEqualTo("[" + "#".repeat(30) + "]");
   }
 
   @Test
   void onATerminalOneLineChangesAndIsTakenAwayInTheEnd() {
-    try (Progress progress = new Progress(new PrintWriter(printed), true, () -> "half")) {
+    try (ProgressDisplay progress =
+        new ProgressDisplay(new PrintWriter(printed), true, () -> "half")) {
       await().until(() -> printed.toString().contains("half"));
       progress.println("news");
     }
@@ -33,7 +34,8 @@ final class ProgressTest {
 
   @Test
   void elsewhereNothingIsTakenBack() {
-    try (Progress progress = new Progress(new PrintWriter(printed, true), false, () -> "half")) {
+    try (ProgressDisplay progress =
+        new ProgressDisplay(new PrintWriter(printed, true), false, () -> "half")) {
       progress.println("news");
     }
     assertThat(printed.toString()).isEqualTo("news" + System.lineSeparator());

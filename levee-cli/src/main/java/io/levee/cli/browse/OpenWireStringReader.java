@@ -9,14 +9,14 @@ import java.io.Reader;
  * Decodes OpenWire strings. Clients write them in standard UTF-8 or in Java's modified UTF-8, which
  * the JDK's decoder rejects. A malformed sequence becomes U+FFFD.
  */
-final class Utf8Reader extends Reader {
+final class OpenWireStringReader extends Reader {
 
   private static final char MALFORMED = 0xFFFD;
 
   private final InputStream in;
   private int lowSurrogate = -1;
 
-  Utf8Reader(InputStream in) {
+  OpenWireStringReader(InputStream in) {
     this.in = new BufferedInputStream(in);
   }
 

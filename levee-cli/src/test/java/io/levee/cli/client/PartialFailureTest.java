@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers that die or refuse in the middle: how far the work got is told, in one line. */
-final class BrokenOffTest {
+final class PartialFailureTest {
 
   @TempDir private Path directory;
 

@@ -3,10 +3,10 @@ package io.levee.cli.client;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Bodies that can be told apart, and that no file system and no table can compress. */
-public final class Payload {
+/** Incompressible test bodies, each derived from its message number. */
+public final class GeneratedBody {
 
-  private Payload() {}
+  private GeneratedBody() {}
 
   /** The body of message {@code id}. */
   public static byte[] of(int id, int size) {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads bodies from files or standard input, one at a time: each file, or each line. */
-final class FileBodies implements Bodies {
+final class FileBodySource implements BodySource {
 
   static final Path STANDARD_INPUT = Path.of("-");
 
@@ -34,7 +34,7 @@ final class FileBodies implements Bodies {
   private long line;
 
   /** Checks the files first, so that a mistyped name sends nothing. */
-  FileBodies(List<Path> files, boolean lines, boolean binary) throws IOException {
+  FileBodySource(List<Path> files, boolean lines, boolean binary) throws IOException {
     for (Path each : files) {
       if (!each.equals(STANDARD_INPUT)) {
         requireReadable(each);
@@ -112,7 +112,7 @@ final class FileBodies implements Bodies {
 
   private Message message(Session session, byte[] body) throws IOException, JMSException {
     if (binary) {
-      return Bodies.bytesMessage(session, body);
+      return BodySource.bytesMessage(session, body);
     }
     try {
       String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();

@@ -7,10 +7,9 @@ import java.util.TimerTask;
 import java.util.function.Supplier;
 
 /**
- * Says how far work has got: on a terminal in one line that changes, elsewhere in a plain line
- * every few seconds.
+ * Shows progress: on a terminal by redrawing one line, elsewhere as a new line every few seconds.
  */
-public final class Progress implements AutoCloseable {
+public final class ProgressDisplay implements AutoCloseable {
 
   private static final int BAR_WIDTH = 30;
   private static final String ERASE_LINE = "\r\u001b[K";
@@ -24,7 +23,7 @@ public final class Progress implements AutoCloseable {
   private boolean closed;
 
   /** Shows {@code text} until it is closed. */
-  public Progress(PrintWriter out, boolean terminal, Supplier<String> text) {
+  public ProgressDisplay(PrintWriter out, boolean terminal, Supplier<String> text) {
     this.out = out;
     this.terminal = terminal;
     this.text = text;
@@ -40,7 +39,7 @@ public final class Progress implements AutoCloseable {
         everyMillis);
   }
 
-  /** Whether a person looks at the standard output; the launcher knows, Java does not. */
+  /** Whether standard output is a terminal. The launcher script detects this. */
   public static boolean onTerminal() {
     return Boolean.getBoolean("levee.terminal");
   }
@@ -51,7 +50,7 @@ public final class Progress implements AutoCloseable {
     return "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "]";
   }
 
-  /** Prints a line that stays. */
+  /** Prints a permanent line above the progress line. */
   public synchronized void println(String line) {
     out.println(terminal ? ERASE_LINE + line : line);
   }
@@ -63,7 +62,7 @@ public final class Progress implements AutoCloseable {
     }
   }
 
-  /** Takes the line that changes away. */
+  /** Stops the updates and erases the progress line. */
   @Override
   public synchronized void close() {
     timer.cancel();

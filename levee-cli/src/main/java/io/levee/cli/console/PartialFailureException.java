@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.apache.activemq.ConnectionFailedException;
 import org.apache.activemq.transport.TransportDisposedIOException;
 
-/** Work that was begun and could not be ended; it says how far it got. */
-public final class BrokenOff extends Exception {
+/** A command failed after it had started its work. The message says how much was done. */
+public final class PartialFailureException extends Exception {
 
   private static final long serialVersionUID = 1L;
 
@@ -21,31 +21,33 @@ public final class BrokenOff extends Exception {
           SocketException.class,
           EOFException.class);
 
-  private BrokenOff(String message, Throwable cause) {
+  private PartialFailureException(String message, Throwable cause) {
     super(message, cause);
   }
 
   /**
-   * The end of work at the broker at {@code url}.
+   * Describes a failed request to the broker at {@code url}.
    *
    * @param done what the broker has confirmed, in words
    */
-  public static BrokenOff of(JMSException failure, String url, String done) {
+  public static PartialFailureException of(JMSException failure, String url, String done) {
     String what =
         isLoss(failure) ? "Lost the connection to " + url : "The broker rejected a request";
-    return new BrokenOff(what + " after " + done + ": " + ErrorLine.of(failure), failure);
+    return new PartialFailureException(
+        what + " after " + done + ": " + ErrorLine.of(failure), failure);
   }
 
   /**
-   * The end of work in a store.
+   * Describes a failed change to a store.
    *
-   * @param done what is done and stays so, in words
+   * @param done what was committed before the failure, in words
    */
-  public static BrokenOff of(StoreException failure, String done) {
-    return new BrokenOff(done + " before this error: " + ErrorLine.of(failure), failure);
+  public static PartialFailureException of(StoreException failure, String done) {
+    return new PartialFailureException(
+        done + " before this error: " + ErrorLine.of(failure), failure);
   }
 
-  /** What a broker refuses is told in its words; a lost connection fails on this side. */
+  /** Whether the connection was lost, as opposed to the broker rejecting the request. */
   private static boolean isLoss(JMSException failure) {
     return Stream.<Throwable>iterate(failure, each -> each != null, Throwable::getCause)
         .anyMatch(each -> LOSSES.stream().anyMatch(loss -> loss.isInstance(each)));
