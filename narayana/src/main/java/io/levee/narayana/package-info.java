@@ -17,6 +17,7 @@
  * send.commit();
  *
  * JdbcDataSource database = new JdbcDataSource(); // any XADataSource
+ * // Without WRITE_DELAY=0, H2 can lose a prepared branch in a crash.
  * database.setURL("jdbc:h2:./shop;WRITE_DELAY=0;"
  *     + "INIT=create table if not exists bookings (item varchar)");
  *

@@ -17,7 +17,8 @@ import java.util.OptionalLong;
  * @param lane the lane in a queue, JMS topic or dead-letter channel; empty for any lane
  * @param sequence the sequence number, or the first of the range; empty for items and retained
  *     messages
- * @param lastSequence the last of the range; empty if that is open-ended, or the loss is certain
+ * @param lastSequence the last sequence number of the range, inclusive; empty for a single message
+ *     or an open-ended range
  * @param position the position of a single message, or the key of an item in hexadecimal. For a
  *     delayed message or job it is {@code dueAtMillis/sequence}
  * @param messageId the JMS message id, or the identity that an application gave the message

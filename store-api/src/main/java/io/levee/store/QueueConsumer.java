@@ -91,8 +91,9 @@ public final class QueueConsumer implements AutoCloseable {
 
   /**
    * Handles messages until none is available and no handler is running, and then closes the
-   * consumer. Messages that are waiting for a retry stay in the queue. A temporary refusal by the
-   * store {@linkplain QueueHandler#ended ends} the consumer instead of being retried.
+   * consumer. It does not wait for retries or {@linkplain StoreTransaction#enqueueAt delayed jobs}
+   * that are not due; they stay in the store. A temporary refusal by the store {@linkplain
+   * QueueHandler#ended ends} the consumer instead of being retried.
    */
   public void drain() {
     workers.drain();

@@ -6,6 +6,9 @@ import java.util.Optional;
  * Shares the messages of a queue between competing workers. {@link #receive} leases a message to
  * one worker, which then settles it. {@link QueueConsumer} runs that loop for a handler.
  *
+ * <p>To add a job, use {@link StoreTransaction#enqueue(Destination, Message) enqueue}, or {@link
+ * StoreTransaction#enqueueAfter enqueueAfter} for a delayed one.
+ *
  * <p>A leased message stays in the queue, where it can still be browsed, moved, purged or expire.
  * So can one that waits for a retry. Leases are kept in memory and end when the store closes. The
  * time of a retry is stored, and so is the number of failed attempts, as {@link

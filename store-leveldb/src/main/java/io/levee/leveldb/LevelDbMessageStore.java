@@ -45,7 +45,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/** The {@link MessageStore} on LevelDB. Get one from {@link #open(Path, StoreOptions)}. */
+/**
+ * The {@link MessageStore} on LevelDB. Get one from {@link #open(Path, StoreOptions)}. Methods
+ * without a description here are described in {@code MessageStore}, in {@code levee-store-api}.
+ */
 public final class LevelDbMessageStore implements MessageStore {
 
   private final StoreComponents parts;
