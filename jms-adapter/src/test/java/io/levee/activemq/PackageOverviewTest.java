@@ -23,7 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Compiles and runs the example in this package's Javadoc overview. */
 class PackageOverviewTest {
 
-  private static final Path OVERVIEW = Path.of("src/main/java/io/levee/activemq/package-info.java");
+  private static final Path OVERVIEW =
+      Path.of(
+          System.getProperty("basedir", ""), "src/main/java/io/levee/activemq/package-info.java");
 
   @Test
   void theExampleRunsABrokerAndClosesItsStore(@TempDir Path classes, @TempDir Path data)
