@@ -22,27 +22,27 @@
   <modules>
     <module>bom</module>
     <module>store-api</module>
-    <module>store-engine</module>
-    <module>store-rocksdb</module>
-    <module>store-testkit</module>
+    <module>engines/api</module>
+    <module>engines/rocksdb</module>
+    <module>testing/testkit</module>
     <module>store-leveldb</module>
-    <module>store-ratis</module>
+    <module>engines/ratis</module>
     <module>dtx</module>
-    <module>narayana</module>
-    <module>micrometer</module>
+    <module>integrations/narayana</module>
+    <module>integrations/micrometer</module>
     <module>jms-adapter</module>
     <!-- Early, because it starts the longest chain of modules in a parallel build. -->
-    <module>fault-tests</module>
-    <module>monitor</module>
-    <module>spring-boot-starter</module>
+    <module>testing/faults</module>
+    <module>integrations/monitor</module>
+    <module>integrations/spring-boot</module>
     <module>levee-activemq</module>
-    <module>conformance</module>
+    <module>testing/conformance</module>
     <module>levee-shell</module>
     <module>levee-cli</module>
     <module>examples</module>
     <module>examples/spring-boot</module>
     <module>perf-tests</module>
-    <module>compatibility</module>
+    <module>testing/compatibility</module>
   </modules>
 
   <properties>

@@ -42,7 +42,7 @@
       </includes>
     </fileSet>
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/monitor/src/main/prometheus</directory>
+      <directory>${maven.multiModuleProjectDirectory}/integrations/monitor/src/main/prometheus</directory>
       <outputDirectory>levee/monitor</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

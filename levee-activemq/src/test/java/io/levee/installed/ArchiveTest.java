@@ -72,7 +72,7 @@ final class ArchiveTest {
 
   /** A service account must be able to run what root has built. */
   @ParameterizedTest
-  @ValueSource(strings = {"store-api", "store-engine", "store-leveldb"})
+  @ValueSource(strings = {"store-api", "engines/api", "store-leveldb"})
   void aJarWithAModuleDescriptorIsReadableByOtherUsers(String module) throws IOException {
     try (Stream<Path> files = Files.list(Path.of("..", module, "target"))) {
       List<Path> jars = files.filter(file -> file.toString().endsWith(".jar")).toList();

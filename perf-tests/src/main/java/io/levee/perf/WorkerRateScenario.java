@@ -23,7 +23,7 @@ final class WorkerRateScenario extends Scenario {
       names = "--baseline",
       paramLabel = "DIR",
       description = "Directory with the other release's levee-store-*.jar files.",
-      defaultValue = "compatibility/src/test/resources/jars/6d14cc1")
+      defaultValue = "testing/compatibility/src/test/resources/jars/6d14cc1")
   private Path baseline;
 
   @Option(names = "--messages", description = "Jobs per round.", defaultValue = "10000")

@@ -9,8 +9,8 @@ import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
 /**
- * The command line of {@link XaCrashCampaign}. No field or signature names a type of fault-tests,
- * because the compatibility gate reflects on this class without that module.
+ * The command line of {@link XaCrashCampaign}. No field or signature names a type of
+ * testing/faults, because the compatibility gate reflects on this class without that module.
  */
 @Command(
     name = "xa-crashes",

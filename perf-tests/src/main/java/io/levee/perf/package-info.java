@@ -3,6 +3,6 @@
  *
  * <p>It may use every other module, and no other module knows it. Nothing here decides whether the
  * store is correct: {@code xa-crashes} and {@code broker-restarts} only start campaigns of
- * fault-tests, and {@code failover} and {@code replication} only borrow its broker processes.
+ * testing/faults, and {@code failover} and {@code replication} only borrow its broker processes.
  */
 package io.levee.perf;

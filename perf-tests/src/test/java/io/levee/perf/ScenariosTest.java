@@ -106,7 +106,7 @@ class ScenariosTest {
     String figures =
         run(
             "worker-rate",
-            "--baseline=../compatibility/src/test/resources/jars/6d14cc1",
+            "--baseline=../testing/compatibility/src/test/resources/jars/6d14cc1",
             "--messages=50",
             "--rounds=2");
 

@@ -28,7 +28,7 @@ final class PackageOverviews {
   /** The overviews in the main sources of all modules. */
   static List<MarkdownPage> all() throws IOException {
     List<MarkdownPage> pages = new ArrayList<>();
-    try (Stream<Path> modules = Files.list(MarkdownPage.ROOT)) {
+    try (Stream<Path> modules = Files.walk(MarkdownPage.ROOT, 2)) {
       for (Path module : modules.sorted().toList()) {
         for (Path file : packageInfos(module.resolve("src/main/java"))) {
           pages.add(read(file));

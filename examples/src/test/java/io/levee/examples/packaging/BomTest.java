@@ -17,14 +17,14 @@ final class BomTest {
   private static final Set<String> NO_LIBRARIES =
       Set.of(
           "bom",
-          "compatibility",
-          "conformance",
           "examples",
           "examples/spring-boot",
-          "fault-tests",
           "levee-activemq",
           "levee-cli",
-          "perf-tests");
+          "perf-tests",
+          "testing/compatibility",
+          "testing/conformance",
+          "testing/faults");
 
   @Test
   void itListsEveryLibrary() throws IOException {

@@ -22,7 +22,7 @@ final class WithoutRatisTest {
       throws Exception {
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-            .filter(entry -> !entry.matches(".*(store-ratis|apache.ratis).*"))
+            .filter(entry -> !entry.matches(".*(store-ratis|engines.ratis|apache.ratis).*"))
             .collect(joining(File.pathSeparator));
     Path output = directory.resolve("output");
     List<String> options =

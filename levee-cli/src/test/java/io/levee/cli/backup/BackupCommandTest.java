@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code levee backup} and {@code levee restore}. */
 final class BackupCommandTest {
 
-  private static final Path FIXTURES = Path.of("../compatibility/src/test/resources/fixtures");
+  private static final Path FIXTURES =
+      Path.of("../testing/compatibility/src/test/resources/fixtures");
 
   @TempDir private Path root;
 

@@ -1,0 +1,148 @@
+package io.levee.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.BrokerSupervisor;
+import io.levee.leveldb.cluster.Cluster;
+import io.levee.store.cluster.ClusterAdmin;
+import io.levee.store.cluster.ClusterOptions;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.io.StringReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Properties;
+import org.apache.activemq.broker.BrokerService;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jms.core.JmsTemplate;
+
+@Timeout(300)
+final class ReplicatedApplicationTest {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private final ApplicationContextRunner bare =
+      new ApplicationContextRunner()
+          .withUserConfiguration(LeveeAutoConfigurationTest.Application.class)
+          .withPropertyValues("spring.jms.template.receive-timeout=120s");
+
+  @TempDir Path directory;
+
+  private static String freeAddress() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return "127.0.0.1:" + socket.getLocalPort();
+    }
+  }
+
+  private ApplicationContextRunner node(String id, String peers) {
+    return bare.withPropertyValues(
+        "levee.directory=" + directory.resolve(id),
+        "levee.node-id=" + id,
+        "levee.peers=" + peers,
+        "levee.election-timeout-millis=3000",
+        "levee.broker.name=" + id);
+  }
+
+  private static Health health(ApplicationContext context) {
+    return context.getBean("leveeHealthIndicator", HealthIndicator.class).health();
+  }
+
+  private static double role(ApplicationContext context, String role) {
+    MeterRegistry meters = context.getBean(MeterRegistry.class);
+    return meters.get("levee.replica.role").tag("role", role).gauge().value();
+  }
+
+  private static boolean isActive(ApplicationContext context) {
+    return context.getBean(BrokerSupervisor.class).activeBroker().isPresent();
+  }
+
+  private static void transfer(String peers, ApplicationContext to) throws InterruptedException {
+    BrokerSupervisor supervisor = to.getBean(BrokerSupervisor.class);
+    try (ClusterAdmin admin = Cluster.admin(ClusterOptions.of(peers))) {
+      admin.transfer(supervisor.replicaStatus().orElseThrow().nodeId(), PATIENCE);
+    }
+    assertThat(supervisor.awaitActive(PATIENCE)).isPresent();
+  }
+
+  @Test
+  void instancesStartAsStandbysAndKeepTheirMessagesOverFailovers() throws IOException {
+    String peers = "a=" + freeAddress() + ",b=" + freeAddress();
+    String connectorA = "tcp://" + freeAddress();
+    String connectorB = "tcp://" + freeAddress();
+    String url =
+        "spring.activemq.broker-url=failover:(%s,%s)?maxReconnectDelay=50"
+            .formatted(connectorA, connectorB);
+    node("a", peers)
+        .withPropertyValues(url, "levee.broker.connectors=" + connectorA)
+        .run(
+            a -> {
+              assertThat(a).doesNotHaveBean(BrokerService.class);
+              assertThat(health(a).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
+              node("b", peers)
+                  .withPropertyValues(url, "levee.broker.connectors=" + connectorB)
+                  .run(b -> failOverAndBack(peers, a, b));
+            });
+  }
+
+  private static void failOverAndBack(String peers, ApplicationContext a, ApplicationContext b)
+      throws InterruptedException {
+    a.getBean(JmsTemplate.class).convertAndSend("orders", "3 apples");
+    while (!isActive(a) && !isActive(b)) {
+      Thread.sleep(10);
+    }
+    ApplicationContext leader = isActive(a) ? a : b;
+    ApplicationContext standby = isActive(a) ? b : a;
+    assertThat(health(leader).getDetails())
+        .containsEntry("role", "LEADER")
+        .containsKey("diskBytes");
+    assertThat(health(standby).getStatus()).isEqualTo(Status.UP);
+    assertThat(role(standby, "follower")).isOne();
+
+    transfer(peers, standby);
+    assertThat(role(standby, "leader")).isOne();
+    transfer(peers, leader);
+
+    assertThat(standby.getBean(JmsTemplate.class).receiveAndConvert("orders"))
+        .isEqualTo("3 apples");
+    leader.getBean(BrokerSupervisor.class).close();
+    assertThat(health(leader).getStatus()).isEqualTo(Status.DOWN);
+  }
+
+  @Test
+  void withoutABrokerUrlTheStartFailsAndNamesTheProperty() throws IOException {
+    node("a", "a=" + freeAddress() + ",b=" + freeAddress())
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .rootCause()
+                    .hasMessageContaining("Set spring.activemq.broker-url"));
+  }
+
+  /** The example's hosts are replaced by loopback, and its key store does not exist here. */
+  @Test
+  void theExampleOfTheManualReachesTheNode() throws IOException {
+    String manual = Files.readString(Path.of("../../docs/spring-boot.md"));
+    String section = manual.substring(manual.indexOf("## Replication"));
+    Properties example = new Properties();
+    example.load(new StringReader(section.split("```", -1)[1].replaceAll("mq(\\d)", "127.0.0.$1")));
+    example.setProperty("levee.directory", directory.toString());
+    example.setProperty("levee.peers", "a=" + freeAddress());
+    example.setProperty("KEY_STORE_PASSWORD", "secret");
+    example.setProperty("TRUST_STORE_PASSWORD", "secret");
+
+    bare.withPropertyValues(
+            example.entrySet().stream().map(Object::toString).toArray(String[]::new))
+        .run(context -> assertThat(context).getFailure().hasMessageContaining("a.p12"));
+  }
+}

@@ -1,0 +1,21 @@
+# Shared by the campaign scripts, which source it after setting $name and $root.
+module=$root/testing/faults
+bin=${JAVA_HOME:+$JAVA_HOME/bin/}
+java=("${bin}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "-Djava.io.tmpdir=${TMPDIR:-/tmp}")
+classpath=${LEVEE_FAULT_CLASSPATH:-}
+
+fail() {
+  echo "$name: $1" >&2
+  exit 3
+}
+
+# Builds testing/faults, and sets $classpath to its classes and the jars whose names start with one of the arguments.
+build() {
+  (cd "$root" && mvn -B -q -ntp -Dmaven.test.skip=true -Dmaven.javadoc.skip=true -pl testing/faults -am package) >&2 || fail "the build failed"
+  classpath=$module/target/classes
+  for prefix in "$@"; do
+    classpath+=$(printf ':%s' "$module/target/lib/$prefix"*.jar)
+  done
+}
+
+command -v "${bin}java" >/dev/null || fail "JDK 17 or later is needed"

@@ -1,0 +1,161 @@
+package io.levee.faults.cluster.exactlyonce;
+
+import io.levee.faults.CampaignCommand;
+import io.levee.faults.CommandLine;
+import io.levee.faults.Main;
+import io.levee.faults.OtherCheckout;
+import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
+import io.levee.faults.cluster.exactlyonce.worker.ConsumerMain.Mode;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** {@code scripts/exactly-once}, whose header explains the options. */
+public final class ExactlyOnceCommand implements CampaignCommand {
+
+  private static final int PRINTED_VIOLATIONS = 20;
+  private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
+
+  private final List<Settings> runs = new ArrayList<>();
+  private ConsumerCampaign.Options consumer; // null unless --consumer replaces the runs
+  private boolean keep;
+
+  @Override
+  public void parse(List<String> words) throws IOException {
+    CommandLine line = new CommandLine(words, Set.of("--keep"));
+    DatabaseType database =
+        constant(
+            "--database", DatabaseType.values(), line.value("--database").orElse("postgresql"));
+    int kills = line.number("--kills", 0).orElse(100);
+    long seed = line.seed();
+    keep = line.flag("--keep");
+    Optional<String> mode = line.value("--consumer");
+    if (mode.isPresent()) {
+      int databaseKills =
+          line.number("--database-kills", 0).orElse(database == DatabaseType.H2 ? 0 : 10);
+      if (database == DatabaseType.H2 && databaseKills > 0) {
+        throw new IllegalArgumentException("--database-kills needs --database postgresql");
+      }
+      Mode chosen = constant("--consumer", Mode.values(), mode.get());
+      consumer = new ConsumerCampaign.Options(chosen, database, kills, databaseKills, seed);
+      line.requireNoMore(0);
+    } else {
+      parseBrokerRuns(line, database, kills, seed);
+    }
+    database.checkInstalled();
+  }
+
+  private void parseBrokerRuns(CommandLine line, DatabaseType database, int kills, long seed)
+      throws IOException {
+    String topologies = String.join(",", line.values("--topology"));
+    int managerKills = line.number("--manager-kills", 0).orElse(30);
+    int timeouts = line.number("--timeouts", 0).orElse(200);
+    OtherCheckout checkout =
+        line.value("--checkout").map(Path::of).map(OtherCheckout::new).orElse(null);
+    String brokers =
+        line.value("--broker-classpath")
+            .orElse(
+                checkout == null
+                    ? OWN_CLASS_PATH
+                    : entries(
+                        checkout.faults().resolve("target/classes"),
+                        checkout.faults() + "/target/lib/*"));
+    List<String> workers = new ArrayList<>(line.values("--worker-jvm-option"));
+    line.requireNoMore(0);
+    if (checkout != null) {
+      Path narayana = checkout.narayana().resolve("target/classes");
+      for (Path built : List.of(checkout.faults().resolve("target/lib"), narayana)) {
+        if (!Files.isDirectory(built)) {
+          throw new IOException("The checkout has no " + built + ". Build it with mvn package.");
+        }
+      }
+      // The workers' own classes and libraries follow, because an older checkout lacks them.
+      String product = entries(narayana, checkout.root().toAbsolutePath() + "/dtx/target/classes");
+      workers.addAll(List.of("-cp", product + OWN_CLASS_PATH));
+    }
+    for (String name :
+        (topologies.isEmpty() ? "single,standby,cluster" : topologies).split(",", -1)) {
+      Topology topology = constant("--topology", Topology.values(), name);
+      runs.add(
+          new Settings(topology, database, kills, managerKills, timeouts, seed, brokers, workers));
+    }
+  }
+
+  private static <E extends Enum<E>> E constant(String option, E[] constants, String name) {
+    for (E constant : constants) {
+      if (constant.name().replace('_', '-').equalsIgnoreCase(name)) {
+        return constant;
+      }
+    }
+    String names = List.of(constants).toString().toLowerCase(Locale.ROOT).replace('_', '-');
+    throw new IllegalArgumentException(
+        "%s needs one of %s, not '%s'".formatted(option, names, name));
+  }
+
+  private static String entries(Path first, String second) {
+    return first + File.pathSeparator + second + File.pathSeparator;
+  }
+
+  @Override
+  public void printUsage(String problem, PrintStream out, PrintStream err) {
+    err.println("exactly-once: " + problem);
+    err.println("See scripts/exactly-once --help.");
+  }
+
+  @Override
+  public int run(PrintStream out, PrintStream err) throws IOException {
+    boolean good =
+        consumer == null
+            || CampaignCommand.runInDirectory(
+                "levee-exactly-once-", "consumer", keep, out, err, dir -> runConsumerIn(dir, out));
+    for (Settings settings : runs) {
+      String name = settings.topology().name().toLowerCase(Locale.ROOT);
+      good &=
+          CampaignCommand.runInDirectory(
+              "levee-exactly-once-",
+              name,
+              keep,
+              out,
+              err,
+              directory -> runIn(directory, name, settings, out));
+    }
+    return good ? Main.GOOD : Main.BAD;
+  }
+
+  private boolean runConsumerIn(Path directory, PrintStream out) throws Exception {
+    out.printf(
+        "consumer: on %s with --seed %d in %s%n", consumer.database(), consumer.seed(), directory);
+    List<String> violations = new ConsumerCampaign(consumer, directory).run(out);
+    violations.stream().limit(PRINTED_VIOLATIONS).forEach(out::println);
+    if (!violations.isEmpty()) {
+      Path findings = Files.write(directory.resolve(ExactlyOnceCampaign.FINDINGS), violations);
+      out.println("consumer: FAILED. See " + findings);
+    }
+    return violations.isEmpty();
+  }
+
+  private static boolean runIn(Path directory, String name, Settings settings, PrintStream out)
+      throws Exception {
+    out.printf(
+        "%s: on %s with --seed %d in %s%n", name, settings.database(), settings.seed(), directory);
+    long start = System.nanoTime();
+    Result result = new ExactlyOnceCampaign(settings, directory).run(out);
+    result.violations().stream().limit(PRINTED_VIOLATIONS).forEach(out::println);
+    long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
+    out.println(name + ": " + result.counts() + " seconds=" + seconds);
+    out.println(name + ": " + result.counts().perKill());
+    out.println(name + ": " + result.verdict());
+    if (!result.violations().isEmpty()) {
+      out.println(name + ": FAILED. See " + directory.resolve(ExactlyOnceCampaign.FINDINGS));
+    }
+    return result.violations().isEmpty();
+  }
+}
