@@ -736,7 +736,7 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- The API packages of docs/compatibility.md. All others are internal. -->
+            <!-- The API packages of docs/internals/compatibility.md. All others are internal. -->
             <sourceFileIncludes>
               <include>io/levee/store/*.java</include>
               <include>io/levee/store/cluster/*.java</include>

@@ -35,28 +35,14 @@
     </fileSet>
     <!-- The operator pages. They link only to each other; ManualTest checks that. -->
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/docs</directory>
+      <directory>${maven.multiModuleProjectDirectory}/docs/operate</directory>
       <outputDirectory>docs</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
-      <includes>
-        <include>backup.md</include>
-        <include>broker-log-topics.md</include>
-        <include>commands.md</include>
-        <include>configure.md</include>
-        <include>deploy.md</include>
-        <include>export.md</include>
-        <include>inspect.md</include>
-        <include>install.md</include>
-        <include>kahadb-differences.md</include>
-        <include>monitor.md</include>
-        <include>operate.md</include>
-        <include>platforms.md</include>
-        <include>repair.md</include>
-        <include>replication.md</include>
-        <include>replication-operate.md</include>
-        <include>troubleshoot.md</include>
-      </includes>
+      <excludes>
+        <!-- It cites the benchmarks, which are not in the zip. -->
+        <exclude>sizing.md</exclude>
+      </excludes>
     </fileSet>
   </fileSets>
   <files>

@@ -166,7 +166,7 @@ class MonitoringTest {
 
   /** The names in the first column of the table under "Metrics". */
   private static Set<String> documentedAttributes() throws IOException {
-    String document = ManualPages.read("monitor.md");
+    String document = ManualPages.read("operate/monitor.md");
     String section = document.substring(document.indexOf("\n## Metrics\n"));
     return section
         .lines()

@@ -22,10 +22,10 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of {@code docs/inspect.md} in their order, on a broker's store. */
+/** Runs the commands of {@code docs/operate/inspect.md} in their order, on a broker's store. */
 final class InspectDocumentTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "inspect.md");
+  private static final Path PAGE = Path.of("..", "docs", "operate/inspect.md");
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
 
   @TempDir private Path data;

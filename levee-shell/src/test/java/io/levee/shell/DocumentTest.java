@@ -46,7 +46,7 @@ final class DocumentTest extends ShellCase {
     does("DROP DATABASE orders; DROP NAMESPACE shop;");
     List<String> examples =
         EXAMPLE
-            .matcher(Files.readString(Path.of("../docs/shell.md")))
+            .matcher(Files.readString(Path.of("../docs/embed/shell.md")))
             .results()
             .map(example -> example.group(1))
             .toList();

@@ -23,7 +23,7 @@ class PerformanceDocumentTest {
   private static final Path ROOT = Path.of("..");
 
   @ParameterizedTest
-  @ValueSource(strings = {"performance.md", "sizing.md", "testing.md"})
+  @ValueSource(strings = {"performance.md", "operate/sizing.md", "internals/testing.md"})
   void everyCommandParsesAndRunsKnownWorkloads(String page) throws IOException {
     List<String> commands = matches("(?m)\\./levee perf (\\w[^`#\\n]*)", text(page));
 
@@ -69,7 +69,7 @@ class PerformanceDocumentTest {
   @Test
   void theTestingPageNamesExactlyTheScripts() throws IOException {
     try (Stream<Path> scripts = Files.list(ROOT.resolve("scripts"))) {
-      assertThat(matches("scripts/([a-z0-9-]+)", text("testing.md")))
+      assertThat(matches("scripts/([a-z0-9-]+)", text("internals/testing.md")))
           .hasSameElementsAs(scripts.map(script -> script.getFileName().toString()).toList());
     }
   }

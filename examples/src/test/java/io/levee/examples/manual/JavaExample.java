@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 
 /**
  * A {@code java} block of the manual. It is either a complete program, or statements that a reader
- * pastes into the example program of {@code docs/embed.md}. The next block, tagged {@code text},
- * shows its standard output.
+ * pastes into the example program of {@code docs/embed/embed.md}. The next block, tagged {@code
+ * text}, shows its standard output.
  *
  * @param page the page that shows it
  * @param index its place among the page's blocks
@@ -24,7 +24,7 @@ record JavaExample(MarkdownPage page, int index) {
 
   private static final String PASTE_HERE = "// Paste an example here.";
   private static final String TRY_STATEMENT = "try \\(.*\\{\\s*" + PASTE_HERE + "\\s*}";
-  private static final String TEMPLATE_PAGE = "docs/embed.md";
+  private static final String TEMPLATE_PAGE = "docs/embed/embed.md";
   private static final String TEMPLATE_LINK = "embed.md#run-the-examples";
   private static final Pattern PUBLIC_CLASS =
       Pattern.compile("(?m)^public (?:final )?class (\\w+)");

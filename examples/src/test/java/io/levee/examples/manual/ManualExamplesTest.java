@@ -79,7 +79,8 @@ final class ManualExamplesTest {
   void theReadmeAndTheDeveloperPagesHaveExamples() throws IOException {
     assertThat(examples())
         .extracting(example -> example.page().name())
-        .contains("README.md", "docs/embed.md", "docs/log-topics.md", "docs/xa.md");
+        .contains(
+            "README.md", "docs/embed/embed.md", "docs/embed/log-topics.md", "docs/embed/xa.md");
   }
 
   @ParameterizedTest

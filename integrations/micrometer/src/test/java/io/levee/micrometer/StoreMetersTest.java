@@ -123,7 +123,7 @@ class StoreMetersTest {
     while (!Files.isDirectory(root.resolve("docs"))) {
       root = root.getParent();
     }
-    String document = Files.readString(root.resolve("docs/monitor.md"));
+    String document = Files.readString(root.resolve("docs/operate/monitor.md"));
     return document
         .substring(document.indexOf("\n## Metrics\n"))
         .lines()

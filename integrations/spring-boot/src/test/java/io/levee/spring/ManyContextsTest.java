@@ -284,7 +284,7 @@ final class ManyContextsTest {
 
   @Test
   void cachedTestContextsKeepTheirOwnStores() throws Exception {
-    assertThat(Path.of("../../docs/spring-boot.md")).content().contains(RANDOM_DIRECTORY);
+    assertThat(Path.of("../../docs/embed/spring-boot.md")).content().contains(RANDOM_DIRECTORY);
     TestContext one = new TestContextManager(OneSuite.class).getTestContext();
     TestContext other = new TestContextManager(OtherSuite.class).getTestContext();
     try {

@@ -132,7 +132,7 @@ final class ReplicatedApplicationTest {
   /** The example's hosts are replaced by loopback, and its key store does not exist here. */
   @Test
   void theExampleOfTheManualReachesTheNode() throws IOException {
-    String manual = Files.readString(Path.of("../../docs/spring-boot.md"));
+    String manual = Files.readString(Path.of("../../docs/embed/spring-boot.md"));
     String section = manual.substring(manual.indexOf("## Replication"));
     Properties example = new Properties();
     example.load(new StringReader(section.split("```", -1)[1].replaceAll("mq(\\d)", "127.0.0.$1")));

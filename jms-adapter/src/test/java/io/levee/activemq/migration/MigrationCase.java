@@ -83,7 +83,7 @@ abstract class MigrationCase extends FaultCase {
 
   /** The first block in {@code language} after {@code heading} of install.md. */
   static String documented(String heading, String language) throws IOException {
-    String page = ManualPages.read("install.md");
+    String page = ManualPages.read("operate/install.md");
     Matcher block = Pattern.compile("(?s)```" + language + "\n(.*?)```").matcher(page);
     assertThat(block.find(page.indexOf("# " + heading + "\n"))).isTrue();
     return block.group(1);

@@ -412,7 +412,7 @@ final class ClusterFailoverTest {
                     .containsExactlyElementsOf(nodes.stream().map(TestNode::peer).toList());
               });
     }
-    String manual = ManualPages.read("monitor.md");
+    String manual = ManualPages.read("operate/monitor.md");
     assertThat(JMX.getMBeanInfo(leader.mbean("Replication")).getAttributes())
         .allSatisfy(each -> assertThat(manual).contains("`" + each.getName() + "`"));
   }

@@ -320,7 +320,7 @@ final class ClusterCommandTest {
   }
 
   private static void assertDocumented(JsonNode report) throws IOException {
-    String page = Files.readString(Path.of("..", "docs", "commands.md"));
+    String page = Files.readString(Path.of("..", "docs", "operate/commands.md"));
     for (JsonNode object : List.of(report, report.get("nodes").get(0))) {
       object.fieldNames().forEachRemaining(field -> assertThat(page).contains("`" + field + "`"));
     }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RepairCommandTest {
 
   private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
-  private static final Path MANUAL = Path.of("../docs/repair.md");
+  private static final Path MANUAL = Path.of("../docs/operate/repair.md");
 
   @TempDir private Path work;
   private Path data;

@@ -19,11 +19,11 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of docs/export.md. */
+/** Runs the examples of docs/operate/export.md. */
 final class ExportDocumentTest {
 
   private static final Path PAGE =
-      Path.of(System.getProperty("basedir", "."), "..", "docs", "export.md");
+      Path.of(System.getProperty("basedir", "."), "..", "docs", "operate/export.md");
 
   @TempDir Path root;
 

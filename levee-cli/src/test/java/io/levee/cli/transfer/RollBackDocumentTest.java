@@ -20,11 +20,11 @@ import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the two procedures under "Roll back" in docs/install.md. */
+/** Runs the two procedures under "Roll back" in docs/operate/install.md. */
 final class RollBackDocumentTest {
 
   private static final Path PAGE =
-      Path.of(System.getProperty("basedir", "."), "..", "docs", "install.md");
+      Path.of(System.getProperty("basedir", "."), "..", "docs", "operate/install.md");
 
   @TempDir Path root;
 

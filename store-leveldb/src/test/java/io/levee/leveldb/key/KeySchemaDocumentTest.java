@@ -36,12 +36,12 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * What {@code docs/key-schema.md} says of keys is what the code does. With the system property
- * {@code levee.docs.update} the example is written into the document, not compared.
+ * What {@code docs/internals/key-schema.md} says of keys is what the code does. With the system
+ * property {@code levee.docs.update} the example is written into the document, not compared.
  */
 class KeySchemaDocumentTest {
 
-  private static final String NAME = "key-schema.md";
+  private static final String NAME = "internals/key-schema.md";
   private static final String BEGIN = "\n<!-- the dump -->\n```text\n";
   private static final String END = "```\n";
 

@@ -1,2 +1,5 @@
-/** Helpers shared by the three checks of the compatibility gate; see docs/compatibility.md. */
+/**
+ * Helpers shared by the three checks of the compatibility gate; see
+ * docs/internals/compatibility.md.
+ */
 package io.levee.compatibility;

@@ -9,7 +9,7 @@ import java.nio.file.Path;
  * Loads a native index library and opens its databases. Found by {@link java.util.ServiceLoader}.
  *
  * <p>The store validates and reads the database's files in Java, so a provider must configure its
- * library to write the formats in {@code docs/storage-format.md}.
+ * library to write the formats in {@code docs/internals/storage-format.md}.
  */
 public interface DatabaseProvider {
 

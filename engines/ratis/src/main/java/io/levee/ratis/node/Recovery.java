@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gets from the other nodes what this node has lost. Used by one thread at a time, except for
- * {@link #waitingFor}. docs/decisions/031-self-healing.md explains why each rule is safe.
+ * {@link #waitingFor}. docs/internals/decisions/031-self-healing.md explains why each rule is safe.
  */
 final class Recovery {
   private static final Logger log = LoggerFactory.getLogger(RatisReplica.class);

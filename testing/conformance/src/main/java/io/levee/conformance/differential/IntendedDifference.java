@@ -5,8 +5,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Where Levee differs on purpose; see {@code docs/kahadb-differences.md}. Each needs a condition
- * that the test itself established on KahaDB. The rest of such a scenario cannot be compared.
+ * Where Levee differs on purpose; see {@code docs/operate/kahadb-differences.md}. Each needs a
+ * condition that the test itself established on KahaDB. The rest of such a scenario cannot be
+ * compared.
  */
 enum IntendedDifference {
   REMOVAL_WHILE_IN_DOUBT("cannot be removed while an XA branch uses it", Trace.IN_DOUBT),

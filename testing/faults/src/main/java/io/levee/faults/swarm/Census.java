@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
 
-/** Which stored copies belong to which message. It follows {@code docs/key-schema.md}. */
+/** Which stored copies belong to which message. It follows {@code docs/internals/key-schema.md}. */
 final class Census {
 
   record Position(int destination, int lane, long sequence) {}

@@ -25,8 +25,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Finds every copy of a message record in the files of an undamaged store. It follows {@code
- * docs/storage-format.md} and shares no code with the product. What a crash left incomplete is
- * ignored.
+ * docs/internals/storage-format.md} and shares no code with the product. What a crash left
+ * incomplete is ignored.
  */
 final class RawFiles {
 
@@ -126,7 +126,7 @@ final class RawFiles {
   /**
    * Returns the start of the damaged records if they end the log and {@code levee.tail} does not
    * cover them. Only a power cut leaves such a tail; see the limits in {@code
-   * docs/storage-format.md}.
+   * docs/internals/storage-format.md}.
    */
   Optional<Integer> tornEnd(FileDamage damage) {
     List<String> segments = files(Kind.SEGMENT);

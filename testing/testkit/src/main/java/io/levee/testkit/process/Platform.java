@@ -22,7 +22,10 @@ public final class Platform {
 
   private Platform() {}
 
-  /** Returns whether leveldbjni has a native library for this machine; see docs/platforms.md. */
+  /**
+   * Returns whether leveldbjni has a native library for this machine; see
+   * docs/operate/platforms.md.
+   */
   public static boolean hasLevelDb() {
     if (!Set.of("amd64", "x86_64").contains(System.getProperty("os.arch"))) {
       return false;
