@@ -20,7 +20,7 @@ public final class Decisions {
 
   private Decisions() {}
 
-  /** The names of the files. */
+  /** The names of the files. A kill before the write leaves an empty one, which decides nothing. */
   public static Set<String> in(Path directory) throws IOException {
     Set<String> names = new HashSet<>();
     Files.walkFileTree(
@@ -28,7 +28,9 @@ public final class Decisions {
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-            names.add(file.getFileName().toString());
+            if (attributes.size() > 0) {
+              names.add(file.getFileName().toString());
+            }
             return FileVisitResult.CONTINUE;
           }
 

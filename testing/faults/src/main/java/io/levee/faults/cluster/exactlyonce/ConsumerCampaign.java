@@ -26,7 +26,9 @@ final class ConsumerCampaign {
   record Options(
       ConsumerMain.Mode mode, DatabaseType database, int kills, int databaseKills, long seed) {}
 
-  private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(2);
+  /** Longer than the two minutes between recovery scans. */
+  private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(3);
+
   private static final int ROWS_PER_ROUND = 20;
   private static final int MAX_KILL_DELAY_MILLIS = 400;
   private static final List<String> JVM_OPTIONS =
