@@ -206,7 +206,8 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
 
     Thread closing = new Thread(consumer::close);
     closing.start();
-    eventually().until(() -> !consumer.isRunning() && closing.getState() == Thread.State.WAITING);
+    eventually()
+        .until(() -> !consumer.isRunning() && closing.getState() == Thread.State.TIMED_WAITING);
     proceed.countDown();
     closing.join();
     put(ORDERS, "after the close");
