@@ -149,7 +149,8 @@ class JudgeTest {
   @Test
   void aDecisionThatWasNotCarriedOutIsSeen() throws Exception {
     Files.createDirectories(plan.log());
-    Files.createFile(plan.log().resolve("0_1_2_3_4"));
+    Files.writeString(plan.log().resolve("0_1_2_3_4"), "a decision");
+    Files.createFile(plan.log().resolve("0_1_2_3_5")); // killed before anything was written
     assertThat(Judge.faults(plan)).containsExactly("in the coordinator's log: 0_1_2_3_4");
   }
 }
