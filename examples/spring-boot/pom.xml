@@ -14,7 +14,7 @@
 
   <groupId>io.levee</groupId>
   <artifactId>levee-example-spring-boot</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>1.0.0</version>
   <name>Levee example with Spring Boot</name>
   <description>An application with an embedded broker whose messages survive restarts.</description>
 
@@ -26,12 +26,12 @@
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-spring-boot-starter</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>1.0.0</version>
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-rocksdb</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>1.0.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
