@@ -55,8 +55,8 @@
     <levee.module.name />
     <!-- For the command line: -Dlevee.test.jvmArgs="-Xmx2g -XX:+UseZGC". -->
     <levee.test.jvmArgs />
-    <!-- Test JVMs per module. Most tests wait for the disk or another thread more than they compute. -->
-    <levee.test.jvms>2</levee.test.jvms>
+    <!-- Test JVMs per module; .mvn/maven.config builds two modules at a time. The longest set their own. -->
+    <levee.test.jvms>1</levee.test.jvms>
     <!-- JUnit tags that a plain "mvn verify" leaves out. The profile "ci" runs them too. -->
     <levee.test.excludedTags>slow</levee.test.excludedTags>
 
@@ -639,8 +639,6 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.15.0</version>
           <configuration>
-            <!-- Loads Error Prone once. As a javac plugin it is loaded again for each compilation. -->
-            <compilerId>javac-with-errorprone</compilerId>
             <!-- Otherwise javac runs any annotation processor that it finds on the class path. -->
             <proc>none</proc>
             <parameters>true</parameters>
@@ -653,29 +651,8 @@
               <!-- Else the first use of each joined text has a class made for it while a broker starts. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XepDisableWarningsInGeneratedCode</arg>
-              <arg>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
             </compilerArgs>
           </configuration>
-          <dependencies>
-            <dependency>
-              <groupId>org.codehaus.plexus</groupId>
-              <artifactId>plexus-compiler-javac-errorprone</artifactId>
-              <version>${plexus-compiler.version}</version>
-              <!-- The compiler plugin brings the rest of Plexus Compiler. -->
-              <exclusions>
-                <exclusion>
-                  <groupId>*</groupId>
-                  <artifactId>*</artifactId>
-                </exclusion>
-              </exclusions>
-            </dependency>
-            <dependency>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </dependency>
-          </dependencies>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -981,7 +958,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Adds the tests tagged "slow". jms-adapter also adds some of ActiveMQ's classes by name. -->
+    <!-- Adds Error Prone and the tests tagged "slow". jms-adapter also adds some of ActiveMQ's classes by name. -->
     <profile>
       <id>ci</id>
       <properties>
@@ -994,6 +971,37 @@
       <build>
         <pluginManagement>
           <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <!-- Loads Error Prone once. As a javac plugin it is loaded again for each compilation. -->
+                <compilerId>javac-with-errorprone</compilerId>
+                <compilerArgs combine.children="append">
+                  <arg>-XepDisableWarningsInGeneratedCode</arg>
+                  <arg>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
+                </compilerArgs>
+              </configuration>
+              <dependencies>
+                <dependency>
+                  <groupId>org.codehaus.plexus</groupId>
+                  <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                  <version>${plexus-compiler.version}</version>
+                  <!-- The compiler plugin brings the rest of Plexus Compiler. -->
+                  <exclusions>
+                    <exclusion>
+                      <groupId>*</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </dependency>
+                <dependency>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </dependency>
+              </dependencies>
+            </plugin>
             <plugin>
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-surefire-plugin</artifactId>

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the example in child JVMs, because Narayana can be started only once per process. */
+@Tag("slow")
 class BookOrdersTest {
 
   @TempDir Path directory;
@@ -45,7 +46,6 @@ class BookOrdersTest {
   }
 
   @Test
-  @Tag("slow")
   void everyOrderIsBookedHoweverManyThereAre() throws Exception {
     String[] orders =
         IntStream.rangeClosed(1, 101).mapToObj(i -> i + " pears").toArray(String[]::new);
@@ -69,7 +69,6 @@ class BookOrdersTest {
   }
 
   @Test
-  @Tag("slow")
   void anOrderAboveTheInlineLimitDoesNotBlockTheQueue() throws Exception {
     String large = "x".repeat(StoreOptions.DEFAULT.inlineBytes() + 1);
 
@@ -90,7 +89,6 @@ class BookOrdersTest {
   }
 
   @Test
-  @Tag("slow")
   void whatWasNotDecidedWhenTheProcessDiedIsGivenBackByTheNextStart() throws Exception {
     dieAt("prepare");
 
@@ -100,7 +98,6 @@ class BookOrdersTest {
   }
 
   @Test
-  @Tag("slow")
   void allThatWasNotDecidedIsRolledBackByOneStart() throws Exception {
     die(UndecidedBookings.class);
     assertThat(bookingsInDoubt()).isEqualTo(2);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker that is killed while it works has lost nothing that it had confirmed, and gives nothing
  * again whose acknowledgement it had confirmed.
  */
+@Tag("slow")
 final class BrokerKillTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
@@ -182,7 +183,6 @@ final class BrokerKillTest {
   }
 
   @Test
-  @Tag("slow")
   void aTransactionSurvivesAsAWholeOrNotAtAll() throws Exception {
     workUntilKilled(
         List.of(new Worker(Session.SESSION_TRANSACTED, this::sendInTransactionsOfThree)),
@@ -193,7 +193,6 @@ final class BrokerKillTest {
   }
 
   @Test
-  @Tag("slow")
   void aMessageThatIsMovedInATransactionIsInOneOfBothQueues() throws Exception {
     workUntilKilled(
         List.of(
@@ -208,7 +207,6 @@ final class BrokerKillTest {
   }
 
   @Test
-  @Tag("slow")
   void aDurableSubscriptionMissesNothingThatWasConfirmed() throws Exception {
     try (BrokerProcess broker = BrokerProcess.start(directory)) {
       subscribe(broker).close();

@@ -29,6 +29,7 @@ import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A stored message that can no longer be read: the broker hands out what lies before it and stops,
  * instead of standing still. It passes over it only when it is told to.
  */
+@Tag("slow")
 final class DamagedMessageTest {
 
   /** The broker's handler ignores an {@code IOException} whose text contains "space". */

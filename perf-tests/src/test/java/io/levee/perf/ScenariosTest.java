@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** That every scenario runs through and tells its figures; not what they are. */
+@Tag("slow")
 class ScenariosTest {
 
   @TempDir private Path directory;
@@ -24,7 +25,6 @@ class ScenariosTest {
   }
 
   @Test
-  @Tag("slow")
   void backupPauseMeasuresBackupsByThisAndAnotherProcess() throws IOException {
     String figures = run("backup-pause", "--messages=100", "--writers=1", "--idle-seconds=0");
 
@@ -101,7 +101,6 @@ class ScenariosTest {
   }
 
   @Test
-  @Tag("slow")
   void queueWorkersAreComparedWithTheRecordedRelease() throws IOException {
     String figures =
         run(

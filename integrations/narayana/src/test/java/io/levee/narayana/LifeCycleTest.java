@@ -22,10 +22,12 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stores are reopened and Narayana is restarted. Each test has a log directory of its own. */
+@Tag("slow")
 final class LifeCycleTest {
 
   private static final Destination QUEUE = Destination.queue("q");

@@ -23,12 +23,14 @@ import java.util.concurrent.Callable;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node under the start command of {@code bin/activemq}, in a cluster of two. */
 @Timeout(300)
+@Tag("slow")
 final class StartCommandTest {
 
   private TestNode node;

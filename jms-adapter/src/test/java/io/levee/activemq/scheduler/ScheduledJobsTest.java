@@ -43,12 +43,14 @@ import org.apache.activemq.broker.scheduler.JobSchedulerStore;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.util.ByteSequence;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Scheduled jobs of an adapter without a broker, whose listeners store messages as the broker's.
  */
+@Tag("slow")
 final class ScheduledJobsTest {
 
   private static final long AN_HOUR = 3_600_000;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Everybody can do what the workloads ask of him, on a small scale; not how fast. */
+@Tag("slow")
 class WorkloadsTest {
 
   private static final double SECONDS = 0.05;
@@ -50,7 +51,6 @@ class WorkloadsTest {
 
   /** The cases that {@link #everyKindOfWorkRuns} leaves. */
   @TestFactory
-  @Tag("slow")
   List<DynamicTest> everyContestantOfEveryWorkloadWorks() throws IOException {
     List<Case> cases = distinctCases();
     cases.removeAll(firstOfEachKind(cases).values());

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When segments are freed, reused and collected, and when they must not be. */
 @Timeout(120)
+@Tag("slow")
 final class SegmentReclaimTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -142,7 +143,6 @@ final class SegmentReclaimTest {
   }
 
   @Test
-  @Tag("slow")
   void aFewSurvivorsDoNotKeepTheirSegments() {
     List<Integer> survivors = range(1, KEYS).stream().filter(n -> n % 50 == 0).toList();
     try (Engine engine = TestStore.open(store).engine()) {

@@ -28,10 +28,12 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's procedures on one cluster of three nodes. Each test leaves it whole. */
+@Tag("slow")
 final class OperationsTest {
 
   private static final Duration BRIEFLY = Duration.ofMillis(1);

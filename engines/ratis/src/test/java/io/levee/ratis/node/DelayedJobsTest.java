@@ -40,10 +40,12 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Delayed jobs and stored retries on a cluster, where they need replication format 3. */
+@Tag("slow")
 final class DelayedJobsTest {
 
   private static final Destination WORK = Destination.queue("work");

@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and b's store loses its unsynced writes. If b votes for c without those commits, they are lost.
  */
 @Timeout(300)
+@Tag("slow")
 class ForgettingTest {
   private static final String[] ALL = {"on all nodes", "second to last", "the very last"};
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** One ageing cluster, in which one disk at a time fails. No case uses an admin command to heal. */
 @Timeout(300)
+@Tag("slow")
 class HealingTest {
   private static final List<String> sent = new ArrayList<>();
   private static TestCluster cluster;

@@ -10,9 +10,11 @@ import io.levee.store.cluster.Peer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class MemberFormatsTest {
 
   private static final Peer A = new Peer("a", "localhost", 1);

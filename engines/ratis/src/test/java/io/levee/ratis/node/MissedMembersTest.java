@@ -26,11 +26,13 @@ import java.util.List;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
+@Tag("slow")
 class MissedMembersTest {
   @Test
   void anotherMemberListIsAcceptedOnlyFromAnOlderRelease(@TempDir Path root) throws IOException {
