@@ -1,6 +1,7 @@
 package io.levee.perf;
 
 import io.levee.perf.contest.Workload;
+import io.levee.perf.report.HeadlineChart;
 import io.levee.perf.report.Markdown;
 import io.levee.perf.report.Page;
 import io.levee.perf.report.ShortForm;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "report",
     description = {
-      "Turns result files into an HTML page with charts, or into Markdown tables.",
+      "Turns result files into an HTML page with charts, Markdown tables or an SVG chart.",
       "Without options, prints the Markdown."
     },
     mixinStandardHelpOptions = true)
@@ -42,6 +43,12 @@ final class ReportCommand implements Callable<Integer> {
   private Optional<Path> markdown = Optional.empty();
 
   @Option(
+      names = "--svg",
+      paramLabel = "FILE",
+      description = "Writes one chart of the ratios in the two results of headline-stock.")
+  private Optional<Path> svg = Optional.empty();
+
+  @Option(
       names = "--keep",
       paramLabel = "DIR",
       description = "Writes compact copies of the result files, for archiving.")
@@ -52,6 +59,9 @@ final class ReportCommand implements Callable<Integer> {
     List<Run> runs = runs(files);
     if (runs.isEmpty()) {
       throw new IOException("no result files in " + files + "; run 'levee perf run' first");
+    }
+    if (svg.isPresent()) { // first, so that nothing is written if a result is missing
+      Files.writeString(svg.get(), HeadlineChart.of(runs));
     }
     if (kept.isPresent()) {
       Files.createDirectories(kept.get());
@@ -65,7 +75,7 @@ final class ReportCommand implements Callable<Integer> {
     if (markdown.isPresent()) {
       Files.writeString(markdown.get(), Markdown.of(runs, command()));
     }
-    if (html.isEmpty() && markdown.isEmpty() && kept.isEmpty()) {
+    if (html.isEmpty() && markdown.isEmpty() && svg.isEmpty() && kept.isEmpty()) {
       System.out.print(Markdown.of(runs, command()));
     }
     return 0;
@@ -112,6 +122,7 @@ final class ReportCommand implements Callable<Integer> {
     files.forEach(file -> command.append(' ').append(shown(file)));
     html.ifPresent(file -> command.append(" --html ").append(shown(file)));
     markdown.ifPresent(file -> command.append(" --markdown ").append(shown(file)));
+    svg.ifPresent(file -> command.append(" --svg ").append(shown(file)));
     return command.toString();
   }
 

@@ -173,7 +173,7 @@ public final class Page {
     return JSON.writeValueAsString(value).replace("<", "\\u003c");
   }
 
-  private static String escape(String text) {
+  static String escape(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")
         .replace(">", "&gt;")
