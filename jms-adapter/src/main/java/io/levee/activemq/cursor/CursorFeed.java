@@ -41,7 +41,7 @@ public final class CursorFeed {
     }
   }
 
-  /** Announces a message that the store already had, so that the queue can end its send. */
+  /** Announces a duplicate of a stored message, so that the queue can complete the send. */
   public void announceDuplicate(ConnectionContext context, Message message) {
     IndexListener listener = queue.get();
     if (listener != null) {
@@ -59,8 +59,9 @@ public final class CursorFeed {
   }
 
   /**
-   * Returns the sequence after which pages continue when the queue turns its cache off. The {@code
-   * last} cached message need not be the highest: the queue has all before the first pending one.
+   * Returns the sequence after which paging continues when the queue turns its cache off. The
+   * {@code last} cached message need not have the highest sequence: the queue has every message
+   * before the first one that is not yet in its cursor.
    */
   public long resumeAfter(long last) {
     Long first;
@@ -80,7 +81,10 @@ public final class CursorFeed {
     notInCursor.remove(sequence);
   }
 
-  /** A message that is announced before it is stored. The cursor or the store can get it first. */
+  /**
+   * A message that is announced before it is stored. It can reach the cursor and the store in
+   * either order.
+   */
   public final class Unstored {
     private boolean inCursor;
     private long sequence;

@@ -5,16 +5,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * For each lane of a queue, the highest sequence that the broker's cursor may have had, from a page
- * or from its cache. Unlike {@link QueueCursor} it never moves back. Lock-free, because the commit
- * thread updates it.
+ * For each lane of a queue, the highest sequence that may have reached the broker's cursor, from a
+ * page or from its cache. Unlike {@link QueueCursor} it never moves back. Lock-free, because the
+ * commit thread updates it.
  */
 public final class DeliveredWatermark {
 
   private final AtomicLongArray lanes = new AtomicLongArray(PriorityBand.SERVED.length);
   private final AtomicLong lastAnnounced = new AtomicLong();
 
-  /** The queue was told of a new entry, which it may or may not cache. */
+  /** Records that a new message was announced to the queue, which may or may not cache it. */
   void announced(long sequence) {
     lastAnnounced.accumulateAndGet(sequence, Math::max);
   }
@@ -29,7 +29,7 @@ public final class DeliveredWatermark {
     }
   }
 
-  /** For a cursor that drops its cache without saying how far the cache reached. */
+  /** Call when a cursor drops its cache without reporting the last message in it. */
   public void raiseToLastAnnounced() {
     raiseAll(lastAnnounced.get());
   }

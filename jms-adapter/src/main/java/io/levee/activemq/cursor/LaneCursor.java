@@ -3,8 +3,8 @@ package io.levee.activemq.cursor;
 import java.util.Arrays;
 
 /**
- * How far messages were paged in: the last sequence handed out in each lane. Guarded by itself; the
- * monitor is held while a page is handed out, so that a reset waits for its end.
+ * The last sequence that was paged in, for each lane. Guarded by its own monitor, which callers
+ * hold while they deliver a page, so that a reset waits for the page to end.
  */
 final class LaneCursor {
 
@@ -22,7 +22,7 @@ final class LaneCursor {
     sequences[lane] = sequence;
   }
 
-  /** Everything up to {@code sequence} counts as handed out, in every lane, and nothing else. */
+  /** Moves every lane to {@code sequence}, forwards or backwards. */
   synchronized void set(long sequence) {
     Arrays.fill(sequences, sequence);
   }

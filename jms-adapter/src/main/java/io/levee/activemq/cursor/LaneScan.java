@@ -13,7 +13,7 @@ public final class LaneScan {
   private static final int MAX_PAGE_MESSAGES = 200;
   private static final long MAX_PAGE_BYTES = 1 << 20;
 
-  /** Where the pages come from. */
+  /** Reads one page from the store. */
   public interface Source {
     Page<StoredMessage> page(PageRequest request) throws IOException;
   }
@@ -32,10 +32,10 @@ public final class LaneScan {
   }
 
   /**
-   * Steps to the next message.
+   * Moves to the next message.
    *
-   * @param wanted how many the caller still wants, so that no page reads far beyond
-   * @return whether there is one
+   * @param wanted how many more messages the caller needs; limits the size of the next page
+   * @return false at the end of the lane
    */
   public boolean advance(int wanted) throws IOException {
     while (!page.hasNext() && more) {
@@ -49,7 +49,7 @@ public final class LaneScan {
     return true;
   }
 
-  /** The message that {@link #advance} stepped to. */
+  /** Returns the message that {@link #advance} moved to. */
   public StoredMessage current() {
     return current;
   }

@@ -3,15 +3,15 @@ package io.levee.activemq.cursor;
 import jakarta.jms.Message;
 
 /**
- * What is more urgent than the default priority, what has it, and what is less urgent. Within a
- * band messages keep their order.
+ * The JMS priorities in three groups: above, at and below the default. Messages keep their order
+ * within a band.
  */
 public enum PriorityBand {
   HIGH(0),
   DEFAULT(1),
   LOW(2);
 
-  /** The bands in the order in which they are served. */
+  /** The bands in dispatch order. */
   public static final PriorityBand[] SERVED = values();
 
   private final int lane;
@@ -27,7 +27,7 @@ public enum PriorityBand {
     return priority > Message.DEFAULT_PRIORITY ? HIGH : LOW;
   }
 
-  /** The lane of a queue that holds it. */
+  /** Returns the queue lane that stores this band. */
   public int lane() {
     return lane;
   }

@@ -12,16 +12,16 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * How far a queue was paged in, and which messages have to be paged in once more: those that a
- * prepared branch of before the broker's start gave back when the queue had passed them already.
+ * The paging position of a queue, and the messages that must be paged in again. Those are messages
+ * that the cursor has already passed when the rollback of a recovered XA branch returns them.
  *
- * <p>A page may show such a message before the end of its rollback is noted here. It is therefore
- * expected before, and comes back only when no page had it. Guarded by itself; the monitor is held
- * while a page is handed out.
+ * <p>A page can contain such a message before the end of the rollback is recorded here. The message
+ * is therefore registered with {@link #expect} first, and is paged in again only if no page
+ * contained it. Guarded by its own monitor, which callers hold while they deliver a page.
  */
 public final class QueueCursor {
 
-  private final LaneCursor passed = new LaneCursor(PriorityBand.SERVED.length);
+  private final LaneCursor pagedIn = new LaneCursor(PriorityBand.SERVED.length);
   private final Set<Position> expected = new HashSet<>();
   private final NavigableSet<Position> returned = new TreeSet<>();
   private final NavigableMap<Long, Position> unannounced = new ConcurrentSkipListMap<>();
@@ -30,18 +30,20 @@ public final class QueueCursor {
   private Runnable deferredPage;
 
   public long after(int lane) {
-    return passed.after(lane);
+    return pagedIn.after(lane);
   }
 
-  /** The message at {@code position} was handed out by a page. */
+  /** Records that a page delivered the message at {@code position}. */
   public void advance(Position position) {
     expected.remove(position);
     dropUpTo(position, unannounced);
     dropUpTo(position, foundAhead);
-    passed.advance(position.lane(), position.sequence());
+    pagedIn.advance(position.lane(), position.sequence());
   }
 
-  /** Drops the entries that the cursor passes on its way, including those of deleted messages. */
+  /**
+   * Drops the entries between the cursor and {@code position}, including those of deleted messages.
+   */
   private void dropUpTo(Position position, NavigableMap<Long, Position> entries) {
     if (!entries.isEmpty()) {
       entries
@@ -51,29 +53,35 @@ public final class QueueCursor {
     }
   }
 
-  /** Pages continue after {@code sequence} in every lane. {@link #missed} has what that skips. */
+  /**
+   * Continues paging after {@code sequence} in every lane. {@link #missed} returns the unannounced
+   * messages that this skips.
+   */
   public synchronized void set(long sequence) {
-    passed.set(sequence);
+    pagedIn.set(sequence);
   }
 
-  /** The queue finds a message by reading alone. Called on the committing thread; takes no lock. */
+  /**
+   * Records a message that was stored without being announced to the queue. Called on the
+   * committing thread; takes no lock.
+   */
   void appeared(Position position) {
     unannounced.put(position.sequence(), position);
   }
 
-  /** The messages that the queue finds by reading alone, and that no page has had. */
+  /** Returns the unannounced messages that have not been paged in. */
   public Iterator<Position> appeared() {
     return unannounced.values().iterator();
   }
 
-  /** Those of {@link #appeared()} that no page of {@code lane} will have, oldest first. */
+  /** Returns the unannounced messages of {@code lane} that the cursor has skipped, oldest first. */
   public Iterator<Position> missed(int lane) {
     return unannounced.headMap(after(lane), true).values().stream()
         .filter(each -> each.lane() == lane)
         .iterator();
   }
 
-  /** The queue got a message outside a page, so a page that reaches it must skip it. */
+  /** Records that the queue received a message outside a page, so that later pages skip it. */
   public void found(Position position) {
     unannounced.remove(position.sequence());
     if (position.sequence() > after(position.lane())) {
@@ -87,7 +95,7 @@ public final class QueueCursor {
 
   public synchronized void reset() {
     foundAhead.clear();
-    passed.reset();
+    pagedIn.reset();
   }
 
   /** Waits for a running page, and defers further ones until {@link #resume}. */
@@ -113,12 +121,12 @@ public final class QueueCursor {
     return pauses > 0;
   }
 
-  /** A branch is about to give back the message at {@code position}. */
+  /** Call before a rollback returns the message at {@code position} to the queue. */
   synchronized void expect(Position position) {
     expected.add(position);
   }
 
-  /** The branch did so, or, when {@code back} is false, did not. */
+  /** Call after that rollback. {@code back} is false if it failed. */
   synchronized void settle(Position position, boolean back) {
     if (expected.remove(position) && back) {
       returned.add(position);
@@ -126,9 +134,10 @@ public final class QueueCursor {
   }
 
   /**
-   * Takes out the first message that came back; empty when there is none.
+   * Removes and returns the first message that a rollback returned; empty if there is none.
    *
-   * @param unpaged whether no page will find those that lie ahead of the cursor
+   * @param unpaged true if no page will read the messages after the cursor. Otherwise those are
+   *     dropped here and left to paging.
    */
   public Optional<Position> nextReturned(boolean unpaged) {
     while (!returned.isEmpty()) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The cursors of all queues; there is one of a queue before the broker asks for its store. */
+/** The cursors of all queues. A queue can have a cursor before the broker asks for its store. */
 public final class QueueCursors {
 
   private final Map<Integer, QueueCursor> byDestination = new ConcurrentHashMap<>();
@@ -20,7 +20,7 @@ public final class QueueCursors {
     byDestination.remove(destinationId);
   }
 
-  /** A message is stored that the broker was not told of; it finds it by reading. */
+  /** Records a message that was stored without being announced, so the broker has to read it. */
   public void appeared(Position position) {
     QueueCursor cursor = byDestination.get(position.destinationId());
     if (cursor != null) {
@@ -28,7 +28,7 @@ public final class QueueCursors {
     }
   }
 
-  /** Runs {@code step} while these queues page in nothing, and then lets them catch up. */
+  /** Runs {@code step} with paging paused for these queues, and then runs their deferred pages. */
   public <T, E extends Exception> T whilePaused(Set<Integer> destinationIds, Step<T, E> step)
       throws E {
     List<QueueCursor> paused = destinationIds.stream().map(this::of).toList();

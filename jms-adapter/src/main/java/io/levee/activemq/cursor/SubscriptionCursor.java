@@ -6,48 +6,48 @@ import java.util.List;
 import org.apache.activemq.store.MessageRecoveryListener;
 
 /**
- * How far a durable subscription has paged its messages in.
+ * The paging position of a durable subscription.
  *
- * <p>A topic keeps one order. A subscription that is served by priority therefore passes over its
- * messages once for each band, and remembers for each how far it came: a page costs what it reads
- * on, not what lies before.
+ * <p>A topic stores all priorities in one sequence. A subscription with prioritized messages
+ * therefore scans it once per band, and keeps a position for each. A page then costs only the
+ * messages that it reads after that position.
  */
 public final class SubscriptionCursor {
 
-  /** Everything that the subscription waits for after a sequence. */
+  /** Scans the subscription's unacknowledged messages after a sequence. */
   public interface Pending {
     LaneScan after(long sequence);
   }
 
-  /** Gives a message to a listener and answers whether it took it. */
+  /** Passes a message to a listener, and returns whether the listener accepted it. */
   public interface Delivery {
     boolean handOut(StoredMessage stored, MessageRecoveryListener listener) throws Exception;
   }
 
   private final boolean byPriority;
-  private final LaneCursor passed = new LaneCursor(PriorityBand.SERVED.length);
+  private final LaneCursor pagedIn = new LaneCursor(PriorityBand.SERVED.length);
 
   public SubscriptionCursor(boolean byPriority) {
     this.byPriority = byPriority;
   }
 
-  /** Hands out messages until {@code wanted} were taken or the listener has no space. */
+  /** Delivers messages until the listener has accepted {@code wanted} or has no space. */
   public void pageIn(
       Pending pending, int wanted, MessageRecoveryListener listener, Delivery delivery)
       throws Exception {
-    synchronized (passed) {
+    synchronized (pagedIn) {
       int left = wanted;
       for (PriorityBand band : bands()) {
-        LaneScan scan = pending.after(passed.after(band.lane()));
+        LaneScan scan = pending.after(pagedIn.after(band.lane()));
         while (left > 0 && scan.advance(left)) {
           StoredMessage stored = scan.current();
-          boolean served = serves(band, stored);
-          if (served && delivery.handOut(stored, listener)) {
+          boolean inBand = isInBand(band, stored);
+          if (inBand && delivery.handOut(stored, listener)) {
             left--;
           }
-          passed.advance(band.lane(), stored.position().sequence());
-          // A page without space has one message all the same: nobody may ask for another.
-          if (served && !listener.hasSpace()) {
+          pagedIn.advance(band.lane(), stored.position().sequence());
+          // Checked after the delivery: the broker might not ask again after an empty page.
+          if (inBand && !listener.hasSpace()) {
             return;
           }
         }
@@ -55,22 +55,22 @@ public final class SubscriptionCursor {
     }
   }
 
-  /** Whether a page has had the message of that sequence, or may have had it. */
+  /** Whether the message with {@code sequence} may have been paged in. */
   public boolean hasPassed(long sequence) {
-    synchronized (passed) {
-      return bands().stream().anyMatch(band -> passed.after(band.lane()) >= sequence);
+    synchronized (pagedIn) {
+      return bands().stream().anyMatch(band -> pagedIn.after(band.lane()) >= sequence);
     }
   }
 
   public void reset() {
-    passed.reset();
+    pagedIn.reset();
   }
 
   private List<PriorityBand> bands() {
     return byPriority ? List.of(PriorityBand.SERVED) : List.of(PriorityBand.DEFAULT);
   }
 
-  private boolean serves(PriorityBand band, StoredMessage stored) {
+  private boolean isInBand(PriorityBand band, StoredMessage stored) {
     return !byPriority || PriorityBand.of(JmsMessages.priority(stored)) == band;
   }
 }

@@ -30,7 +30,7 @@ final class AmqpRedelivery extends Synchronization {
     this.context = context;
   }
 
-  /** Notes an acknowledgement. Runs on the connection's thread, like the rollback. */
+  /** Records an acknowledgement. Runs on the connection's thread, like the rollback. */
   static void note(
       Transaction transaction,
       ConnectionContext context,
@@ -45,7 +45,7 @@ final class AmqpRedelivery extends Synchronization {
     redelivery.consumed.computeIfAbsent(subscription, unused -> new HashSet<>()).add(id);
   }
 
-  /** The broker also calls this after a commit of which only a later step has failed. */
+  /** The broker also calls this if the commit succeeded and a later step failed. */
   @Override
   public void afterRollback() {
     if (transaction.isCommitted() || context.getStopping().get()) {

@@ -16,15 +16,15 @@ import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageId;
 
 /**
- * Keeps a message in its place when its dead-letter queue does not take it. The broker sends a copy
- * there, only logs when that fails, and removes the original all the same. On a full disk this
- * store refuses the one and does the other, and the message would be gone.
+ * Keeps a message in its destination if the dead-letter queue refuses it. The broker sends a copy
+ * to that queue, only logs a failure, and removes the original anyway. On a full disk the store
+ * refuses the send but accepts the removal, so the message would be lost.
  *
- * <p>All of that happens on one thread, one message after the other.
+ * <p>The send and the removal run on the same thread, one message at a time.
  */
 public final class DeadLetterSends extends BrokerFilter {
 
-  /** A copy on its way to a dead-letter queue. */
+  /** A send to a dead-letter queue that is in progress. */
   private static final class Copy {
     private final MessageReference original;
     private boolean refused;
@@ -34,47 +34,48 @@ public final class DeadLetterSends extends BrokerFilter {
     }
   }
 
-  private static final ThreadLocal<Copy> UNDER_WAY = new ThreadLocal<>();
-  private static final ThreadLocal<MessageKey> STAYS = new ThreadLocal<>();
+  private static final ThreadLocal<Copy> CURRENT_COPY = new ThreadLocal<>();
+  private static final ThreadLocal<MessageKey> LAST_REFUSED = new ThreadLocal<>();
 
   public DeadLetterSends(Broker next) {
     super(next);
   }
 
   /**
-   * Whether this thread is sending such a copy. It takes no room for long, and may use the disk
-   * reserve.
+   * Whether this thread is sending to a dead-letter queue. The copy may use the disk reserve,
+   * because it needs extra space only until the original is removed.
    */
   public static boolean isUnderWay() {
-    return UNDER_WAY.get() != null;
+    return CURRENT_COPY.get() != null;
   }
 
   /** The message that this thread is copying to a dead-letter queue, if any. */
   public static Optional<MessageReference> original() {
-    return Optional.ofNullable(UNDER_WAY.get()).map(copy -> copy.original);
+    return Optional.ofNullable(CURRENT_COPY.get()).map(copy -> copy.original);
   }
 
-  /** Notes that something that this thread needed for its copy was refused. */
+  /** Records that this thread's dead-letter send, or a step that it depends on, was refused. */
   public static void noteRefusal() {
-    Copy copy = UNDER_WAY.get();
+    Copy copy = CURRENT_COPY.get();
     if (copy != null) {
       copy.refused = true;
     }
   }
 
   /**
-   * Whether a message stays that is removed right after its copy was refused. What nobody consumes,
-   * as an expired message, comes again with the next start of the broker.
+   * Returns true if the removal of this message must be skipped, because its dead-letter copy was
+   * just refused. A message that the broker itself removes, as at expiry, reappears when the broker
+   * restarts.
    *
-   * @throws IOException when a consumer has given it up, which is handed it again then
+   * @throws IOException if a consumer rejected the message, so that it is redelivered
    */
   public static boolean stays(ActiveMQDestination destination, MessageId id, MessageAck ack)
       throws IOException {
-    MessageKey refused = STAYS.get();
+    MessageKey refused = LAST_REFUSED.get();
     if (refused == null) {
-      return false; // a removal would make every acknowledgement allocate the entry again
+      return false; // remove() here would reallocate the thread-local entry on every ack
     }
-    STAYS.remove();
+    LAST_REFUSED.remove();
     boolean stays = new MessageKey(destination, id).equals(refused);
     if (stays && ack != null && ack.getConsumerId() != null) {
       throw new IOException(
@@ -90,14 +91,14 @@ public final class DeadLetterSends extends BrokerFilter {
       Subscription subscription,
       Throwable reason) {
     Copy copy = new Copy(message);
-    STAYS.remove();
-    UNDER_WAY.set(copy);
+    LAST_REFUSED.remove();
+    CURRENT_COPY.set(copy);
     try {
       return super.sendToDeadLetterQueue(context, message, subscription, reason);
     } finally {
-      UNDER_WAY.remove();
+      CURRENT_COPY.remove();
       if (copy.refused) {
-        STAYS.set(new MessageKey(sourceOf(message), message.getMessageId()));
+        LAST_REFUSED.set(new MessageKey(sourceOf(message), message.getMessageId()));
       }
     }
   }
@@ -114,7 +115,7 @@ public final class DeadLetterSends extends BrokerFilter {
     try {
       super.send(producer, message);
     } catch (Exception e) {
-      if (message.isPersistent()) { // and no advisory of it
+      if (message.isPersistent()) { // a failed advisory does not count
         noteRefusal();
       }
       throw e;

@@ -4,19 +4,19 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.store.StoreStatus;
 
 /**
- * Whether the store will take what producers send now. It is looked at now and then, so that it
- * costs a message nothing; what may come in between is left free. Any thread may ask.
+ * Checks whether the disk has enough free space for new sends. The result is cached for 100 ms to
+ * keep the check off the send path, and a margin covers the sends in between. Thread-safe.
  */
 public final class DiskSpaceCheck {
 
   private static final long INTERVAL_NANOS = 100_000_000;
 
-  /** What may be on its way to the store when the disk is looked at. */
+  /** The largest margin for sends that are in flight during a check. */
   private static final long MAX_MARGIN_BYTES = 64 << 20;
 
   private final StoreGate gate;
-  private volatile long seenNanos = System.nanoTime() - INTERVAL_NANOS;
-  private volatile boolean there;
+  private volatile long checkedAtNanos = System.nanoTime() - INTERVAL_NANOS;
+  private volatile boolean hasSpace;
 
   public DiskSpaceCheck(StoreGate gate) {
     this.gate = gate;
@@ -24,16 +24,18 @@ public final class DiskSpaceCheck {
 
   public boolean isThere() {
     long now = System.nanoTime();
-    if (now - seenNanos >= INTERVAL_NANOS) {
-      seenNanos = now;
-      there =
-          gate.status().filter(status -> status.usableDiskBytes() >= wanted(status)).isPresent();
+    if (now - checkedAtNanos >= INTERVAL_NANOS) {
+      checkedAtNanos = now;
+      hasSpace =
+          gate.status()
+              .filter(status -> status.usableDiskBytes() >= requiredFreeBytes(status))
+              .isPresent();
     }
-    return there;
+    return hasSpace;
   }
 
-  /** The free space with which nothing that is on its way is refused. */
-  static long wanted(StoreStatus store) {
+  /** Returns the free space needed to accept all sends in flight. */
+  static long requiredFreeBytes(StoreStatus store) {
     return limitBytes(store.reserveBytes());
   }
 

@@ -9,10 +9,13 @@ import io.levee.store.topic.TopicInfo;
 /** The bytes of a store's messages and records, without scheduled jobs and dead space. */
 final class LiveBytes {
 
-  /** Every send asks, and a count visits every destination, so a slow count is reused longer. */
-  private static final int REUSE_TIMES_WORK = 50;
+  /**
+   * Every send needs the total, and counting visits every destination. A result is therefore cached
+   * for this multiple of the time that it took.
+   */
+  private static final int CACHE_TIME_FACTOR = 50;
 
-  private static final long MAX_REUSE_NANOS = 100_000_000;
+  private static final long MAX_CACHE_NANOS = 100_000_000;
 
   private record Count(long bytes, long expiresAtNanos) {}
 
@@ -24,7 +27,7 @@ final class LiveBytes {
     if (begin - count.expiresAtNanos() >= 0) {
       long bytes = count(store);
       long end = System.nanoTime();
-      count = new Count(bytes, end + Math.min(MAX_REUSE_NANOS, REUSE_TIMES_WORK * (end - begin)));
+      count = new Count(bytes, end + Math.min(MAX_CACHE_NANOS, CACHE_TIME_FACTOR * (end - begin)));
       last = count;
     }
     return count.bytes();

@@ -79,7 +79,7 @@ public final class PostponableSend {
     afterReturn();
   }
 
-  /** The caller reports the failure. A client cannot commit around a send that is partly done. */
+  /** The caller reports the failure. A transaction with a partly completed send must not commit. */
   private synchronized void afterFailure(Exception e, boolean partlyDone) {
     returned = true;
     replied = true;
@@ -103,7 +103,7 @@ public final class PostponableSend {
     }
   }
 
-  /** Throws if a postponed send has waited for the store until after its rollback. */
+  /** Throws if the transaction was rolled back while its postponed send waited for space. */
   public static void requireOpenTransaction(ConnectionContext context) throws IOException {
     if (context instanceof SendContext own
         && own.send().hasPostponedCopies()
@@ -134,7 +134,7 @@ public final class PostponableSend {
     postponedCopies++;
   }
 
-  /** The client's connection, except that replies come here. */
+  /** Returns a proxy of the client's connection that passes replies to this send. */
   Connection replyInterceptor() {
     return ReplyInterceptor.of(
         context.getConnection(),

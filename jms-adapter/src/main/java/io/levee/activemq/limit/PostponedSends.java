@@ -7,14 +7,15 @@ import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transaction.Transaction;
 
 /**
- * The sends of one transaction that flow control has postponed. The transaction keeps them among
- * its synchronizations, so they go when it ends. All instances are equal, for that lookup.
+ * The sends of one transaction that flow control has postponed. It is registered as a
+ * synchronization, so it is released when the transaction ends. All instances are equal, so that a
+ * transaction can look up its own.
  */
 final class PostponedSends extends Synchronization {
 
   /**
-   * How long a commit waits for each send. The wait blocks the connection, whose own consumers may
-   * be the ones that have to make room.
+   * How long a commit waits for each send. The wait must be bounded: it blocks the connection,
+   * whose own consumers may be the ones that have to free space.
    */
   private static final Duration WAIT = Duration.ofSeconds(5);
 

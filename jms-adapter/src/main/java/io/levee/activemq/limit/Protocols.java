@@ -7,7 +7,7 @@ import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportFilter;
 import org.apache.activemq.transport.vm.VMTransport;
 
-/** Tells a client's protocol by the name of its wire format, because the modules are optional. */
+/** Identifies a client's protocol by class name, because the protocol modules are optional. */
 final class Protocols {
 
   private Protocols() {}

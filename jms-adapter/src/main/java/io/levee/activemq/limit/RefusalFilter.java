@@ -74,7 +74,7 @@ public final class RefusalFilter extends BrokerFilter {
         && (failure instanceof SuppressReplyException || isSuppressed(failure.getCause()));
   }
 
-  /** The broker would answer a deferred send with the failure, although it may be stored. */
+  /** The broker would report a deferred send as failed, although it may have been stored. */
   private static void disconnect(ConnectionContext context, Exception failure) {
     if (context != null && context.getConnection() instanceof TransportConnection client) {
       client.serviceException(new IOException(failure.getMessage(), failure));
@@ -98,7 +98,7 @@ public final class RefusalFilter extends BrokerFilter {
   /**
    * Sends a refusal to the client's exception listener.
    *
-   * @return false if {@code failure} is no refusal, or if there is no client
+   * @return false if {@code failure} is not a refusal, or if there is no client
    */
   public static boolean report(ConnectionContext context, Throwable failure) {
     Optional<StoreException> refusal = Refusals.find(failure);
@@ -137,8 +137,9 @@ public final class RefusalFilter extends BrokerFilter {
   }
 
   /**
-   * A client that waits for the reply decides itself whether to commit. Any other may commit before
-   * it hears of the failure. In a local transaction, failures outside the store follow the broker's
+   * Returns the exception to throw, and marks the transaction for rollback unless the client waits
+   * for the reply. Such a client decides itself whether to commit; any other may commit before it
+   * learns of the failure. In a local transaction, failures outside the store follow the broker's
    * {@code rollbackOnlyOnAsyncException}.
    */
   private Exception failed(

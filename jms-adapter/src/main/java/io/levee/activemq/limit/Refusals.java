@@ -36,8 +36,8 @@ public final class Refusals {
   }
 
   /**
-   * A refusal by the adapter itself, in the form that {@link io.levee.activemq.access.StoreGate}
-   * gives the store's.
+   * Creates a refusal by the adapter itself, wrapped as {@link io.levee.activemq.access.StoreGate}
+   * wraps those of the store.
    */
   public static IOException of(Code code, String message) {
     StoreException refusal = new StoreException(code, message);

@@ -21,20 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The size of the store as the broker is told it. A broker holds its producers back, or refuses
- * them, as its {@code systemUsage} says, when the store is as large as it may be. A disk that is
- * down to the reserve comes to the same, so the store is said to have reached its limit then, and
- * producers go on by themselves when there is room.
+ * The store size that is reported to the broker. At its store limit, the broker blocks or refuses
+ * producers, as configured in {@code systemUsage}. When free disk space falls to the reserve, this
+ * class reports at least that limit. Producers then get the same flow control, and resume when
+ * there is space.
  *
- * <p>The store refuses by itself what would go below the reserve. That is the error of a single
- * send; here nobody is let through to it.
+ * <p>The store also refuses each write that would use the reserve, which fails that send. Flow
+ * control stops producers before they reach that point.
  */
 public final class ReportedSize {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final ThreadLocal<AtomicLong> CEILING = new ThreadLocal<>();
 
-  /** Jobs keep a log segment on disk as long as they are a quarter of it. */
+  /** A log segment stays on disk while jobs fill at least a quarter of it. */
   private static final int DISK_PER_JOB_BYTE = 4;
 
   private final Path directory;
@@ -43,7 +43,7 @@ public final class ReportedSize {
   private final AtomicLong peakJobBytes = new AtomicLong();
   private final LiveBytes live = new LiveBytes();
 
-  /** For the store in {@code directory} of a broker with these limits, or of none. */
+  /** {@code usage} holds the broker's limits, or is null if there are none. */
   public ReportedSize(Path directory, SystemUsage usage) {
     this.directory = directory;
     this.limitBytes = usage == null ? () -> 0 : () -> usage.getStoreUsage().getLimit();
@@ -64,8 +64,8 @@ public final class ReportedSize {
   }
 
   /**
-   * The size to report. The limit is read without a lock: the broker keeps its limits locked while
-   * it asks for the size.
+   * Returns the size to report. The limit is read without a lock, because the broker holds its
+   * usage lock during this call.
    *
    * @param unwrittenBytes the sends of open transactions, which KahaDB writes at once
    * @param jobBytes the scheduled jobs, which count against {@code jobSchedulerUsage} instead
@@ -73,7 +73,7 @@ public final class ReportedSize {
    */
   public long of(StoreStatus store, long unwrittenBytes, long jobBytes, LongSupplier liveBytes) {
     if (DeadLetterSends.isUnderWay()) {
-      return 0; // it would wait for room with its queue locked, and nobody could make any
+      return 0; // it would wait for space with its queue locked, so no consumer could free any
     }
     Optional<FiredJob> job = FiredJob.current();
     long used = storedBytes(store, jobBytes, liveBytes, job.isPresent()) + unwrittenBytes;
@@ -82,7 +82,7 @@ public final class ReportedSize {
       used = ceiling.accumulateAndGet(used, Math::min);
     }
     boolean diskIsFull = isFull(store);
-    if (job.isPresent()) { // it must not block the scheduler, so the store turns it away instead
+    if (job.isPresent()) { // it must not block the scheduler, so the store refuses it instead
       long limit = limitBytes.getAsLong();
       job.get().noteRoom(limit == 0 || used < limit, !diskIsFull);
       return 0;
@@ -91,9 +91,10 @@ public final class ReportedSize {
   }
 
   /**
-   * The files, less the jobs and the dead space that they can account for. No consumer can free
-   * that: a delivered job stays in a log segment until the later jobs in it are gone, and in the
-   * index until a compaction. A due job ignores all dead space, so it only waits for live data.
+   * Returns the size of the files, minus the jobs and the dead space that they may have caused. No
+   * consumer can free that space: a delivered job stays in a log segment until the later jobs in it
+   * are gone, and in the index until a compaction. A due job ignores all dead space, so it only
+   * waits for live data.
    */
   private long storedBytes(
       StoreStatus store, long jobBytes, LongSupplier liveBytes, boolean forDueJob) {
@@ -102,13 +103,14 @@ public final class ReportedSize {
     if (peak == 0) {
       return files;
     }
-    long notOfJobs = forDueJob ? 0 : store.diskBytes() - DISK_PER_JOB_BYTE * peak;
-    return Math.min(files, Math.max(notOfJobs, liveBytes.getAsLong()));
+    long withoutJobs = forDueJob ? 0 : store.diskBytes() - DISK_PER_JOB_BYTE * peak;
+    return Math.min(files, Math.max(withoutJobs, liveBytes.getAsLong()));
   }
 
   /**
    * Whether dead space may block producers at the reported {@code size}. A {@code
-   * storeUsageHighWaterMark} blocks them below the limit, so a mostly dead store counts earlier.
+   * storeUsageHighWaterMark} blocks them below the limit, so a store that is mostly dead space
+   * qualifies earlier.
    */
   public boolean needsReclaiming(long size, LongSupplier liveBytes) {
     long limit = limitBytes.getAsLong();
@@ -116,7 +118,7 @@ public final class ReportedSize {
         && (size >= limit - limit / 10 || (size >= limit / 4 && liveBytes.getAsLong() < size / 4));
   }
 
-  /** Asks the store to free dead space. A failed store is left for the send to report. */
+  /** Asks the store to free dead space. If the store has failed, the send reports that. */
   public static void reclaim(StoreGate gate) {
     try {
       gate.ask(Function.identity()).reclaimSpace();
@@ -125,16 +127,14 @@ public final class ReportedSize {
     }
   }
 
-  /**
-   * The stored bytes that are neither jobs nor dead; 0 for a failed store, as {@link #jobBytes}.
-   */
+  /** Returns the stored bytes without jobs and dead space; 0 if the store has failed. */
   public long liveBytes(StoreGate gate) {
     return bytes(gate, live::of);
   }
 
   /**
-   * The bytes of the scheduled jobs. A failed store is left for the send to report, because the
-   * broker holds its usage lock here.
+   * Returns the bytes of the scheduled jobs; 0 if the store has failed. The send reports that
+   * failure, because the broker holds its usage lock here.
    */
   public static long jobBytes(StoreGate gate) {
     return bytes(gate, StoredJobSchedulers::bytes);
@@ -150,17 +150,17 @@ public final class ReportedSize {
   }
 
   private boolean isFull(StoreStatus store) {
-    long wanted = DiskSpaceCheck.wanted(store);
-    // A store that has failed tells of no room either; of that a send shall tell, and not wait.
+    long required = DiskSpaceCheck.requiredFreeBytes(store);
+    // A failed store also reports no free space, but a send must then fail instead of waiting.
     boolean now =
-        store.reserveBytes() > 0 && store.failure().isEmpty() && store.usableDiskBytes() < wanted;
+        store.reserveBytes() > 0 && store.failure().isEmpty() && store.usableDiskBytes() < required;
     if (full.compareAndSet(!now, now)) {
-      tell(now, store.usableDiskBytes(), wanted);
+      logTransition(now, store.usableDiskBytes(), required);
     }
     return now;
   }
 
-  private void tell(boolean isFull, long free, long wanted) {
+  private void logTransition(boolean isFull, long free, long required) {
     if (isFull) {
       LOG.warn(
           "The store in {} has reached its disk reserve: {} bytes are free, {} are required."
@@ -168,7 +168,7 @@ public final class ReportedSize {
               + " Free disk space, or consume messages.",
           directory,
           free,
-          wanted);
+          required);
     } else {
       LOG.info("The store in {} is above its disk reserve again. Producers resume.", directory);
     }

@@ -72,14 +72,14 @@ public final class ScheduledSendLimits extends BrokerFilter {
               .formatted(bytes, limit));
     }
     if (!message.isInTransaction()) {
-      return; // the store itself refuses in time
+      return; // the job is stored during the send, so the store can refuse it
     }
     StoreStatus disk = access.ask(store -> store.status());
-    if (disk.usableDiskBytes() - 2 * bytes < DiskSpaceCheck.wanted(disk)) {
+    if (disk.usableDiskBytes() - 2 * bytes < DiskSpaceCheck.requiredFreeBytes(disk)) {
       throw Refusals.of(
           Code.DISK_RESERVE,
           "Cannot schedule a message of %d bytes: the disk has %d bytes free and must keep %d. Free some space."
-              .formatted(bytes, disk.usableDiskBytes(), DiskSpaceCheck.wanted(disk)));
+              .formatted(bytes, disk.usableDiskBytes(), DiskSpaceCheck.requiredFreeBytes(disk)));
     }
   }
 }

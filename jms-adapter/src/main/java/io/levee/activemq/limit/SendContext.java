@@ -5,9 +5,9 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.transaction.Transaction;
 
 /**
- * The producer's context for one {@link PostponableSend}. A destination looks here for the
- * transaction of a postponed send. The connection's own context has by then forgotten it, or holds
- * the transaction of another send.
+ * The producer's context for one {@link PostponableSend}. A destination reads the transaction of a
+ * postponed send from it. By then the connection's own context has no transaction, or that of
+ * another send.
  */
 final class SendContext extends DerivedContext {
 
@@ -22,7 +22,10 @@ final class SendContext extends DerivedContext {
     return send;
   }
 
-  /** A queue keeps the context for advisories after the commit, which must not join it. */
+  /**
+   * A queue reuses the context for advisories after the commit, which must not join the
+   * transaction.
+   */
   @Override
   public Transaction getTransaction() {
     Transaction current = super.getTransaction();

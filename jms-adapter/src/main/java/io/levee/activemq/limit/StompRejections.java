@@ -21,8 +21,7 @@ final class StompRejections {
   private final StompFrames frames;
   private final Consumer<TransactionId> onRejection;
 
-  // Frames arrive one at a time. Other threads send acknowledgements, and read only the first
-  // field.
+  // Frames arrive one at a time. Other threads send acknowledgements, and only access reader.
   private volatile Thread reader;
   private final Map<Object, TransactionId> openByName = new HashMap<>();
   private Object transactionName;

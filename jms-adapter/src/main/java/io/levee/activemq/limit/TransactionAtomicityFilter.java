@@ -78,14 +78,14 @@ public final class TransactionAtomicityFilter extends BrokerFilter {
 
   @Override
   public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    requireWhole(context, id);
+    requireComplete(context, id);
     return super.prepareTransaction(context, id);
   }
 
   @Override
   public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
-    requireWhole(context, id);
+    requireComplete(context, id);
     try {
       super.commitTransaction(context, id, onePhase);
     } catch (XAException e) {
@@ -100,7 +100,7 @@ public final class TransactionAtomicityFilter extends BrokerFilter {
     }
   }
 
-  private void requireWhole(ConnectionContext context, TransactionId id) throws Exception {
+  private void requireComplete(ConnectionContext context, TransactionId id) throws Exception {
     Optional<Transaction> open = findUnprepared(context, id);
     if (open.isEmpty()) {
       return;
@@ -130,7 +130,7 @@ public final class TransactionAtomicityFilter extends BrokerFilter {
     if (id.isXATransaction() || wrapper.getCause() instanceof TransactionRolledBackException) {
       return Refusals.rolledBack(id, rootCause(marked));
     }
-    // The exception of any other store, with the reason added.
+    // The exception that the broker throws with other stores, plus the reason.
     XAException explained =
         Transaction.newXAException(
             "COMMIT FAILED: Transaction marked rollback only: " + rootCause(marked).getMessage(),

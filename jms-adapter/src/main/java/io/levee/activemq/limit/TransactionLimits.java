@@ -17,13 +17,13 @@ import org.apache.activemq.util.ByteSequence;
 public record TransactionLimits(
     long maxBodyBytes, long maxBatchBytes, LongSupplier brokerMemoryBytes) {
 
-  /** What the store counts for an enqueue besides header and body. Others count half. */
+  /** The store's overhead per enqueue, besides header and body. Other operations count half. */
   private static final long ENQUEUE_BYTES = 256;
 
-  /** Measured peak heap of a commit, per byte counted above. */
+  /** Measured peak heap of a commit, per byte of its batch. */
   private static final double HEAP_PER_BATCH_BYTE = 3.5;
 
-  /** More than above, because the second phase also reads the prepared records back. */
+  /** The same for a two-phase commit, whose second phase also reads the prepared records back. */
   private static final double HEAP_PER_BRANCH_BYTE = 4.4;
 
   /** The broker's own heap, apart from messages. */
@@ -32,7 +32,7 @@ public record TransactionLimits(
   /** A batch up to the size of an ordinary group commit is never refused for lack of heap. */
   private static final long ORDINARY_BATCH_BYTES = 4 << 20;
 
-  /** Checked at the send, so that the sender hears of it and not only the commit. */
+  /** Checks the body size during the send, so that the send fails and not only the commit. */
   public void requireSize(Message message) throws IOException {
     message.beforeMarshall(null);
     ByteSequence content = message.getContent();
@@ -61,12 +61,18 @@ public record TransactionLimits(
     return bytes;
   }
 
-  /** An {@link OutOfMemoryError} in the committer would stop the broker. */
+  /**
+   * Refuses a batch that the heap cannot hold. An {@link OutOfMemoryError} in the committer would
+   * stop the broker.
+   */
   public void requireHeapForBatch(int operations, long bytes, boolean twoPhase) {
     requireHeap(operations, heapForBatch(bytes, twoPhase));
   }
 
-  /** With a quarter to spare for other threads, because the caller can commit in parts instead. */
+  /**
+   * Whether the heap can hold the batch with 25 % to spare for other threads. If not, the caller
+   * can commit in parts.
+   */
   public boolean hasHeapForBatch(long bytes, boolean twoPhase) {
     return hasHeap(heapForBatch(bytes, twoPhase) * 5 / 4);
   }
@@ -97,7 +103,7 @@ public record TransactionLimits(
 
   private boolean hasHeap(long needed) {
     if (needed == 0) {
-      return true; // the usual commit does not ask the JVM, which takes a lock
+      return true; // ordinary commits skip the heap query, which takes a JVM lock
     }
     // Both estimates are cautious: the JVM counts garbage, and the broker counts shared bodies
     // once per queue. A full collection is the last resort.

@@ -15,24 +15,27 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * The bytes that the files of a store take. What is only held ready is left out: the ballast, which
- * is there to be given back, spare segments, the space ahead of the log, and the manifest, which is
- * mapped ahead as well and holds next to nothing beside the tables that it lists. So an empty store
- * takes next to nothing of what a broker is allowed to keep.
+ * Measures the disk space that a store's files use. Preallocated space is excluded, so that an
+ * empty store uses almost none of a broker's store limit: the ballast file, which exists to be
+ * released, spare segments, the unwritten end of the log, and the manifest, which is preallocated
+ * too and is tiny compared with the tables that it lists.
  *
- * <p>The directory is listed at most once a second, however often the question is asked. What was
- * written to the log since counts at once: whoever keeps to a limit asks before each message, and
- * much can come in a second. Thread-safe.
+ * <p>The directory is listed at most once a second. Bytes written to the log since then are added
+ * at once, because a caller that enforces a limit checks before each message, and a lot can be
+ * written in a second. Thread-safe.
  */
 final class DiskUsage {
 
-  private static final long KEPT_NANOS = 1_000_000_000;
+  private static final long CACHE_NANOS = 1_000_000_000;
 
-  /** LevelDB's log has this length from its first write on. */
+  /** LevelDB preallocates this much of its write-ahead log at the first write. */
   private static final long FIRST_MAPPING_BYTES = 64 << 10;
 
-  /** The length of LevelDB's LOG says little: it is emptied behind LevelDB's back. */
-  private static final Pattern HELD_READY =
+  /**
+   * Files that are not counted. They include LevelDB's LOG, whose length is misleading because
+   * Levee truncates it while LevelDB has it open.
+   */
+  private static final Pattern EXCLUDED =
       Pattern.compile(
           String.join(
               "|",
@@ -41,28 +44,31 @@ final class DiskUsage {
               NumberedFiles.MANIFEST.pattern(),
               "LOG(\\.old.*)?|OPTIONS-.*"));
 
-  /** A repair's lists of losses. No consumer can free them, so they must not block producers. */
+  /** The loss reports of a repair. No consumer can free them, so they must not block producers. */
   private static final Pattern REPORTS = Pattern.compile("levee\\.lost\\..*");
 
   private final Path directory;
-  private final LongSupplier aheadOfLog;
+  private final LongSupplier preallocatedLogBytes;
   private final LongSupplier writtenToLog;
   private final LongSupplier nanoTime;
-  private boolean known;
-  private long knownAtNanos;
-  private long knownAtWritten;
+  private boolean cached;
+  private long listedAtNanos;
+  private long writtenAtListing;
   private long bytes;
 
   /**
-   * The use of {@code directory}.
+   * Measures {@code directory}.
    *
-   * @param aheadOfLog how much of the log is not written yet
-   * @param writtenToLog how much was written to logs, counted from anywhere
+   * @param preallocatedLogBytes the bytes of the log that are preallocated and not yet written
+   * @param writtenToLog a running total of the bytes written to logs; only differences are used
    */
   DiskUsage(
-      Path directory, LongSupplier aheadOfLog, LongSupplier writtenToLog, LongSupplier nanoTime) {
+      Path directory,
+      LongSupplier preallocatedLogBytes,
+      LongSupplier writtenToLog,
+      LongSupplier nanoTime) {
     this.directory = directory;
-    this.aheadOfLog = aheadOfLog;
+    this.preallocatedLogBytes = preallocatedLogBytes;
     this.writtenToLog = writtenToLog;
     this.nanoTime = nanoTime;
   }
@@ -70,25 +76,25 @@ final class DiskUsage {
   synchronized long bytes() {
     long now = nanoTime.getAsLong();
     long written = writtenToLog.getAsLong();
-    if (!known || now - knownAtNanos > KEPT_NANOS) {
+    if (!cached || now - listedAtNanos > CACHE_NANOS) {
       bytes = sum();
-      known = true;
-      knownAtNanos = now;
-      knownAtWritten = written;
+      cached = true;
+      listedAtNanos = now;
+      writtenAtListing = written;
     }
-    return bytes + written - knownAtWritten;
+    return bytes + written - writtenAtListing;
   }
 
-  /** Makes the next question look again, after something that changes much. */
+  /** Discards the cached size. Call after an operation that changes it substantially. */
   synchronized void forget() {
-    known = false;
+    cached = false;
   }
 
   private long sum() {
     Sum sum = new Sum();
     try {
       Files.walkFileTree(directory, Set.of(), 1, sum);
-      return Math.max(0, sum.bytes - aheadOfLog.getAsLong());
+      return Math.max(0, sum.bytes - preallocatedLogBytes.getAsLong());
     } catch (IOException e) {
       throw new EngineException(
           Code.DIRECTORY, "the size of " + directory + " is unknown: " + e, e);
@@ -110,10 +116,10 @@ final class DiskUsage {
       if (NumberedFiles.LOG.matcher(name).matches()) {
         return Math.max(0, length - FIRST_MAPPING_BYTES);
       }
-      return HELD_READY.matcher(name).matches() || REPORTS.matcher(name).matches() ? 0 : length;
+      return EXCLUDED.matcher(name).matches() || REPORTS.matcher(name).matches() ? 0 : length;
     }
 
-    /** LevelDB deletes files while they are listed. */
+    /** LevelDB may delete a file while the directory is being listed. */
     @Override
     public FileVisitResult visitFileFailed(Path file, IOException e) {
       return FileVisitResult.CONTINUE;
