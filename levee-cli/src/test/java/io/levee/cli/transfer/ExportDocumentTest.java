@@ -111,10 +111,12 @@ final class ExportDocumentTest {
 
   @Test
   void everyRecordTypeIsDocumented() throws IOException {
-    String page = Files.readString(PAGE);
-    for (RecordType type : RecordType.values()) {
-      assertThat(page)
-          .contains("\n| `" + type.name().toLowerCase(Locale.ROOT).replace('_', '-') + "` ");
+    for (Path page : List.of(PAGE, PAGE.resolveSibling("../internals/export-format.md"))) {
+      for (RecordType type : RecordType.values()) {
+        assertThat(Files.readString(page))
+            .as(page.toString())
+            .contains("\n| `" + type.name().toLowerCase(Locale.ROOT).replace('_', '-') + "` ");
+      }
     }
   }
 }
