@@ -111,7 +111,7 @@ final class ExportDocumentTest {
 
   @Test
   void everyRecordTypeIsDocumented() throws IOException {
-    for (Path page : List.of(PAGE, PAGE.resolveSibling("../internals/export-format.md"))) {
+    for (Path page : List.of(PAGE, PAGE.resolveSibling("export-format.md"))) {
       for (RecordType type : RecordType.values()) {
         assertThat(Files.readString(page))
             .as(page.toString())
