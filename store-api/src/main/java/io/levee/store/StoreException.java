@@ -1,6 +1,7 @@
 package io.levee.store;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -158,6 +159,7 @@ public final class StoreException extends RuntimeException {
   private final Code code;
   private final String detail;
   private final long retryAfterMillis;
+  private final transient BranchId holder;
 
   /** Creates an exception. The message should say what happened and what to do. */
   public StoreException(Code code, String message) {
@@ -166,14 +168,16 @@ public final class StoreException extends RuntimeException {
 
   /** Creates an exception caused by another failure. */
   public StoreException(Code code, String message, Throwable cause) {
-    this(code, message, cause, UNKNOWN);
+    this(code, message, cause, UNKNOWN, null);
   }
 
-  private StoreException(Code code, String message, Throwable cause, long retryAfterMillis) {
+  private StoreException(
+      Code code, String message, Throwable cause, long retryAfterMillis, BranchId holder) {
     super(code + ": " + withAdvice(code, message), cause);
     this.code = Objects.requireNonNull(code);
     this.detail = message;
     this.retryAfterMillis = retryAfterMillis;
+    this.holder = holder;
   }
 
   /** Every report of damage ends by naming the way out, so no caller has to. */
@@ -189,7 +193,20 @@ public final class StoreException extends RuntimeException {
 
   /** Creates an exception for a request that may succeed after {@code millis} milliseconds. */
   public static StoreException retryAfter(long millis, Code code, String message) {
-    return new StoreException(code, message, null, millis);
+    return new StoreException(code, message, null, millis, null);
+  }
+
+  /** Not API. Creates a {@code MESSAGE_HELD} exception for something that {@code holder} holds. */
+  @Internal
+  public static StoreException heldBy(BranchId holder, String message) {
+    return new StoreException(
+        Code.MESSAGE_HELD, message, null, UNKNOWN, Objects.requireNonNull(holder, "holder"));
+  }
+
+  /** Not API. Returns the prepared branch that caused a {@code MESSAGE_HELD}, if it is known. */
+  @Internal
+  public Optional<BranchId> holder() {
+    return Optional.ofNullable(holder);
   }
 
   /**
@@ -197,7 +214,7 @@ public final class StoreException extends RuntimeException {
    * rethrow an error that occurred in another thread.
    */
   public StoreException thrownHere() {
-    return new StoreException(code, detail, this, retryAfterMillis);
+    return new StoreException(code, detail, this, retryAfterMillis, holder);
   }
 
   /** Returns the cause of the error. */

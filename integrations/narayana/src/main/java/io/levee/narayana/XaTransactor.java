@@ -33,16 +33,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Runs each attempt of a queue consumer in an XA transaction, and translates the outcome. */
 final class XaTransactor implements Transactor {
 
   private static final long HOLD_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long HOLD_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-  private static final Pattern HOLDER =
-      Pattern.compile("XA branch (-?\\d+:\\p{XDigit}+:\\p{XDigit}*) holds");
   private static final long CANCEL_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Map<Thread, JobBranch> handling = new ConcurrentHashMap<>(); // until the commit
@@ -248,11 +244,10 @@ final class XaTransactor implements Transactor {
    * milliseconds, so this is a conflict, and neither pauses the worker nor ends a drain.
    */
   private StoreException afterHold(StoreException refusal) {
-    Matcher named = HOLDER.matcher(refusal.getMessage());
-    if (refusal.code() != Code.MESSAGE_HELD || !named.find()) {
+    if (refusal.holder().isEmpty()) {
       return refusal;
     }
-    BranchId holder = BranchId.parse(named.group(1));
+    BranchId holder = refusal.holder().get();
     long begin = System.nanoTime();
     while (store
         .dtx()

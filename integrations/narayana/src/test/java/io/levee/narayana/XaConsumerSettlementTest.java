@@ -1,6 +1,7 @@
 package io.levee.narayana;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -222,6 +223,23 @@ final class XaConsumerSettlementTest extends XaConsumerCase {
 
     assertThat(attempts).containsExactly(1, 1);
     assertCommitted(1);
+  }
+
+  @Test
+  void aRefusalNamesTheBranchThatHoldsTheKey() {
+    store.collections().declare("held");
+    BranchId holder = hold("key");
+    StoreTransaction blocked = store.begin();
+    blocked.put("held", Bytes.utf8("key"), Bytes.EMPTY);
+
+    StoreException refusal = catchThrowableOfType(StoreException.class, blocked::commit);
+    store.dtx().rollback(holder);
+
+    assertThat(refusal.holder()).contains(holder);
+    assertThat(refusal.thrownHere().holder()).contains(holder);
+    assertThat(refusal.code()).isEqualTo(StoreException.Code.MESSAGE_HELD);
+    assertThat(refusal)
+        .hasMessageStartingWith("MESSAGE_HELD: The prepared XA branch " + holder + " holds ");
   }
 
   private static BranchId hold(String key) {

@@ -181,8 +181,8 @@ public final class Draft implements WriteSet {
 
   /** Returns the error for something that {@code holder} has locked. */
   public static StoreException held(String what, BranchImage holder) {
-    return new StoreException(
-        StoreException.Code.MESSAGE_HELD,
+    return StoreException.heldBy(
+        holder.record().id(),
         ("The prepared XA branch %s holds %s. Retry after the branch is committed or"
                 + " rolled back.")
             .formatted(holder.record().id(), what));
