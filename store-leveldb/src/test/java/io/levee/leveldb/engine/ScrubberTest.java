@@ -270,6 +270,8 @@ class ScrubberTest {
       Path table = newest(NumberedFiles.TABLE);
       Files.delete(missing);
       StoreFiles.truncate(cut, 1_000);
+      // Otherwise the index's background thread may put the table back from this hard link.
+      Files.delete(store().resolve("levee.retained").resolve(table.getFileName()));
       Files.delete(table);
       Path unreadable = Files.createDirectory(store().resolve("999999.log"));
 
