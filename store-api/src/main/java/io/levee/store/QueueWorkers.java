@@ -22,6 +22,9 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
   /** Receives the messages with an unknown outcome if the queue has no dead-letter channel. */
   private static final String UNKNOWN_OUTCOME_CHANNEL = "xa-unknown";
 
+  /** The limit of {@link StoreTransaction#deadLetter}. */
+  private static final int MAX_REASON_CHARACTERS = 1024;
+
   private final MessageStore store;
   private final Transactor transactor;
   private final WorkQueue queue;
@@ -104,7 +107,9 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
     withdrawing.add(position(delivery));
     try {
       retrying(
-          () -> store.workQueue(queue.destination(), options).reject(delivery, reason(failure)));
+          () ->
+              store.workQueue(queue.destination(), options).reject(delivery, reason(failure))
+                  || deadLetterWithoutLease(delivery, channel, reason(failure)));
     } catch (StoreException e) {
       ConsumerLog.error(
           ("Cannot move message %s of %s to %s. It stays leased, but runs again once the store is"
@@ -117,6 +122,38 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
       throw e;
     }
     withdrawing.remove(position(delivery));
+  }
+
+  /**
+   * Moves a message that another worker has taken over. That ends the new lease, so a run that has
+   * already begun cannot commit. Returns false if the message is gone, or a branch holds it.
+   */
+  private boolean deadLetterWithoutLease(QueueDelivery delivery, String channel, String reason) {
+    if (store.read(delivery.position()).isEmpty()) {
+      return false;
+    }
+    Destination target = Destination.deadLetterChannel(channel);
+    if (store.find(target).isEmpty()) {
+      store.declare(target);
+    }
+    StoreTransaction move = store.begin();
+    move.deadLetter(delivery.position(), channel, cut(reason));
+    try {
+      return move.commit().appliedCount() > 0;
+    } catch (StoreException e) {
+      if (e.code() != StoreException.Code.MESSAGE_HELD) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private static String cut(String reason) {
+    if (reason.length() <= MAX_REASON_CHARACTERS) {
+      return reason;
+    }
+    boolean splitsPair = Character.isLowSurrogate(reason.charAt(MAX_REASON_CHARACTERS));
+    return reason.substring(0, MAX_REASON_CHARACTERS - (splitsPair ? 1 : 0));
   }
 
   private void keepLeased(QueueDelivery delivery) {

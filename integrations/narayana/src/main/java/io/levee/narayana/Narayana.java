@@ -277,7 +277,8 @@ public final class Narayana implements AutoCloseable {
    *       on the job's connections that has run for a second is cancelled.
    *   <li>A job whose outcome is unknown is not retried, whatever {@link QueueHandler#failed}
    *       returns. Unless its acknowledgement has committed, it moves to the queue's dead-letter
-   *       channel, or without one to the channel {@code xa-unknown}.
+   *       channel, or without one to the channel {@code xa-unknown}. It can run again if the store
+   *       is reopened, or another consumer takes it over, before that move.
    * </ul>
    *
    * @param queue a work queue of {@code store}

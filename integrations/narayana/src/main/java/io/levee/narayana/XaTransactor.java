@@ -25,6 +25,7 @@ import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import javax.transaction.xa.XAException;
 
 /** Runs each attempt of a queue consumer in an XA transaction, and translates the outcome. */
 final class XaTransactor implements Transactor {
@@ -205,6 +207,9 @@ final class XaTransactor implements Transactor {
     try {
       manager.commit();
     } catch (RollbackException | HeuristicRollbackException e) {
+      if (Arrays.stream(e.getSuppressed()).anyMatch(XaTransactor::mayHaveCommitted)) {
+        throw unknownOutcome(e);
+      }
       throw job.refusal()
           .<RuntimeException>map(this::afterHold)
           .or(job::outage) // JPA connects as late as its flush
@@ -214,11 +219,26 @@ final class XaTransactor implements Transactor {
       if (refusal.isPresent() && refusal.get().category() == Category.FATAL) {
         throw refusal.get();
       }
-      throw new UnknownOutcomeException(
-          "The XA transaction may have committed in part. Check the databases for the job's writes"
-              + " before you send it again.",
-          withCause(e));
+      throw unknownOutcome(e);
     }
+  }
+
+  /**
+   * If the first resource has rolled back instead of committing, Narayana rolls back the others. It
+   * then reports a plain rollback, whatever they have returned.
+   */
+  private static boolean mayHaveCommitted(Throwable resourceError) {
+    return resourceError instanceof XAException error
+        && (error.errorCode == XAException.XA_HEURCOM
+            || error.errorCode == XAException.XA_HEURMIX
+            || error.errorCode == XAException.XA_HEURHAZ);
+  }
+
+  private static UnknownOutcomeException unknownOutcome(Exception outcome) {
+    return new UnknownOutcomeException(
+        "The XA transaction may have committed in part. Check the databases for the job's writes"
+            + " before you send it again.",
+        withCause(outcome));
   }
 
   private static HandlerException rolledBack(Exception rollback) {

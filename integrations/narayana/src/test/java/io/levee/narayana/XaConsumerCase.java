@@ -86,6 +86,7 @@ abstract class XaConsumerCase {
       store.remove(each);
       store.declare(each);
     }
+    store.remove(Destination.deadLetterChannel("xa-unknown"));
     database.execute("delete from rows_");
     stub.down = false;
     stub.afterPrepare = () -> {};

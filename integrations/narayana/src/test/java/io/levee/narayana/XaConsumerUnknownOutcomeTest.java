@@ -9,6 +9,8 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.QueueConsumer;
+import io.levee.store.QueueDelivery;
+import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
@@ -101,6 +103,111 @@ final class XaConsumerUnknownOutcomeTest extends XaConsumerCase {
 
     assertThat(attempts).containsExactly(1);
     assertThat(count(JOBS)).isZero();
+    assertThat(store.deadLetters().list(channel, 0, 10).items())
+        .singleElement()
+        .extracting(DeadLetter::reason)
+        .asString()
+        .contains("may have committed in part");
+  }
+
+  /** The store refuses to prepare a job whose lease was taken over, so the others roll back. */
+  @ParameterizedTest
+  @ValueSource(strings = {"failed", "xa-unknown"})
+  void aJobWithAnUnknownOutcomeIsDeadLetteredAfterItsLeaseHasLapsed(String channel)
+      throws SQLException {
+    store.remove(Destination.deadLetterChannel(channel));
+    NamedResource committed = resolvedByHand("committed", XAException.XA_HEURCOM);
+
+    start(
+            channel.equals(FAILED.name()) ? THREE_ATTEMPTS : WorkQueueOptions.DEFAULT,
+            (job, tx) -> {
+              if (job.attempt() == 1) {
+                narayana.transactionManager().getTransaction().enlistResource(committed);
+                loseLease(job);
+              }
+              return writeBoth(tx);
+            })
+        .drain();
+
+    assertWithdrawnTo(channel);
+  }
+
+  /** Lets another receiver take the message over, and makes it available again. */
+  private static void loseLease(QueueDelivery job) throws InterruptedException {
+    WorkQueue queue = store.workQueue(JOBS, THREE_ATTEMPTS);
+    while (queue.extend(job, 0)) {
+      queue.receive(0).ifPresent(taken -> queue.release(taken, 0));
+      Thread.sleep(1);
+    }
+  }
+
+  /** Narayana rolls back the rest after the first resource, and reports a plain rollback. */
+  @ParameterizedTest
+  @ValueSource(ints = {XAException.XA_HEURCOM, XAException.XA_HEURMIX, XAException.XA_HEURHAZ})
+  void aHeuristicRollbackDoesNotHideTheOutcomeOfAnotherResource(int outcome) throws SQLException {
+    afterAHeuristicRollback(
+        () ->
+            narayana
+                .transactionManager()
+                .getTransaction()
+                .enlistResource(resolvedByHand("second", outcome)));
+
+    assertWithdrawnTo(FAILED.name());
+  }
+
+  @Test
+  void aHeuristicRollbackDoesNotHideThatADatabaseHasLostItsBranch() throws SQLException {
+    stub.beforeSecondPhase = stub.prepared::clear;
+
+    afterAHeuristicRollback(() -> narayana.connection(stub.source));
+
+    assertWithdrawnTo(FAILED.name());
+  }
+
+  @Test
+  void aJobRunsAgainIfEveryResourceHasRolledBack() throws SQLException {
+    afterAHeuristicRollback(() -> narayana.connection(stub.source));
+
+    assertThat(attempts).containsExactly(1, 2);
+    assertCommitted(1);
+  }
+
+  private void afterAHeuristicRollback(Narayana.Work enlistSecond) throws SQLException {
+    NamedResource first = resolvedByHand("first", XAException.XA_HEURRB);
+    QueueHandler handler =
+        (job, tx) -> {
+          attempts.add(job.attempt());
+          if (job.attempt() == 1) {
+            narayana.transactionManager().getTransaction().enlistResource(first);
+            enlistSecond.run();
+          }
+          return writeBoth(tx);
+        };
+    narayana.consume(store, store.workQueue(JOBS, THREE_ATTEMPTS), 4, options, handler).drain();
+  }
+
+  private static NamedResource resolvedByHand(String name, int outcome) throws SQLException {
+    return new NamedResource(name, stub.source.getXAConnection().getXAResource()) {
+      @Override
+      public int prepare(Xid xid) {
+        return XA_OK;
+      }
+
+      @Override
+      public void commit(Xid xid, boolean onePhase) throws XAException {
+        throw xaError(outcome, "resolved by hand");
+      }
+
+      @Override
+      public void rollback(Xid xid) throws XAException {
+        throw xaError(outcome, "resolved by hand, with a reason too long to store. ".repeat(30));
+      }
+    };
+  }
+
+  private void assertWithdrawnTo(String channel) throws SQLException {
+    assertThat(attempts).containsExactly(1);
+    assertThat(count(JOBS) + count(RESULTS) + database.rows()).isZero();
     assertThat(store.deadLetters().list(channel, 0, 10).items())
         .singleElement()
         .extracting(DeadLetter::reason)

@@ -201,7 +201,11 @@ public final class DatabaseBranch extends NamedResource {
       completed = true;
     } catch (XAException e) {
       if (prepared) {
-        throw secondPhase.classify(this, xid, e);
+        XAException classified = secondPhase.classify(this, xid, e);
+        // Narayana takes both codes for a hazard, but only one is clear to a job's transactor.
+        throw missingIsHazard && classified.errorCode == XAException.XAER_RMERR
+            ? SecondPhase.hazard(e)
+            : classified;
       }
       // After a failed prepare, Narayana would report a heuristic outcome. If the database has
       // prepared the branch all the same, recovery rolls it back.
