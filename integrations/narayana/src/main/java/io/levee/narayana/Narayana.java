@@ -12,6 +12,8 @@ import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
+import jakarta.transaction.HeuristicMixedException;
+import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
@@ -257,7 +259,19 @@ public final class Narayana implements AutoCloseable {
     } finally {
       running.leave(transaction);
     }
-    manager.commit();
+    try {
+      manager.commit();
+    } catch (RollbackException | HeuristicRollbackException e) {
+      if (!XaTransactor.hidesACommit(e)) {
+        throw e;
+      }
+      HeuristicMixedException mixed =
+          new HeuristicMixedException(
+              "The XA transaction was rolled back, but a resource may have committed its branch."
+                  + " Check the databases for its writes before you repeat it.");
+      mixed.initCause(e);
+      throw mixed;
+    }
   }
 
   /**

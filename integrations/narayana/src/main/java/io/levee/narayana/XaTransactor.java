@@ -207,7 +207,7 @@ final class XaTransactor implements Transactor {
     try {
       manager.commit();
     } catch (RollbackException | HeuristicRollbackException e) {
-      if (Arrays.stream(e.getSuppressed()).anyMatch(XaTransactor::mayHaveCommitted)) {
+      if (hidesACommit(e)) {
         throw unknownOutcome(e);
       }
       throw job.refusal()
@@ -227,6 +227,10 @@ final class XaTransactor implements Transactor {
    * If the first resource has rolled back instead of committing, Narayana rolls back the others. It
    * then reports a plain rollback, whatever they have returned.
    */
+  static boolean hidesACommit(Exception rollback) {
+    return Arrays.stream(rollback.getSuppressed()).anyMatch(XaTransactor::mayHaveCommitted);
+  }
+
   private static boolean mayHaveCommitted(Throwable resourceError) {
     return resourceError instanceof XAException error
         && (error.errorCode == XAException.XA_HEURCOM

@@ -1,6 +1,7 @@
 package io.levee.narayana;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.store.Bytes;
@@ -16,6 +17,8 @@ import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
 import io.levee.store.worker.UnknownOutcomeException;
+import jakarta.transaction.HeuristicMixedException;
+import jakarta.transaction.Transaction;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
 import javax.transaction.xa.XAException;
@@ -170,6 +173,20 @@ final class XaConsumerUnknownOutcomeTest extends XaConsumerCase {
 
     assertThat(attempts).containsExactly(1, 2);
     assertCommitted(1);
+  }
+
+  @Test
+  void transactDoesNotReportARollbackIfAResourceHasCommitted() {
+    Narayana.Work work =
+        () -> {
+          Transaction transaction = narayana.transactionManager().getTransaction();
+          transaction.enlistResource(resolvedByHand("first", XAException.XA_HEURRB));
+          transaction.enlistResource(resolvedByHand("second", XAException.XA_HEURCOM));
+        };
+
+    assertThatThrownBy(() -> narayana.transact(work))
+        .isInstanceOf(HeuristicMixedException.class)
+        .hasMessageContaining("may have committed");
   }
 
   private void afterAHeuristicRollback(Narayana.Work enlistSecond) throws SQLException {
