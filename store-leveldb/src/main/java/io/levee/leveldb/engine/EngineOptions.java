@@ -33,7 +33,8 @@ import java.util.function.Consumer;
  *     truncated. If a damaged table stops checkpoints, it also keeps writing to the log until a
  *     quarter of the heap is used. Use it to rescue readable data
  * @param nativeDirectory where the native library is unpacked. If empty, the system property {@code
- *     levee.native.dir} decides, or else it is unpacked beside the data
+ *     levee.native.dir} decides, or else it is unpacked beside the data; for another user's store,
+ *     in a private temporary directory
  * @param index the index of a new store. If empty, the system property {@code levee.index} decides,
  *     or else LevelDB is used where its library loads and RocksDB elsewhere. An existing store
  *     keeps its index

@@ -79,7 +79,7 @@ public final class IndexLibraries {
     DatabaseProvider provider = LOADED.get(type);
     if (provider == null) {
       provider = type == IndexType.LEVELDB ? new LevelDbDatabase.Provider() : find(type);
-      provider.loadLibrary(nativeDirectory);
+      NativeDirectory.load(provider, nativeDirectory);
       LOADED.put(type, provider);
     }
     return provider;

@@ -66,6 +66,7 @@ final class NativeLibrary {
     }
     byte[] library = suitable();
     unpack(library, directory);
+    NativeDirectory.deleteAbandoned(directory, fileName + "[0-9]*.new");
     // The monitor of the properties, because another class loader may be doing the same.
     synchronized (System.getProperties()) {
       System.setProperty(PATH_PROPERTY, directory.toString());

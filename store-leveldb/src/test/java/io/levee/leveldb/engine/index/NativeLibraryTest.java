@@ -1,21 +1,36 @@
 package io.levee.leveldb.engine.index;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
+import io.levee.engine.spi.Database;
+import io.levee.engine.spi.DatabaseProvider;
+import io.levee.engine.spi.DatabaseSettings;
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.process.Platform;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each case in a process of its own: a library is loaded once. */
 final class NativeLibraryTest {
+
+  private static final Path SYSTEM_TEMPORARY =
+      Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
 
   @TempDir private Path temporary;
   private Path unpacked;
@@ -85,8 +100,100 @@ final class NativeLibraryTest {
     }
   }
 
+  @Test
+  void onlyAbandonedCopiesAreDeleted() throws IOException {
+    Files.createDirectories(unpacked);
+    String name = System.mapLibraryName("leveldbjni");
+    age(Files.createFile(unpacked.resolve(name + "1.new")));
+    age(Files.createFile(unpacked.resolve("notes.new")));
+    Files.createFile(unpacked.resolve(name + "2.new"));
+    try (ForkedJvm jvm = start()) {
+      jvm.awaitLine("loaded");
+    }
+
+    assertThat(names(unpacked)).containsExactlyInAnyOrder(name, name + "2.new", "notes.new");
+  }
+
+  private static void age(Path path) throws IOException {
+    Files.setLastModifiedTime(path, FileTime.fromMillis(0));
+  }
+
+  @ParameterizedTest
+  @EnumSource(IndexType.class)
+  void anotherUsersStoreIsNotUsedAndNothingIsLeft(IndexType type) throws IOException {
+    Path tmp = Files.createDirectory(temporary.resolve("tmp"));
+    age(Files.createDirectory(tmp.resolve("levee-native-1")));
+    unpacked = giveAway(Files.createDirectory(temporary.resolve("store"))).resolve("levee.native");
+    try (ForkedJvm jvm =
+        ForkedJvm.start(
+            List.of("-Djava.io.tmpdir=" + tmp), Loader.class, unpacked.toString(), type.id())) {
+      jvm.awaitLine("loaded");
+      jvm.kill();
+    }
+
+    assertThat(unpacked).doesNotExist();
+    assertThat(names(tmp)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "a/store", "a/store/levee.lock", "a/store/levee.native", "link"})
+  void anyPathThatAnotherUserControlsCounts(String foreign) throws IOException {
+    Files.createDirectories(temporary.resolve("a/store/levee.native"));
+    Files.createFile(temporary.resolve("a/store/levee.lock"));
+    Path link = Files.createSymbolicLink(temporary.resolve("link"), temporary.resolve("a/store"));
+    Path inStore = link.resolve("levee.native");
+    assertThat(chosenFor(inStore)).isEqualTo(inStore);
+
+    giveAway(temporary.resolve(foreign));
+
+    assertThat(chosenFor(inStore)).doesNotExist().hasParentRaw(SYSTEM_TEMPORARY);
+  }
+
+  private static Path chosenFor(Path directory) throws IOException {
+    List<Path> chosen = new ArrayList<>();
+    NativeDirectory.load(
+        new DatabaseProvider() {
+          @Override
+          public IndexType type() {
+            return IndexType.ROCKSDB;
+          }
+
+          @Override
+          public void loadLibrary(Path from) {
+            chosen.add(from);
+          }
+
+          @Override
+          public Database open(File files, DatabaseSettings settings, boolean create) {
+            throw new UnsupportedOperationException();
+          }
+        },
+        directory);
+    return chosen.get(0);
+  }
+
+  @Test
+  void anotherUsersStoreNeedsATemporaryDirectoryOrANamedOne() throws IOException {
+    giveAway(Files.createDirectory(unpacked));
+    String noTmp = "-Djava.io.tmpdir=/nonexistent";
+    try (ForkedJvm jvm = start(noTmp)) {
+      assertThat(jvm.awaitLine("refused "))
+          .contains(unpacked + " belongs to another user", "/nonexistent", "-Dlevee.native.dir");
+    }
+    for (String property : List.of("levee.native.dir", NativeLibrary.PATH_PROPERTY)) {
+      try (ForkedJvm jvm = start(noTmp, "-D" + property + "=" + unpacked)) {
+        jvm.awaitLine("loaded");
+      }
+    }
+  }
+
+  private static Path giveAway(Path path) throws IOException {
+    assumeTrue(Platform.isRoot(), "needs root");
+    return Files.setAttribute(path, "unix:uid", 12_345, NOFOLLOW_LINKS);
+  }
+
   private ForkedJvm start(String... jvmArgs) throws IOException {
-    return ForkedJvm.start(List.of(jvmArgs), Loader.class, unpacked.toString());
+    return ForkedJvm.start(List.of(jvmArgs), Loader.class, unpacked.toString(), "leveldb");
   }
 
   /** Loads the library and waits to be killed. */
@@ -95,7 +202,7 @@ final class NativeLibraryTest {
 
     public static void main(String[] args) throws IOException, InterruptedException {
       try {
-        IndexLibraries.load(IndexType.LEVELDB, Path.of(args[0]));
+        IndexLibraries.load(IndexType.parse(args[1]), Path.of(args[0]));
         System.out.println("loaded");
       } catch (EngineException e) {
         System.out.println("refused " + e.getMessage());

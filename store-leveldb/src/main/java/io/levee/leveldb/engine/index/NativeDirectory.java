@@ -1,0 +1,134 @@
+package io.levee.leveldb.engine.index;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import io.levee.engine.IndexType;
+import io.levee.engine.spi.DatabaseProvider;
+import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.TargetChecks;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses where a native library is unpacked. The owner of a store could swap a library in it, so
+ * for another user's store it is loaded from a private temporary directory.
+ */
+final class NativeDirectory {
+
+  private static final Logger log = LoggerFactory.getLogger(NativeDirectory.class);
+
+  private static final String IN_STORE = "levee.native";
+  private static final String PROPERTY = "levee.native.dir";
+  private static final String PRIVATE_PREFIX = "levee-native-";
+
+  /** Far longer than unpacking takes. A process id would mean nothing in another container. */
+  private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
+
+  private NativeDirectory() {}
+
+  /** Loads the library from {@code directory}, unless that is in another user's store. */
+  static void load(DatabaseProvider provider, Path directory) throws IOException {
+    Optional<Path> foreign =
+        isDefault(provider.type(), directory)
+            ? firstForeign(directory.toAbsolutePath())
+            : Optional.empty();
+    if (foreign.isEmpty()) {
+      provider.loadLibrary(directory);
+      return;
+    }
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
+    String reason =
+        "%s belongs to another user, so the native library is unpacked in %s"
+            .formatted(foreign.get(), temporary);
+    try {
+      loadPrivately(provider, temporary);
+    } catch (EngineException e) {
+      throw new EngineException(e.code(), reason + ": " + e.detail(), e);
+    } catch (IOException e) {
+      throw new EngineException(
+          Code.NATIVE_LIBRARY,
+          "%s, which failed (%s); set -D%s to a directory that only this user can write"
+              .formatted(reason, e, PROPERTY),
+          e);
+    }
+  }
+
+  private static boolean isDefault(IndexType type, Path directory) {
+    return directory.endsWith(IN_STORE)
+        && System.getProperty(PROPERTY) == null
+        && (type != IndexType.LEVELDB || System.getProperty(NativeLibrary.PATH_PROPERTY) == null);
+  }
+
+  private static Optional<Path> firstForeign(Path directory) throws IOException {
+    if (!directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+      return Optional.empty();
+    }
+    ProcessUser user = ProcessUser.current();
+    Path store = directory.getParent();
+    // The lock file tells the owner of a store whose directory is a mount point of root's.
+    List<Path> paths =
+        new ArrayList<>(List.of(store, store.resolve(DirectoryLock.FILE), directory));
+    Path real = TargetChecks.resolve(store);
+    paths.add(real);
+    if (user.isRoot()) {
+      // Root also creates stores for other users, inside directories that those users control.
+      Stream.of(store, real)
+          .flatMap(start -> Stream.iterate(start, Objects::nonNull, Path::getParent))
+          .forEach(paths::add);
+    }
+    for (Path path : paths) {
+      if (Files.exists(path, NOFOLLOW_LINKS) && !user.trustsOwnerOf(path)) {
+        return Optional.of(path);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static void loadPrivately(DatabaseProvider provider, Path temporary) throws IOException {
+    Path directory = Files.createTempDirectory(temporary, PRIVATE_PREFIX); // mode 0700
+    try {
+      deleteAbandoned(temporary, PRIVATE_PREFIX + "[0-9]*");
+      provider.loadLibrary(directory);
+    } finally {
+      delete(directory); // a loaded library stays mapped
+    }
+  }
+
+  /** Deletes what this user's processes left when they were killed while they unpacked. */
+  static void deleteAbandoned(Path directory, String glob) {
+    Instant limit = Instant.now().minus(ABANDONED_AFTER);
+    try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, glob)) {
+      for (Path path : found) {
+        if (Files.getLastModifiedTime(path, NOFOLLOW_LINKS).toInstant().isBefore(limit)
+            && ProcessUser.current().owns(path)) {
+          delete(path);
+        }
+      }
+    } catch (IOException | DirectoryIteratorException e) {
+      log.debug("Cannot look for abandoned copies of a native library in {}", directory, e);
+    }
+  }
+
+  private static void delete(Path path) {
+    try {
+      DurableFiles.deleteTree(path);
+    } catch (IOException e) {
+      log.warn("Cannot delete {}, a temporary copy of a native library: {}", path, e.toString());
+    }
+  }
+}
