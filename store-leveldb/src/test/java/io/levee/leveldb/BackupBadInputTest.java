@@ -14,6 +14,7 @@ import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,5 +170,27 @@ final class BackupBadInputTest extends BackupCase {
         "Nothing was restored",
         () -> StoreBackup.restore(backup, restored, noRoom, ProgressListener.NONE));
     assertThat(restored).doesNotExist();
+  }
+
+  @Test
+  void aRefusedBackupLeavesItsTargetAsItWas() throws IOException {
+    open(live, 300).close();
+    create();
+    Files.delete(backup.resolve("levee.lock")); // as in a copy of the backup
+    List<Path> before = list(backup);
+    try (LevelDbMessageStore other = open(root.resolve("other"), 1)) {
+      assertRefused(DIRECTORY_UNUSABLE, "another store", () -> other.backupTo(backup));
+    }
+    assertThat(list(backup)).containsExactlyInAnyOrderElementsOf(before);
+
+    flipMiddleByte(largestIn(live, "segment-"));
+    Files.createDirectory(restored);
+    for (Path target : List.of(restored, restored.resolve("new/deeper"))) {
+      assertRefused(
+          CORRUPT,
+          "The store is damaged",
+          () -> StoreBackup.create(live, target, ProgressListener.NONE));
+      assertThat(restored).isEmptyDirectory();
+    }
   }
 }

@@ -128,7 +128,7 @@ final class StoreBackupTest extends BackupCase {
     assertRefused(Code.STORE_CLOSED, "closed", () -> store.backupTo(backup, closes));
 
     closing.get().join();
-    assertRefused(Code.CORRUPT, "incomplete", this::verify);
+    assertThat(backup).doesNotExist();
   }
 
   private static boolean isOpen(MessageStore store) {

@@ -19,6 +19,7 @@ record BackupFiles(Path directory) {
 
   static final String MANIFEST = "backup.manifest";
   static final String PIECES = "pieces";
+  static final String UNFINISHED = "backup.new";
 
   /** Replaces the usual advice for {@code CORRUPT}, which is meant for stores. */
   static final String ADVICE = "Back up again or use another backup; 'levee repair' cannot fix it.";

@@ -6,11 +6,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
-import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.PositionalFile;
-import io.levee.leveldb.engine.directory.StagedTarget;
-import io.levee.leveldb.engine.directory.TargetChecks;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,15 +28,11 @@ import java.util.stream.Collectors;
  */
 public final class BackupWriter implements AutoCloseable {
 
-  private static final String UNFINISHED = "backup.new";
-  private static final Set<String> OWN_NAMES =
-      Set.of(BackupFiles.PIECES, DirectoryLock.FILE, UNFINISHED);
-
   /** Left free for the file system's own use. */
   private static final long MARGIN_BYTES = 64 << 10;
 
   private final BackupFiles files;
-  private final DirectoryLock lock;
+  private final BackupTarget target;
   private final FileStore disk;
   private final long marginBytes;
   private final Optional<BackupManifest> previous;
@@ -47,14 +40,13 @@ public final class BackupWriter implements AutoCloseable {
   private Optional<BackupManifest> current;
   private boolean manifestInDoubt;
 
-  private BackupWriter(BackupFiles files, DirectoryLock lock, long marginBytes) throws IOException {
-    this.files = files;
-    this.lock = lock;
+  private BackupWriter(BackupTarget target, long marginBytes) throws IOException {
+    this.files = target.files();
+    this.target = target;
     this.marginBytes = marginBytes;
     this.disk = Files.getFileStore(files.directory());
     this.previous = files.manifest();
     this.current = previous;
-    Files.createDirectories(files.pieces());
   }
 
   /** Locks {@code directory}, which must be missing, empty or a backup. */
@@ -63,22 +55,14 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   static BackupWriter open(Path directory, long marginBytes) throws IOException {
-    BackupFiles files;
-    DirectoryLock lock;
-    try (StagedTarget target = StagedTarget.at(directory)) {
-      files = new BackupFiles(target.path());
-      if (!Files.exists(files.manifestFile())) {
-        boolean begun = Files.exists(target.path().resolve(DirectoryLock.FILE));
-        TargetChecks.requireEmpty(target.path(), begun ? OWN_NAMES : Set.of(BackupFiles.PIECES));
-      }
-      target.createDirectories();
-      lock = files.lock(true);
-    }
+    BackupTarget target = new BackupTarget(directory);
     try {
-      return new BackupWriter(files, lock, marginBytes);
+      target.claim();
+      return new BackupWriter(target, marginBytes);
     } catch (IOException | RuntimeException | Error e) {
-      lock.close();
-      throw e;
+      try (target) {
+        throw e;
+      }
     }
   }
 
@@ -155,6 +139,7 @@ public final class BackupWriter implements AutoCloseable {
       DurableFiles.forceIfPossible(parent);
     }
     install(manifest.encode(), files.manifestFile());
+    target.keep();
     manifestInDoubt = true; // a power cut may still bring back either manifest
     DurableFiles.force(files.directory());
     current = Optional.of(manifest);
@@ -166,7 +151,7 @@ public final class BackupWriter implements AutoCloseable {
    * syncs would otherwise wait behind it.
    */
   private void install(byte[] bytes, Path target) throws IOException {
-    Path unfinished = files.directory().resolve(UNFINISHED);
+    Path unfinished = files.directory().resolve(BackupFiles.UNFINISHED);
     Files.deleteIfExists(unfinished);
     requireRoom(bytes.length, null);
     try (PositionalFile file = PositionalFile.open(unfinished, CREATE_NEW, WRITE)) {
@@ -213,8 +198,8 @@ public final class BackupWriter implements AutoCloseable {
   /** Deletes the pieces that the manifest does not list, whether the backup succeeded or not. */
   @Override
   public void close() throws IOException {
-    try (lock) {
-      Files.deleteIfExists(files.directory().resolve(UNFINISHED));
+    try (target) {
+      Files.deleteIfExists(files.directory().resolve(BackupFiles.UNFINISHED));
       if (!manifestInDoubt) {
         Set<String> listed = namesOf(current);
         for (Path file : pieceFiles()) {
