@@ -1,9 +1,14 @@
 package io.levee.activemq.migration;
 
+import io.levee.activemq.access.AdapterLog;
 import java.io.IOException;
+import java.util.Set;
 import org.apache.activemq.broker.LockableServiceSupport;
 import org.apache.activemq.broker.Locker;
 import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.store.SharedFileLocker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps other brokers from the store that a broker had before, for as long as this one runs. A
@@ -11,6 +16,9 @@ import org.apache.activemq.store.PersistenceAdapter;
  * it once more.
  */
 final class FormerLock implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+  private static final String LEASE_LOCKER = "org.apache.activemq.store.jdbc.LeaseDatabaseLocker";
 
   private final Locker locker;
 
@@ -21,13 +29,25 @@ final class FormerLock implements AutoCloseable {
   /**
    * Takes the lock that the former store has.
    *
-   * @throws IOException when another broker has it
+   * @throws IOException when another broker has it, or it is a lease
    */
   static FormerLock take(PersistenceAdapter former) throws Exception {
     if (!(former instanceof LockableServiceSupport lockable) || !lockable.isUseLock()) {
       return new FormerLock(null);
     }
     Locker locker = lockable.getLocker();
+    if (StoreCopy.isA(locker, Set.of(LEASE_LOCKER))) {
+      // It ignores failIfLocked, and only a running store renews its lease.
+      throw new IOException(
+          "Cannot lock a KahaDB store with a lease locker. Stop every broker that uses that store,"
+              + " including standbys, and remove the locker from the store in copyFrom.");
+    }
+    if (!(locker instanceof SharedFileLocker)) {
+      LOG.info(
+          "Locking {} with {}, which may wait until every other broker on that store has stopped",
+          former,
+          locker.getClass().getName());
+    }
     locker.setFailIfLocked(true); // or we would wait with a lock of our own
     try {
       locker.start();

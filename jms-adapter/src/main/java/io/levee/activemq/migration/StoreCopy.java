@@ -126,8 +126,8 @@ public final class StoreCopy implements AutoCloseable {
     }
   }
 
-  private static boolean isA(PersistenceAdapter former, Set<String> classNames) {
-    for (Class<?> type = former.getClass(); type != null; type = type.getSuperclass()) {
+  static boolean isA(Object bean, Set<String> classNames) {
+    for (Class<?> type = bean.getClass(); type != null; type = type.getSuperclass()) {
       if (classNames.contains(type.getName())) {
         return true;
       }

@@ -43,6 +43,7 @@ import org.apache.activemq.store.jdbc.JDBCPersistenceAdapter;
 import org.apache.activemq.store.jdbc.LeaseDatabaseLocker;
 import org.apache.activemq.store.jdbc.Statements;
 import org.apache.activemq.store.jdbc.adapter.PostgresqlJDBCAdapter;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.util.Wait;
 import org.apache.commons.dbcp2.BasicDataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -613,5 +614,25 @@ final class JdbcCopyTest extends MigrationCase {
     assertThat(rows()).isEqualTo(before);
     startOld(jdbc());
     assertThat(drain()).containsExactly("old");
+  }
+
+  @Test
+  @Timeout(20)
+  void aKahaDbWithALeaseLockerIsRefusedInsteadOfAwaited() throws Exception {
+    sendThrough(leased(), "creates the lock table");
+    sendThrough(stockKahaDb(), "old");
+    LeaseDatabaseLocker locker = new LeaseDatabaseLocker();
+    locker.setDataSource(pool);
+    locker.setStatements(new Statements());
+    locker.setLockAcquireSleepInterval(500);
+    KahaDBPersistenceAdapter store = stockKahaDb();
+    store.setLocker(locker);
+    adapter.setCopyFrom(store);
+
+    assertThat(refusal()).hasMessageContainingAll("lease locker", "remove the locker");
+
+    adapter.setCopyFrom(stockKahaDb());
+    start();
+    assertThat(drainStored()).containsExactly("old");
   }
 }
