@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
       "  130  stopped by Ctrl-C",
       "  143  stopped by SIGTERM",
       "  2    invalid command line",
-      "  3    the broker failed to start or stopped unexpectedly"
+      "  3    the broker failed to start, stopped unexpectedly, or failed while stopping"
     })
 public final class BrokerCommand implements Callable<Integer> {
 
@@ -125,6 +125,7 @@ public final class BrokerCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
 
   private final AtomicBoolean stopping = new AtomicBoolean();
+  private boolean stopFailed; // guarded by this
 
   @Override
   public Integer call() throws Exception {
@@ -142,13 +143,9 @@ public final class BrokerCommand implements Callable<Integer> {
         settings.replica().isPresent()
             ? new ReplicatedBroker(settings, this::announceStandby)
             : new StoreBroker(settings, whenLocked);
-    Thread hook = new Thread(() -> stop(broker), "levee-stop");
+    Thread hook = new Thread(() -> stopAtExit(broker, ownership), "levee-stop");
     Runtime.getRuntime().addShutdownHook(hook);
-    ownership.stopOnTermination(
-        () -> {
-          stop(broker);
-          hook.join(); // it may be the one that stops the broker
-        });
+    ownership.stopOnTermination(() -> stop(broker));
     if (stopWithStdin) {
       stopWithStdin(broker);
     }
@@ -163,7 +160,7 @@ public final class BrokerCommand implements Callable<Integer> {
     if (stopping.compareAndSet(false, true)) {
       throw new IOException("The broker stopped unexpectedly. Run with --verbose to see why.");
     }
-    return Exit.DONE;
+    return hasStopFailed() ? Exit.FAILED : Exit.DONE;
   }
 
   private void announceStandby(String reason) {
@@ -213,14 +210,36 @@ public final class BrokerCommand implements Callable<Integer> {
         node.replica());
   }
 
-  /** Once: a broker that did not start, or stopped by itself, is left alone. */
-  private void stop(RunnableBroker broker) {
+  /** Only a halt replaces the signal's exit status. It ends the other shutdown hooks too. */
+  private void stopAtExit(RunnableBroker broker, Ownership ownership) {
+    stop(broker);
+    if (hasStopFailed()) {
+      try {
+        ownership.close();
+      } catch (IOException e) {
+        spec.commandLine().getErr().println("levee broker: " + ErrorLine.of(e));
+      }
+      Runtime.getRuntime().halt(Exit.FAILED);
+    }
+  }
+
+  /** Waits for a stop that is in progress. */
+  private synchronized boolean hasStopFailed() {
+    return stopFailed;
+  }
+
+  /**
+   * Stops the broker once, and makes other callers wait for that. A broker that did not start, or
+   * stopped by itself, is left alone.
+   */
+  private synchronized void stop(RunnableBroker broker) {
     if (!stopping.compareAndSet(false, true)) {
       return;
     }
     try {
       broker.stop();
     } catch (Exception e) {
+      stopFailed = true;
       spec.commandLine().getErr().println("levee broker: " + ErrorLine.of(e));
     }
   }

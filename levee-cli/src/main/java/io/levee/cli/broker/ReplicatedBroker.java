@@ -2,6 +2,7 @@ package io.levee.cli.broker;
 
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.cli.broker.StoreBroker.Settings;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -47,7 +48,11 @@ final class ReplicatedBroker implements RunnableBroker {
   }
 
   @Override
-  public void stop() {
+  public void stop() throws IOException {
     started.join().ifPresent(BrokerSupervisor::close);
+    Optional<Throwable> failure = started.join().flatMap(BrokerSupervisor::failure);
+    if (failure.isPresent()) {
+      throw new IOException("The node failed: " + failure.get().getMessage(), failure.get());
+    }
   }
 }

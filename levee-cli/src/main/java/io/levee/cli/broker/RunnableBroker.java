@@ -8,6 +8,6 @@ interface RunnableBroker {
   /** Runs until it is stopped, and reports its address whenever it starts to accept clients. */
   void run(Consumer<String> whenReady) throws Exception;
 
-  /** Stops it from another thread. */
+  /** Stops it from another thread, and throws if its store has failed. */
   void stop() throws Exception;
 }

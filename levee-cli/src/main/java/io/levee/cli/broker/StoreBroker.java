@@ -52,6 +52,7 @@ final class StoreBroker implements RunnableBroker {
   private static final long ACTIVEMQ_STORE_LIMIT_BYTES = 100L << 30;
 
   private final BrokerService broker = new BrokerService();
+  private final StoreFailureHandler failures = new StoreFailureHandler();
   private final Settings settings;
 
   /**
@@ -64,6 +65,7 @@ final class StoreBroker implements RunnableBroker {
     this.settings = settings;
     broker.setBrokerName("levee");
     broker.setUseShutdownHook(false);
+    broker.setIoExceptionHandler(failures);
     broker.setUseJmx(settings.jmx());
     broker.getManagementContext().setCreateConnector(false);
     // Not "broker", which is the file in which the adapter keeps the broker's name.
@@ -169,5 +171,6 @@ final class StoreBroker implements RunnableBroker {
   @Override
   public void stop() throws Exception {
     broker.stop();
+    failures.throwIfFailed();
   }
 }
