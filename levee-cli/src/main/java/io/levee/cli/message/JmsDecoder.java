@@ -92,6 +92,21 @@ public final class JmsDecoder {
     return message.map(JmsMessage::split);
   }
 
+  /**
+   * The newest OpenWire version, up to a broker's default, in which {@code payload} is exactly one
+   * message. Returns the default if there is none.
+   */
+  public static int scheduledVersion(Bytes payload) {
+    JmsDecoder decoder = strict();
+    byte[] bytes = payload.toArray();
+    for (int version = OpenWireFormat.DEFAULT_STORE_VERSION; version > 0; version--) {
+      if (decoder.unmarshal(version, bytes, Integer.BYTES).isPresent()) {
+        return version;
+      }
+    }
+    return OpenWireFormat.DEFAULT_STORE_VERSION;
+  }
+
   private static byte[] readAll(RawBody body) {
     try {
       return body.readAll();

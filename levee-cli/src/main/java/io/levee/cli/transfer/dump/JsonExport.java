@@ -1,9 +1,11 @@
 package io.levee.cli.transfer.dump;
 
 import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.cli.message.JmsDecoder;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
 import io.levee.cli.transfer.format.Address;
+import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.JmsFields;
 import io.levee.cli.transfer.format.JmsNames;
 import io.levee.cli.transfer.format.JsonObject;
@@ -87,6 +89,10 @@ public final class JsonExport {
             .number("period", job.periodMillis())
             .number("repeat", job.repeat())
             .number("fired", job.fired());
+    int version = JmsDecoder.scheduledVersion(job.payload());
+    if (message.isPresent() && version != JmsCodec.DEFAULT_JOB_VERSION) {
+      record.number("openWireVersion", version);
+    }
     out.write(
         message.isPresent()
             ? JmsFields.write(record, message.get(), destination)

@@ -25,6 +25,11 @@ import org.apache.activemq.util.ByteSequence;
 /** Converts between the adapter's stored forms and {@link JmsMessage}. Not thread-safe. */
 public final class JmsCodec {
 
+  /**
+   * The OpenWire version of scheduled jobs, unless the broker sets {@code storeOpenWireVersion}.
+   */
+  public static final int DEFAULT_JOB_VERSION = OpenWireFormat.DEFAULT_STORE_VERSION;
+
   private final JmsDecoder decoder = JmsDecoder.lenient();
   private final JmsMessages messages;
   private final DetachedContent detached;
@@ -81,6 +86,7 @@ public final class JmsCodec {
   /** The message of a scheduled job; empty if a plug-in scheduled something else. */
   public Optional<JmsMessage> decodeJob(Bytes payload) {
     try {
+      jobs.setVersion(JmsDecoder.scheduledVersion(payload));
       ActiveMQMessage message =
           (ActiveMQMessage) jobs.unmarshal(new ByteSequence(payload.toArray()));
       return Optional.of(JmsMessage.split(message)).filter(JmsCodec::isComplete);
@@ -89,7 +95,9 @@ public final class JmsCodec {
     }
   }
 
-  public Bytes jobPayload(JmsMessage message) throws IOException {
+  /** The job's payload for a broker whose {@code storeOpenWireVersion} is {@code version}. */
+  public Bytes jobPayload(JmsMessage message, int version) throws IOException {
+    jobs.setVersion(version);
     ByteSequence bytes = jobs.marshal(message.join());
     return Bytes.copyOf(bytes.getData(), bytes.getOffset(), bytes.getLength());
   }

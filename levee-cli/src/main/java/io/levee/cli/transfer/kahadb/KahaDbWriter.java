@@ -1,6 +1,9 @@
 package io.levee.cli.transfer.kahadb;
 
+import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.scheduler.OfflineJobs;
+import io.levee.cli.message.JmsDecoder;
+import io.levee.cli.transfer.format.JmsCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +15,7 @@ import org.apache.activemq.store.kahadb.data.KahaAddScheduledJobCommand;
 import org.apache.activemq.store.kahadb.data.KahaTraceCommand;
 import org.apache.activemq.store.kahadb.disk.journal.Location;
 import org.apache.activemq.store.kahadb.scheduler.JobSchedulerStoreImpl;
+import org.apache.activemq.util.ByteSequence;
 
 /**
  * A new KahaDB directory, opened through KahaDB's adapter and tuned for a bulk load without syncs.
@@ -88,7 +92,13 @@ final class KahaDbWriter implements AutoCloseable {
     command.setPeriod(job.periodMillis());
     command.setRepeat(job.repeat());
     command.setNextExecutionTime(job.dueAtMillis());
-    command.setPayload(new Buffer(job.payload().toArray()));
+    // KahaDB makes its broker use the version that it was created with, which is the default.
+    ByteSequence payload =
+        ScheduledPayload.rewritten(
+            new ByteSequence(job.payload().toArray()),
+            JmsDecoder.scheduledVersion(job.payload()),
+            JmsCodec.DEFAULT_JOB_VERSION);
+    command.setPayload(new Buffer(payload.getData(), payload.getOffset(), payload.getLength()));
     jobs.store(command, false);
   }
 

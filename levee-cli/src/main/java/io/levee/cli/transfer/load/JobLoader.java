@@ -4,6 +4,7 @@ import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.scheduler.OfflineJobs;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.transfer.format.Fields;
+import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.JmsNames;
 import io.levee.cli.transfer.format.Totals;
 import io.levee.cli.transfer.format.Value;
@@ -45,7 +46,11 @@ final class JobLoader {
       id =
           Objects.requireNonNullElse(
               in.text("jobId"), message.headers().getMessageId().toProducerKey());
-      payload = context.codec().jobPayload(message);
+      int version =
+          in.has("openWireVersion")
+              ? in.integer("openWireVersion", 1, JmsCodec.DEFAULT_JOB_VERSION)
+              : JmsCodec.DEFAULT_JOB_VERSION;
+      payload = context.codec().jobPayload(message, version);
     }
     OfflineJobs.Job job =
         new OfflineJobs.Job(

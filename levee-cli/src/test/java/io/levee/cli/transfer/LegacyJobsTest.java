@@ -1,0 +1,89 @@
+package io.levee.cli.transfer;
+
+import static io.levee.cli.transfer.Transfers.records;
+import static io.levee.cli.transfer.Transfers.succeed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.cli.RunningBroker;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The scheduled jobs of a broker whose {@code storeOpenWireVersion} is 6. */
+final class LegacyJobsTest {
+
+  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("reminders");
+
+  @TempDir private static Path root;
+  private static Path store;
+
+  @BeforeAll
+  static void scheduleARepeatingJob() throws Exception {
+    store = root.resolve("levee");
+    try (RunningBroker broker = start(store, RunningBroker.levee())) {
+      Session session = broker.connect("").createSession();
+      TextMessage message = session.createTextMessage("renew");
+      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD, 500);
+      message.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, 1_000);
+      session.createProducer(QUEUE).send(message);
+    }
+  }
+
+  private static RunningBroker start(Path directory, PersistenceAdapter adapter) throws Exception {
+    return new RunningBroker(
+        directory,
+        adapter,
+        service -> {
+          service.setStoreOpenWireVersion(6);
+          service.setDataDirectoryFile(root.resolve("broker-data").toFile());
+          service.setSchedulerSupport(true);
+          service.setSchedulerDirectoryFile(directory.resolve("scheduler").toFile());
+        });
+  }
+
+  private static void assertFires(Path directory, PersistenceAdapter adapter) throws Exception {
+    try (RunningBroker broker = start(directory, adapter)) {
+      ((Queue) broker.service().getDestination(QUEUE)).purge();
+      Session session = broker.connect("").createSession();
+      TextMessage fired = (TextMessage) session.createConsumer(QUEUE).receive(10_000);
+      assertThat(fired).as("the job's message").isNotNull();
+      assertThat(fired.getText()).isEqualTo("renew");
+    }
+  }
+
+  @Test
+  void theExportDecodesTheJobAndSelectsItByDestination() throws Exception {
+    assertThat(records(store, "--destination", "reminders"))
+        .filteredOn(line -> line.contains("\"type\":\"job\""))
+        .singleElement()
+        .asString()
+        .contains("\"body\":\"renew\"", "\"openWireVersion\":9");
+  }
+
+  @Test
+  void anImportedJobFires() throws Exception {
+    Path file = Files.createTempFile(root, "all", ".jsonl");
+    succeed("export", store, file);
+    succeed("import", file, root.resolve("imported"));
+
+    assertFires(root.resolve("imported"), RunningBroker.levee());
+  }
+
+  @Test
+  void aJobInAnExportedKahaDbFires() throws Exception {
+    succeed("export", store, "--kahadb", root.resolve("kahadb"));
+    KahaDBPersistenceAdapter kahaDb = new KahaDBPersistenceAdapter();
+    kahaDb.setPreallocationScope("none");
+
+    assertFires(root.resolve("kahadb"), kahaDb);
+  }
+}
