@@ -38,6 +38,7 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
   private static final String AUDIT =
       "Levee detects a duplicate of any stored message. Use maxFailoverProducersToTrack for the number of producers.";
 
+  /** Sets what happens to prepared XA branches at the start: keep, commit or rollback. */
   public abstract void setInDoubtAtStart(String outcome);
 
   abstract void trackAtLeast(int producers);
@@ -91,126 +92,176 @@ abstract class KahaDbAttributes extends LockableServiceSupport {
 
   // The rest take text, so that whatever KahaDB accepted leads to the warning.
 
+  /** Ignores this KahaDB attribute with a warning: Levee has no page file. */
   public void setIndexCacheSize(String unused) {
     ignore("indexCacheSize", INDEX);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee has no page file. */
   public void setIndexWriteBatchSize(String unused) {
     ignore("indexWriteBatchSize", INDEX);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee has no page file. */
   public void setEnableIndexWriteAsync(String unused) {
     ignore("enableIndexWriteAsync", INDEX);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee has no page file. */
   public void setEnableIndexDiskSyncs(String unused) {
     ignore("enableIndexDiskSyncs", INDEX);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee has no page file. */
   public void setEnableIndexRecoveryFile(String unused) {
     ignore("enableIndexRecoveryFile", INDEX);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee has no page file. */
   public void setEnableIndexPageCaching(String unused) {
     ignore("enableIndexPageCaching", INDEX);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee has no page file. */
   public void setUseIndexLFRUEviction(String unused) {
     ignore("useIndexLFRUEviction", INDEX);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee has no page file. */
   public void setIndexLFUEvictionFactor(String unused) {
     ignore("indexLFUEvictionFactor", INDEX);
   }
 
+  /**
+   * Ignores this KahaDB attribute with a warning: {@code writeBufferSize} sizes the preallocated
+   * log segments.
+   */
   public void setJournalMaxFileLength(String unused) {
     ignore("journalMaxFileLength", SEGMENTS);
   }
 
+  /**
+   * Ignores this KahaDB attribute with a warning: {@code writeBufferSize} sizes the preallocated
+   * log segments.
+   */
   public void setPreallocationScope(String unused) {
     ignore("preallocationScope", SEGMENTS);
   }
 
+  /**
+   * Ignores this KahaDB attribute with a warning: {@code writeBufferSize} sizes the preallocated
+   * log segments.
+   */
   public void setPreallocationStrategy(String unused) {
     ignore("preallocationStrategy", SEGMENTS);
   }
 
+  /**
+   * Ignores this KahaDB attribute with a warning: {@code writeBufferSize} spaces the checkpoints.
+   */
   public void setCheckpointInterval(String unused) {
     ignore("checkpointInterval", CHECKPOINTS);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee sizes its write batches itself. */
   public void setJournalMaxWriteBatchSize(String unused) {
     ignore("journalMaxWriteBatchSize", BATCHES);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee sizes its write batches itself. */
   public void setMaxAsyncJobs(String unused) {
     ignore("maxAsyncJobs", BATCHES);
   }
 
+  /**
+   * Ignores this KahaDB attribute with a warning: Levee syncs every synchronous send and commit.
+   */
   public void setEnableJournalDiskSyncs(String unused) {
     ignore("enableJournalDiskSyncs", SYNCS);
   }
 
+  /**
+   * Ignores this KahaDB attribute with a warning: Levee syncs every synchronous send and commit.
+   */
   public void setJournalDiskSyncStrategy(String unused) {
     ignore("journalDiskSyncStrategy", SYNCS);
   }
 
+  /**
+   * Ignores this KahaDB attribute with a warning: Levee syncs every synchronous send and commit.
+   */
   public void setJournalDiskSyncInterval(String unused) {
     ignore("journalDiskSyncInterval", SYNCS);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee reclaims disk space continuously. */
   public void setCleanupInterval(String unused) {
     ignore("cleanupInterval", CLEANUP);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee reclaims disk space continuously. */
   public void setCleanupOnStop(String unused) {
     ignore("cleanupOnStop", CLEANUP);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee reclaims disk space continuously. */
   public void setEnableAckCompaction(String unused) {
     ignore("enableAckCompaction", CLEANUP);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee reclaims disk space continuously. */
   public void setCompactAcksAfterNoGC(String unused) {
     ignore("compactAcksAfterNoGC", CLEANUP);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee reclaims disk space continuously. */
   public void setCompactAcksIgnoresStoreGrowth(String unused) {
     ignore("compactAcksIgnoresStoreGrowth", CLEANUP);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee always writes and verifies checksums. */
   public void setChecksumJournalFiles(String unused) {
     ignore("checksumJournalFiles", CHECKSUMS);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee always writes and verifies checksums. */
   public void setCheckForCorruptJournalFiles(String unused) {
     ignore("checkForCorruptJournalFiles", CHECKSUMS);
   }
 
+  /** Ignores this KahaDB attribute with a warning: use {@code levee repair} for a damaged store. */
   public void setIgnoreMissingJournalfiles(String unused) {
     ignore("ignoreMissingJournalfiles", DAMAGE);
   }
 
+  /** Ignores this KahaDB attribute with a warning: use {@code levee repair} for a damaged store. */
   public void setForceRecoverIndex(String unused) {
     ignore("forceRecoverIndex", DAMAGE);
   }
 
+  /** Ignores this KahaDB attribute with a warning: use {@code levee repair} for a damaged store. */
   public void setArchiveCorruptedIndex(String unused) {
     ignore("archiveCorruptedIndex", DAMAGE);
   }
 
+  /** Ignores this KahaDB attribute with a warning: the index is always in {@code directory}. */
   public void setIndexDirectory(String unused) {
     ignore("indexDirectory", ONE_DIRECTORY);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee keeps no archive. */
   public void setDirectoryArchive(String unused) {
     ignore("directoryArchive", ARCHIVE);
   }
 
+  /** Ignores this KahaDB attribute with a warning: Levee stores a topic message before dispatch. */
   public void setConcurrentStoreAndDispatchTopics(String unused) {
     ignore("concurrentStoreAndDispatchTopics", TOPICS);
   }
 
+  /**
+   * Ignores this KahaDB attribute with a warning: Levee detects a duplicate of any stored message.
+   */
   public void setFailoverProducersAuditDepth(String unused) {
     ignore("failoverProducersAuditDepth", AUDIT);
   }

@@ -63,6 +63,11 @@ public final class TopicConsumer implements AutoCloseable {
    * without a backoff or a delivery limit; {@link #close()} ends it sooner. A temporary refusal by
    * the store {@linkplain DeliveryHandler#ended ends} the consumer instead of being retried, and
    * the group keeps the messages.
+   *
+   * <p>It can return with messages unprocessed. After a crash, the dead process's deliveries count
+   * as in flight until their {@linkplain GroupOptions#ackDeadlineMillis deadline}. Until then they
+   * are not available, and if they fill {@link GroupOptions#maxInFlight}, neither is any later
+   * message. Keep the consumer running, or drain a new one after the deadline.
    */
   public void drain() {
     workers.drain();

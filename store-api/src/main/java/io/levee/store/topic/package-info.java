@@ -37,7 +37,7 @@
  *   tx.put("users", address, Bytes.EMPTY);
  *   return Settlement.ACKNOWLEDGE; // commits the put with the acknowledgement
  * })) {
- *   consumer.drain(); // returns when nothing is left; a service would keep running
+ *   consumer.drain(); // returns when nothing is available; a service would keep running
  * }
  * System.out.println("users: " + store.collections().find("users").orElseThrow().count());
  * System.out.println("dead letters: " + failed.info().count());
@@ -49,6 +49,10 @@
  * users: 1
  * dead letters: 1
  * </pre>
+ *
+ * <p>After a crash, the dead process's deliveries count as in flight until their deadline, here 30
+ * seconds. Until then, {@link io.levee.store.topic.TopicConsumer#drain} can return with messages
+ * unprocessed.
  *
  * <p>A log topic is not a JMS topic, which is a {@link io.levee.store.Destination} and keeps a
  * message only until its subscriptions have settled it. This package does not depend on a storage

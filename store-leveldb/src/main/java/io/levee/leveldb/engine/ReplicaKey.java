@@ -15,6 +15,7 @@ public final class ReplicaKey {
 
   private ReplicaKey() {}
 
+  /** Returns a copy of the key. */
   public static byte[] bytes() {
     return KEY.clone();
   }

@@ -25,12 +25,14 @@ public final class StoredValues {
 
   private StoredValues() {}
 
+  /** Returns the stored form of {@code value}; possibly the same array. */
   public static byte[] inline(byte[] value) {
     return value.length > 0 && value[0] == MARK
         ? ByteBuffer.allocate(2 + value.length).put(MARK).put(ESCAPED).put(value).array()
         : value;
   }
 
+  /** Returns the stored form of a pointer into the log. */
   public static byte[] of(ValuePointer pointer) {
     return ByteBuffer.allocate(POINTER_BYTES)
         .put(MARK)
@@ -49,6 +51,7 @@ public final class StoredValues {
         && stored[1] == POINTER;
   }
 
+  /** Decodes {@code stored}, for which {@link #isPointer} must be true. */
   public static ValuePointer pointer(byte[] stored) {
     ByteBuffer in = ByteBuffer.wrap(stored, 2, POINTER_BYTES - 2);
     return new ValuePointer(in.getLong(), Integer.toUnsignedLong(in.getInt()), in.getInt());
