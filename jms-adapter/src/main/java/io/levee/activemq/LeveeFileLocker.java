@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.lifecycle.JvmExit;
 import io.levee.activemq.reflect.PrivateMembers;
 import java.io.File;
 import java.io.IOException;
@@ -12,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The adapter's default locker. It fails the start if the file {@code lock} cannot be written or
- * synced, where a plain {@link SharedFileLocker} waits forever for its own lock.
+ * synced, where a plain {@link SharedFileLocker} waits forever for its own lock. It stops waiting
+ * when the JVM shuts down.
  */
 public class LeveeFileLocker extends SharedFileLocker {
 
@@ -33,14 +35,14 @@ public class LeveeFileLocker extends SharedFileLocker {
     PrivateMembers.requireAll();
     File file = new File(directory, "lock");
     waited = false;
-    while (!isStopped() && !isStopping()) {
+    while (!isAborted()) {
       Optional<IOException> refusal = tryLock(file);
       if (refusal.isEmpty()) {
         if (waited && lockable != null) {
           // The previous owner needs up to one period to notice that it has lost the lock.
           pause(lockable.getLockKeepAlivePeriod());
         }
-        if (keepAlive() && !isStopped() && !isStopping()) {
+        if (keepAlive() && !isAborted()) {
           return;
         }
         doStop(null);
@@ -58,6 +60,10 @@ public class LeveeFileLocker extends SharedFileLocker {
       pause(lockAcquireSleepInterval);
     }
     throw new IOException("attempt to obtain lock aborted due to shutdown");
+  }
+
+  private boolean isAborted() {
+    return isStopped() || isStopping() || (waited && JvmExit.hasBegun());
   }
 
   /**
@@ -94,7 +100,7 @@ public class LeveeFileLocker extends SharedFileLocker {
     }
   }
 
-  /** As in SharedFileLocker, only a stop ends the wait for the lock. */
+  /** As in SharedFileLocker, an interrupt does not end the wait for the lock. */
   private static void pause(long millis) {
     try {
       Thread.sleep(millis);

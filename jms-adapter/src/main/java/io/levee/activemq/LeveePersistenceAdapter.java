@@ -158,14 +158,17 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   }
 
   /**
-   * Refuses an unsupported ActiveMQ version or an unwritable directory, and starts the Raft node if
-   * replication is on. Runs before the lock is taken. The locker is configured again, because it
-   * may have been set before the directory.
+   * Refuses an unsupported ActiveMQ version, an unwritable directory or one of KahaDB, and starts
+   * the Raft node if replication is on. Runs before the lock is taken. The locker is configured
+   * again, because it may have been set before the directory.
    */
   @Override
   public void init() throws IOException {
     PrivateMembers.requireAll();
     StoreOpening.requireNotABackup(place());
+    if (copyFrom().isEmpty()) {
+      StoreOpening.requireNotKahaDb(place());
+    }
     if (replication().isSet()) {
       startNode();
     } else {

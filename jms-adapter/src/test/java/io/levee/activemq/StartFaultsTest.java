@@ -19,8 +19,13 @@ import io.levee.testkit.ForkedJvm;
 import jakarta.jms.JMSException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
+import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,6 +95,48 @@ final class StartFaultsTest extends FaultCase {
 
     assertThat(refusal()).hasStackTraceContaining("levee restore " + backup + " NEWDIR/store");
     assertThat(backup.toFile().list()).containsExactlyInAnyOrder(files);
+  }
+
+  @Test
+  void anMKahaDbAsTheAdaptersDirectoryIsRefusedAndLeftAsItIs(@TempDir Path other) throws Exception {
+    MultiKahaDBPersistenceAdapter former = new MultiKahaDBPersistenceAdapter();
+    FilteredKahaDBPersistenceAdapter each = new FilteredKahaDBPersistenceAdapter();
+    each.setPerDestination(true);
+    each.setPersistenceAdapter(new KahaDBPersistenceAdapter());
+    former.setDirectory(other.toFile());
+    former.setFilteredPersistenceAdapters(List.of(each));
+    BrokerService before = new BrokerService();
+    before.setDataDirectoryFile(other.resolve("data").toFile());
+    before.setUseJmx(false);
+    before.setPersistenceAdapter(former);
+    before.start();
+    before.stop();
+    String[] files = other.toFile().list();
+    moveTo(other);
+
+    assertThat(refusal())
+        .hasStackTraceContaining(other + " holds KahaDB's files")
+        .hasStackTraceContaining("copyFrom");
+    assertThat(other.toFile().list()).containsExactlyInAnyOrder(files);
+  }
+
+  @Test
+  void kahaDbsFilesBesideAnExistingStoreAreAccepted() throws Exception {
+    sendBefore();
+    Files.createFile(place().resolve("db.data"));
+
+    assertNothingIsLost();
+  }
+
+  @Test
+  void kahaDbsFilesAreAcceptedWithCopyFrom(@TempDir Path other) throws Exception {
+    Files.createFile(Files.createDirectories(place()).resolve("db.data"));
+    KahaDBPersistenceAdapter former = new KahaDBPersistenceAdapter();
+    former.setDirectory(other.toFile());
+    adapter.setCopyFrom(former);
+    sendBefore();
+
+    assertNothingIsLost();
   }
 
   private byte[] replace(byte[] key, byte[] value) {

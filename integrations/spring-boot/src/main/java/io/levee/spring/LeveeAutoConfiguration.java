@@ -15,6 +15,7 @@ import org.springframework.context.annotation.Import;
  *
  * <ul>
  *   <li>{@code levee.directory} is not set;
+ *   <li>that directory holds KahaDB's files and no Levee store;
  *   <li>another open context in this JVM uses that directory;
  *   <li>the store records a name other than {@code levee.broker.name}, and {@code
  *       levee.other-broker} is not {@code adopt}.

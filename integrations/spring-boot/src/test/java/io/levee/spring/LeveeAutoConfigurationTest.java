@@ -1,6 +1,7 @@
 package io.levee.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.micrometer.StoreMeters;
@@ -8,9 +9,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -23,6 +27,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jms.ResourceAllocationException;
 import org.springframework.jms.core.JmsTemplate;
 
 final class LeveeAutoConfigurationTest {
@@ -100,7 +105,52 @@ final class LeveeAutoConfigurationTest {
               assertThat(health(context).getStatus()).isEqualTo(Status.OUT_OF_SERVICE);
               context.getBean(BrokerService.class).stop();
               assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
+              assertThat(context.getBean(MeterRegistry.class).get("levee.failed").gauge().value())
+                  .isNaN();
             });
+  }
+
+  @Test
+  @Timeout(120)
+  void theSettingsOfTheManualKeepATemplateReceivingAtTheDiskReserve() {
+    application()
+        .run(
+            context -> {
+              context.getBean(JmsTemplate.class).convertAndSend("orders", "first");
+              context.getBean(JmsTemplate.class).convertAndSend("orders", "second");
+            });
+    ApplicationContextRunner full =
+        application("levee.disk-reserve=" + directory.toFile().getUsableSpace() / 2 * 3);
+
+    full.withBean(
+            BrokerCustomizer.class,
+            () -> broker -> broker.getSystemUsage().setSendFailIfNoSpace(true))
+        .run(
+            context -> {
+              JmsTemplate jms = context.getBean(JmsTemplate.class);
+              assertThatThrownBy(() -> jms.convertAndSend("orders", "refused"))
+                  .isInstanceOf(ResourceAllocationException.class);
+              assertThat(jms.receiveAndConvert("orders")).isEqualTo("first");
+            });
+    full.withPropertyValues("spring.jms.cache.enabled=false")
+        .run(
+            context -> {
+              JmsTemplate jms = context.getBean(JmsTemplate.class);
+              FutureTask<Void> send =
+                  new FutureTask<>(() -> jms.convertAndSend("orders", "blocked"), null);
+              new Thread(send).start();
+              while (!isWaitingForSpace()) {
+                Thread.sleep(10);
+              }
+              assertThat(jms.receiveAndConvert("orders")).isEqualTo("second");
+              assertThat(send).isNotDone();
+            });
+  }
+
+  private static boolean isWaitingForSpace() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream)
+        .anyMatch(frame -> frame.getMethodName().equals("waitForSpace"));
   }
 
   @Test
@@ -144,7 +194,8 @@ final class LeveeAutoConfigurationTest {
                 assertThat(context)
                     .getFailure()
                     .rootCause()
-                    .hasMessageContaining("belongs to broker 'shop', not to 'levee'"));
+                    .hasMessageContainingAll(
+                        "belongs to broker 'shop', not to 'levee'", "levee.other-broker=adopt"));
     application("levee.other-broker=adopt").run(context -> assertThat(context).hasNotFailed());
     application()
         .run(

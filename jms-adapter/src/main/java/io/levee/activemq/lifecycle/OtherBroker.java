@@ -27,7 +27,7 @@ public enum OtherBroker {
     String before = lastIn(directory);
     if (this == REFUSE && !before.isEmpty() && !before.equals(name)) {
       throw new IOException(
-          "The store in %s belongs to broker '%s', not to '%s'. Correct the directory or the broker name, or set otherBroker to adopt."
+          "The store in %s belongs to broker '%s', not to '%s'. Correct the directory or the broker name, or set otherBroker to adopt (in Spring Boot, levee.other-broker=adopt)."
               .formatted(directory, before, name));
     }
   }

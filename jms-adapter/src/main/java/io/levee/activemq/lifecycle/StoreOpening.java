@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,8 @@ public final class StoreOpening {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final long ASK_AGAIN_MILLIS = 500;
+  private static final Pattern KAHADB_FILE =
+      Pattern.compile("(db|scheduleDB)\\.data|db-\\d+\\.log");
 
   private final Path place;
   private final StoreOptions options;
@@ -47,6 +51,30 @@ public final class StoreOpening {
                   + " directory to the parent of 'store', or move this store to NEW/store and set"
                   + " directory to NEW.")
               .formatted(place.getParent()));
+    }
+  }
+
+  /**
+   * Refuses the directory of a KahaDB, an mKahaDB or KahaDB's scheduler, where the broker would
+   * start without their messages. A broker that has its store there already keeps it.
+   */
+  public static void requireNotKahaDb(Path place) throws IOException {
+    if (Files.exists(place)) {
+      return;
+    }
+    Path directory = place.getParent();
+    // The names of an mKahaDB's stores vary, but it always has a journal in txStore.
+    for (Path candidate : List.of(directory, directory.resolve("txStore"))) {
+      String[] found =
+          candidate.toFile().list((parent, name) -> KAHADB_FILE.matcher(name).matches());
+      if (found != null && found.length > 0) {
+        throw new IOException(
+            ("%s holds KahaDB's files, such as %s, and Levee would start there without their"
+                    + " messages. Nothing was changed. Set directory to a new directory, and copyFrom"
+                    + " to the KahaDB or mKahaDB adapter. See 'Migrate from KahaDB' in install.md, or"
+                    + " for Spring Boot in spring-boot.md.")
+                .formatted(directory, directory.relativize(candidate.resolve(found[0]))));
+      }
     }
   }
 
@@ -128,10 +156,10 @@ public final class StoreOpening {
     }
   }
 
-  /** The same, but waits while another program has the store, until {@code givenUp}. */
+  /** The same, but waits while another program has the store, until {@code givenUp} or JVM exit. */
   MessageStore openWhenFree(BooleanSupplier givenUp) throws IOException, InterruptedException {
     boolean told = false;
-    while (!givenUp.getAsBoolean()) {
+    while (!givenUp.getAsBoolean() && !(told && JvmExit.hasBegun())) {
       try {
         return open();
       } catch (IOException e) {
