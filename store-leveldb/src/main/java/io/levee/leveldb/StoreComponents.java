@@ -44,6 +44,7 @@ import io.levee.leveldb.xa.Branches;
 import io.levee.store.Collections;
 import io.levee.store.DeadLetters;
 import io.levee.store.DtxStore;
+import io.levee.store.StoreException;
 import io.levee.store.Subscriptions;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
@@ -164,12 +165,21 @@ final class StoreComponents {
     access.requireMayWait();
     if (access.close()) {
       visible.topics().wake();
+      boolean failedBefore = committer.failure().isPresent();
       housekeeper.stop();
       committer.stop();
       try {
         turnLogIntoTable();
       } finally {
         closeEngine();
+      }
+      if (!failedBefore && committer.failure().isPresent()) {
+        // No later call could report it, and buffered commits may not be on disk.
+        StoreException failure = committer.failure().get();
+        throw new StoreException(
+            failure.code(),
+            "The store failed while it was closing: " + failure.getMessage(),
+            failure);
       }
     }
   }

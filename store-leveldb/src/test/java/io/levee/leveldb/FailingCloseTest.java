@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.ForwardingEngine;
+import io.levee.store.Bytes;
+import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
+import io.levee.testkit.FaultyEngine;
 import io.levee.testkit.MemoryEngine;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +32,25 @@ class FailingCloseTest {
     assertThatThrownBy(store::close)
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("the disk is gone");
+    assertThatNoException().isThrownBy(store::close);
+  }
+
+  @Test
+  void aLastSyncThatFailsIsReported() {
+    FaultyEngine engine = new FaultyEngine(MemoryEngine.open());
+    MessageStore store =
+        LevelDbMessageStore.open(
+            engine,
+            StoreOptions.DEFAULT.withHousekeepingIntervalMillis(0).withFlushIntervalMillis(0));
+    store.collections().declare("c");
+    StoreTransaction transaction = store.begin();
+    transaction.put("c", Bytes.utf8("k"), Bytes.utf8("v"));
+    transaction.commit(CommitDurability.BUFFERED);
+    engine.failBefore(1);
+
+    assertThatThrownBy(store::close)
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("failed while it was closing");
     assertThatNoException().isThrownBy(store::close);
   }
 }
