@@ -290,7 +290,11 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     } finally {
       temporary.stop();
       lifecycle.unlockMigrationSource();
+      unregister(); // or the next broker in this JVM would find the MBeans' names taken
     }
+  }
+
+  private void unregister() throws Exception {
     if (brokerService != null) {
       AdapterFilters.uninstall(brokerService);
     }

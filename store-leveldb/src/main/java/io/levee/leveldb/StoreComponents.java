@@ -173,9 +173,10 @@ final class StoreComponents {
       } finally {
         closeEngine();
       }
-      if (!failedBefore && committer.failure().isPresent()) {
-        // No later call could report it, and buffered commits may not be on disk.
-        StoreException failure = committer.failure().get();
+      // No later call could report it, and buffered commits may not be on disk. A takeover is no
+      // failure here: the store is the next owner's, and a leader closes it for that very reason.
+      StoreException failure = committer.failure().orElse(null);
+      if (!failedBefore && failure != null && failure.code() != StoreException.Code.TAKEN_OVER) {
         throw new StoreException(
             failure.code(),
             "The store failed while it was closing: " + failure.getMessage(),

@@ -3,6 +3,8 @@ package io.levee.leveldb;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.ForwardingEngine;
@@ -13,6 +15,7 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.testkit.FaultyEngine;
 import io.levee.testkit.MemoryEngine;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 class FailingCloseTest {
@@ -38,6 +41,35 @@ class FailingCloseTest {
   @Test
   void aLastSyncThatFailsIsReported() {
     FaultyEngine engine = new FaultyEngine(MemoryEngine.open());
+    MessageStore store = withABufferedCommit(engine);
+    engine.failBefore(1);
+
+    assertThatThrownBy(store::close)
+        .isInstanceOf(StoreException.class)
+        .hasMessageContaining("failed while it was closing");
+    assertThatNoException().isThrownBy(store::close);
+  }
+
+  @Test
+  void aTakeoverDuringTheCloseIsNotAnError() {
+    AtomicBoolean takenOver = new AtomicBoolean();
+    Engine engine =
+        new ForwardingEngine(MemoryEngine.open()) {
+          @Override
+          public void write(Batch batch, Durability durability) {
+            if (takenOver.get()) {
+              throw new EngineException(EngineException.Code.TAKEN_OVER, "another node leads");
+            }
+            super.write(batch, durability);
+          }
+        };
+    MessageStore store = withABufferedCommit(engine);
+    takenOver.set(true);
+
+    assertThatNoException().isThrownBy(store::close);
+  }
+
+  private static MessageStore withABufferedCommit(Engine engine) {
     MessageStore store =
         LevelDbMessageStore.open(
             engine,
@@ -46,11 +78,6 @@ class FailingCloseTest {
     StoreTransaction transaction = store.begin();
     transaction.put("c", Bytes.utf8("k"), Bytes.utf8("v"));
     transaction.commit(CommitDurability.BUFFERED);
-    engine.failBefore(1);
-
-    assertThatThrownBy(store::close)
-        .isInstanceOf(StoreException.class)
-        .hasMessageContaining("failed while it was closing");
-    assertThatNoException().isThrownBy(store::close);
+    return store;
   }
 }
