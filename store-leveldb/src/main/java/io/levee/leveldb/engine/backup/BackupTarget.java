@@ -1,5 +1,7 @@
 package io.levee.leveldb.engine.backup;
 
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.StagedTarget;
@@ -7,7 +9,10 @@ import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
 import java.util.Set;
 
 /** The locked directory of a backup. Closing removes what the claim created, unless it is kept. */
@@ -35,16 +40,33 @@ final class BackupTarget implements Closeable {
 
   /** Creates and locks the directory, which must be missing, empty or a backup. */
   void claim() throws IOException {
-    boolean begun = Files.exists(lockFile);
+    Optional<Object> before = Files.exists(lockFile) ? lockFileIdentity() : Optional.empty();
+    boolean begun = before.isPresent();
     if (!Files.exists(files.manifestFile())) {
       TargetChecks.requireEmpty(directory.path(), begun ? OWN_NAMES : Set.of(BackupFiles.PIECES));
     }
     directory.createDirectories();
     lock = files.lock(true);
+    // A failed backup deletes its lock file, and a lock on a deleted file excludes no one.
+    Optional<Object> after = lockFileIdentity();
+    if (after.isEmpty() || (begun && !after.equals(before))) {
+      throw new EngineException(
+          Code.LOCKED,
+          "Another backup was using %s at the same time. Try again.".formatted(files.directory()));
+    }
     removeLockFile = !begun;
     if (!Files.isDirectory(files.pieces())) {
       Files.createDirectory(files.pieces());
       removePieces = true;
+    }
+  }
+
+  private Optional<Object> lockFileIdentity() throws IOException {
+    try {
+      Object key = Files.readAttributes(lockFile, BasicFileAttributes.class).fileKey();
+      return Optional.of(key != null ? key : lockFile); // Windows has no file keys
+    } catch (NoSuchFileException missing) {
+      return Optional.empty();
     }
   }
 
