@@ -153,7 +153,7 @@ final class ImportTest {
     }
     assertThat(succeed("import", whole, store()).err())
         .containsExactly(
-            "The input was filtered or edited: it has 1 record, and the export had 2.");
+            "The input was filtered or edited: it has 1 record, and the export had 2 records.");
   }
 
   @Test

@@ -86,8 +86,8 @@ final class RecordSequence implements Closeable {
     fields.requireAllRead();
     if (exported != records) {
       totals.warn(
-          "The input was filtered or edited: it has %s, and the export had %d."
-              .formatted(Plural.of(records, "record"), exported));
+          "The input was filtered or edited: it has %s, and the export had %s."
+              .formatted(Plural.of(records, "record"), Plural.of(exported, "record")));
     }
     headerLine = 0;
     records = 0;
