@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.access.StoreGate;
@@ -9,6 +10,7 @@ import io.levee.engine.ForwardingEngine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
 import jakarta.jms.Connection;
@@ -41,6 +43,7 @@ public abstract class PowerCutCase extends FaultCase {
   private final PolicyMap policies = new PolicyMap();
   private volatile CompletableFuture<Void> syncAllowed = CompletableFuture.completedFuture(null);
   private volatile boolean full;
+  private boolean powerWasCut;
   private StoreGate gate;
 
   private final class SimulatedDisk extends ForwardingEngine {
@@ -130,6 +133,7 @@ public abstract class PowerCutCase extends FaultCase {
   /** Loses what is not synced, and returns the number of surviving messages by destination name. */
   public final Map<String, Long> cutPower() {
     disk.cutPower();
+    powerWasCut = true;
     Map<String, Long> counts = new HashMap<>();
     try (MessageStore store = LevelDbMessageStore.open(MemoryEngine.open(disk), OPTIONS)) {
       store.destinations().stream()
@@ -174,6 +178,13 @@ public abstract class PowerCutCase extends FaultCase {
     resumeSyncs();
     for (Connection connection : connections) {
       connection.close();
+    }
+    if (powerWasCut) {
+      try {
+        gate.close();
+      } catch (StoreException lastSync) {
+        assertThat(lastSync.code()).isEqualTo(StoreException.Code.STORE_FAILED);
+      }
     }
   }
 }

@@ -194,6 +194,7 @@ public final class RandomOperations {
 
   private void cutPower() {
     if (fixture.cutPower()) {
+      mayFail = true;
       List<StoreModel> possible = new ArrayList<>(notDurable);
       possible.add(model.reopened());
       recover(possible, "without power");
@@ -208,7 +209,13 @@ public final class RandomOperations {
   /** Opens the store again and goes on with that of the possible states which it holds. */
   private void recover(List<StoreModel> possible, String how) {
     note("reopened, " + how);
-    store.close();
+    try {
+      store.close();
+    } catch (StoreException e) {
+      if (e.code() != Code.STORE_FAILED || !mayFail) { // the last sync met an injected fault
+        throw e;
+      }
+    }
     assertThat(fixture.check()).as("what the check of the closed store finds").isEmpty();
     mayFail = false;
     store = fixture.open(clock);
