@@ -44,7 +44,12 @@ record JavaExample(MarkdownPage page, int index) {
     return examples;
   }
 
-  private CodeBlock block() {
+  /** Whether this is a Spring bean method, which only the starter's tests can run. */
+  boolean isBean() {
+    return block().text().startsWith("@Bean");
+  }
+
+  CodeBlock block() {
     return page.blocks().get(index);
   }
 

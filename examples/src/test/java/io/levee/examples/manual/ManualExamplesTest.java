@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
@@ -43,7 +44,11 @@ final class ManualExamplesTest {
   private ExampleRunner runner; // null before the first example
 
   static List<JavaExample> examples() throws IOException {
-    return JavaExample.in(MarkdownPage.manual());
+    return JavaExample.in(MarkdownPage.manual()).stream().filter(each -> !each.isBean()).toList();
+  }
+
+  static List<JavaExample> beans() throws IOException {
+    return JavaExample.in(MarkdownPage.manual()).stream().filter(JavaExample::isBean).toList();
   }
 
   static List<JavaExample> overviewExamples() throws IOException {
@@ -58,6 +63,21 @@ final class ManualExamplesTest {
     String output = run(compile(program), program.className());
 
     assertThat(output).as("the output of %s", example).isEqualTo(example.output());
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("beans")
+  void beanIsPartOfATestOfTheStarter(JavaExample bean) throws IOException {
+    Path tests =
+        MarkdownPage.ROOT.resolve("integrations/spring-boot/src/test/java/io/levee/spring");
+    try (Stream<Path> sources = Files.list(tests)) {
+      assertThat(sources.filter(Files::isRegularFile))
+          .anySatisfy(
+              source ->
+                  assertThat(source)
+                      .content(UTF_8)
+                      .containsIgnoringWhitespaces(bean.block().text()));
+    }
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.LeveePersistenceAdapter;
 import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
@@ -72,15 +71,6 @@ final class KahaDbMigrationTest {
                           .getAllJobs())
                   .hasSize(1);
             });
-  }
-
-  @Test
-  void theManualShowsTheExample() throws Exception {
-    String manual = Files.readString(Path.of("../../docs/embed/spring-boot.md"));
-    String example =
-        manual.substring(manual.indexOf("## Migrate from KahaDB")).split("```(java)?", -1)[1];
-    assertThat(Files.readString(Path.of("src/test/java/io/levee/spring/KahaDbMigrationTest.java")))
-        .containsIgnoringWhitespaces(example);
   }
 
   private Path fillKahaDb() throws Exception {
