@@ -46,9 +46,13 @@ final class DiskReserveTest extends FaultCase {
   private Path disk;
 
   @AfterEach
-  void emptyTheDisk() {
+  void emptyTheDisk() throws Exception {
     if (disk != null) {
-      IOHelper.deleteFile(disk.toFile());
+      try {
+        broker.stop(); // its last sync needs the directory
+      } finally {
+        IOHelper.deleteFile(disk.toFile());
+      }
     }
   }
 
