@@ -157,6 +157,8 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <!-- ./levee builds no zips. -->
+              <skip>${assembly.skipAssembly}</skip>
               <target>
                 <exec executable="${java.home}/bin/java" failonerror="true">
                   <arg value="-XX:TieredStopAtLevel=1" />
