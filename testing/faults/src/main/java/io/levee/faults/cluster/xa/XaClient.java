@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.RedeliveryPolicy;
 
 /**
  * An application thread in one round. It commits a transaction, runs the one that loses its leader,
@@ -80,7 +81,7 @@ final class XaClient {
 
   private void carryOn(Database.Desk desk) throws Exception {
     do {
-      if (attempts.size() == MAX_ATTEMPTS) {
+      if (attempts.size() == maxAttempts()) {
         throw new CampaignFailure(role + " cannot commit on the new leader: " + attempts);
       }
       if (role.reconnect() == Reconnect.NEW_CONNECTION || connection.isClosed()) {
@@ -88,6 +89,19 @@ final class XaClient {
         connect();
       }
     } while (attempt(Ending.COMMIT, desk) != Outcome.COMMITTED);
+  }
+
+  /**
+   * A rollback before the kill leaves the client a copy of its order. The next leader refuses that
+   * copy until the client gives it up at its redelivery limit; see decision 022.
+   */
+  private int maxAttempts() {
+    Ending ending = role.point().ending();
+    boolean keepsCopy =
+        role.reconnect() == Reconnect.FAILOVER
+            && role.work().receives()
+            && (ending == Ending.ROLLBACK || ending == Ending.VETO);
+    return MAX_ATTEMPTS + (keepsCopy ? RedeliveryPolicy.DEFAULT_MAXIMUM_REDELIVERIES : 0);
   }
 
   private void connect() throws JMSException {
