@@ -2,6 +2,7 @@ package io.levee.faults.cluster;
 
 import io.levee.store.cluster.Peer;
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.levee.faults.cluster.exactlyonce.database;
 
-import io.levee.faults.cluster.Ports;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;

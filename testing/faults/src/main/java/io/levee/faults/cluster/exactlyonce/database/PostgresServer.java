@@ -1,7 +1,7 @@
 package io.levee.faults.cluster.exactlyonce.database;
 
-import io.levee.faults.cluster.Ports;
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
