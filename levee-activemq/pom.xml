@@ -45,7 +45,7 @@
       <artifactId>levee-store-ratis</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Only in the RocksDB variant. -->
+    <!-- In the RocksDB and replication variants. -->
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-rocksdb</artifactId>

@@ -29,12 +29,6 @@
       <version>1.0.0</version>
     </dependency>
     <dependency>
-      <groupId>io.levee</groupId>
-      <artifactId>levee-store-rocksdb</artifactId>
-      <version>1.0.0</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>

@@ -48,6 +48,12 @@
       <groupId>io.levee</groupId>
       <artifactId>levee-micrometer</artifactId>
     </dependency>
+    <!-- The fallback index, for platforms where LevelDB's library does not load. -->
+    <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-rocksdb</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-activemq</artifactId>
@@ -83,7 +89,7 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
-      <artifactId>levee-store-rocksdb</artifactId>
+      <artifactId>levee-store-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

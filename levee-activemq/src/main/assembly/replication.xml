@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The same with replication. For RocksDB as well, both variants are unpacked into one installation. -->
+<!-- The recommended zip with replication. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
@@ -10,6 +10,7 @@
   <includeBaseDirectory>false</includeBaseDirectory>
   <componentDescriptors>
     <componentDescriptor>contents.xml</componentDescriptor>
+    <componentDescriptor>rocksdb-contents.xml</componentDescriptor>
   </componentDescriptors>
   <fileSets>
     <fileSet>

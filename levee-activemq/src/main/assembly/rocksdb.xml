@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The same with RocksDB, for platforms where LevelDB's library does not load. -->
+<!-- The recommended zip: the plug-in, the command and the manual, with RocksDB. -->
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0"
           xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
           xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 http://maven.apache.org/xsd/assembly-2.2.0.xsd">
@@ -10,27 +10,6 @@
   <includeBaseDirectory>false</includeBaseDirectory>
   <componentDescriptors>
     <componentDescriptor>contents.xml</componentDescriptor>
+    <componentDescriptor>rocksdb-contents.xml</componentDescriptor>
   </componentDescriptors>
-  <fileSets>
-    <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/levee-cli/src/main/zip-rocksdb</directory>
-      <outputDirectory>levee</outputDirectory>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-    </fileSet>
-  </fileSets>
-  <dependencySets>
-    <dependencySet>
-      <outputDirectory>lib/extra</outputDirectory>
-      <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}.${artifact.extension}</outputFileNameMapping>
-      <useProjectArtifact>false</useProjectArtifact>
-      <scope>runtime</scope>
-      <fileMode>0644</fileMode>
-      <directoryMode>0755</directoryMode>
-      <includes>
-        <include>io.levee:levee-store-rocksdb</include>
-        <include>org.rocksdb:rocksdbjni</include>
-      </includes>
-    </dependencySet>
-  </dependencySets>
 </assembly>

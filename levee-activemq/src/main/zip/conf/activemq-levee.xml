@@ -38,7 +38,7 @@
         <!-- <property name="retireCopyFrom" value="false"/> -->
 
         <!-- The index of a new store. Unless you set it, it is leveldb where that library loads and rocksdb
-             elsewhere. RocksDB needs the zip whose name ends in -rocksdb: see levee/docs/platforms.md. -->
+             elsewhere. RocksDB is in the -rocksdb and -replication zips: see levee/docs/platforms.md. -->
         <!-- <property name="index" value="leveldb"/> -->
 
         <!-- Free disk space below which sends are refused; consuming continues. Below half of it, all writes

@@ -113,13 +113,13 @@ final class ArchiveTest {
   }
 
   @Test
-  void theReplicationVariantAddsRatisAndItsConfiguration() throws IOException {
-    List<String> plain = names(Zip.BROKER);
+  void theReplicationVariantAddsRatisAndItsConfigurationToTheRocksDbVariant() throws IOException {
+    List<String> single = names(Zip.BROKER_ROCKSDB);
 
     assertThat(names(Zip.BROKER_REPLICATION))
-        .containsAll(plain)
+        .containsAll(single)
         .contains("lib/extra/ratis-server.jar", "levee/deploy/chart/Chart.yaml")
-        .filteredOn(name -> !plain.contains(name) && !name.startsWith("lib/extra/ratis-"))
+        .filteredOn(name -> !single.contains(name) && !name.startsWith("lib/extra/ratis-"))
         .filteredOn(name -> !name.startsWith("levee/deploy/chart/"))
         .containsExactly(
             "conf/activemq-replicated.xml",

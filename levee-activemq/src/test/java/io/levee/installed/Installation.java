@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.util.List;
@@ -93,12 +92,9 @@ record Installation(Path home, Path data) {
     addLevee(Zip.BROKER.forThisPlatform());
   }
 
-  /** The same with {@code zip}, and with the RocksDB variant over it if this machine needs that. */
+  /** The same with {@code zip}. */
   void addLevee(Zip zip) throws IOException {
     zip.unpackInto(home);
-    if (zip.forThisPlatform() != zip) {
-      zip.withRocksDb().unpackInto(home, StandardCopyOption.REPLACE_EXISTING);
-    }
     try (Stream<Path> files = Files.walk(home.resolve("lib"))) {
       for (Path file : files.toList()) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r-xr-xr-x"));
