@@ -113,6 +113,7 @@
         <artifactId>maven-assembly-plugin</artifactId>
         <configuration>
           <finalName>${project.artifactId}-${project.version}</finalName>
+          <recompressZippedFiles>false</recompressZippedFiles>
         </configuration>
         <executions>
           <execution>
@@ -137,7 +138,6 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/rocksdb</outputDirectory>
-              <recompressZippedFiles>false</recompressZippedFiles>
               <descriptors>
                 <descriptor>src/main/assembly/rocksdb.xml</descriptor>
               </descriptors>
@@ -161,7 +161,8 @@
               <skip>${assembly.skipAssembly}</skip>
               <target>
                 <exec executable="${java.home}/bin/java" failonerror="true">
-                  <arg value="-XX:TieredStopAtLevel=1" />
+                  <!-- Not limited to the first compiler tier, which has no fast SHA-256. -->
+                  <arg value="-XX:+UseSerialGC" />
                   <arg file="${maven.multiModuleProjectDirectory}/scripts/sbom/Sbom.java" />
                   <arg file="${maven.multiModuleProjectDirectory}/scripts/sbom/libraries.txt" />
                   <arg value="${project.version}" />

@@ -1,9 +1,13 @@
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -14,9 +18,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
-import java.util.zip.ZipInputStream;
+import java.util.stream.Stream;
 
 /**
  * Writes NAME.cdx.json, a CycloneDX SBOM, and NAME.sha256 beside each NAME.zip. Usage: {@code java
@@ -63,15 +65,13 @@ final class Sbom {
 
   private void write(Path zip, String version) throws IOException, NoSuchAlgorithmException {
     List<String> components = new ArrayList<>();
-    try (ZipFile files = new ZipFile(zip.toFile())) {
-      for (String path : files.stream().map(ZipEntry::getName).sorted().toList()) {
-        if (path.endsWith(".jar")) {
-          components.add(jar(path, files.getInputStream(files.getEntry(path)).readAllBytes()));
-        }
+    try (FileSystem files = FileSystems.newFileSystem(zip)) {
+      for (Path jar : find(files.getPath(""), ".jar")) {
+        components.add(jar(jar));
       }
     }
     String name = zip.getFileName().toString().replaceFirst("\\.zip$", "");
-    String hash = sha256(Files.readAllBytes(zip));
+    String hash = sha256(zip);
     String product =
         object(
             field("type", "application"),
@@ -92,14 +92,12 @@ final class Sbom {
     Path json = Files.writeString(zip.resolveSibling(name + ".cdx.json"), document + "\n");
     Files.writeString(
         zip.resolveSibling(name + ".sha256"),
-        "%s  %s\n%s  %s\n"
-            .formatted(
-                hash, zip.getFileName(), sha256(Files.readAllBytes(json)), json.getFileName()));
+        "%s  %s\n%s  %s\n".formatted(hash, zip.getFileName(), sha256(json), json.getFileName()));
   }
 
-  private String jar(String path, byte[] bytes) throws IOException, NoSuchAlgorithmException {
-    String file = path.substring(path.lastIndexOf('/') + 1);
-    Set<Library> libraries = declaredLibraries(bytes);
+  private String jar(Path path) throws IOException, NoSuchAlgorithmException {
+    String file = path.getFileName().toString();
+    Set<Library> libraries = declaredLibraries(path);
     rows("jar", file).forEach(row -> libraries.add(Library.parse(row.get(2))));
     Library self =
         libraries.stream()
@@ -115,8 +113,8 @@ final class Sbom {
           object(field("type", "library"), field("name", row.get(2)), licences(row.get(3))));
     }
     List<String> fields = fields(self);
-    fields.add(hashes(sha256(bytes)));
-    fields.add("\"evidence\": {\"occurrences\": [{" + field("location", path) + "}]}");
+    fields.add(hashes(sha256(path)));
+    fields.add("\"evidence\": {\"occurrences\": [{" + field("location", path.toString()) + "}]}");
     if (!bundled.isEmpty()) {
       fields.add(array("components", bundled));
     }
@@ -124,25 +122,41 @@ final class Sbom {
   }
 
   /** Reads Maven's pom.properties, and the file that Micrometer's build writes instead. */
-  private static Set<Library> declaredLibraries(byte[] jar) throws IOException {
+  private static Set<Library> declaredLibraries(Path jar) throws IOException {
     Set<Library> libraries = new TreeSet<>(Comparator.comparing(Library::purl));
-    try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(jar))) {
-      for (ZipEntry entry; (entry = in.getNextEntry()) != null; ) {
-        Properties values = new Properties();
-        if (entry.getName().matches("META-INF/maven/.*/pom\\.properties")) {
-          values.load(in);
+    try (FileSystem files = FileSystems.newFileSystem(jar)) {
+      for (Path file : find(files.getPath("META-INF"), ".properties")) {
+        if (file.toString().matches("META-INF/maven/.*/pom\\.properties")) {
+          Properties values = properties(file);
           libraries.add(
               new Library(
                   values.getProperty("groupId"),
                   values.getProperty("artifactId"),
                   values.getProperty("version")));
-        } else if (entry.getName().matches("META-INF/micrometer-.*\\.properties")) {
-          values.load(in);
+        } else if (file.toString().matches("META-INF/micrometer-.*\\.properties")) {
+          Properties values = properties(file);
           libraries.add(Library.parse(values.getProperty("Implementation-Title")));
         }
       }
     }
     return libraries;
+  }
+
+  private static Properties properties(Path file) throws IOException {
+    Properties values = new Properties();
+    try (InputStream in = Files.newInputStream(file)) {
+      values.load(in);
+    }
+    return values;
+  }
+
+  private static List<Path> find(Path directory, String suffix) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+    }
   }
 
   private List<List<String>> rows(String kind, String file) {
@@ -182,8 +196,10 @@ final class Sbom {
     return new IllegalStateException("Cannot write the SBOM. Add " + what + " to " + table);
   }
 
-  private static String sha256(byte[] bytes) throws NoSuchAlgorithmException {
-    return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+  private static String sha256(Path file) throws IOException, NoSuchAlgorithmException {
+    MessageDigest digest = MessageDigest.getInstance("SHA-256");
+    Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    return HexFormat.of().formatHex(digest.digest());
   }
 
   private static String licences(String id) {
