@@ -112,6 +112,11 @@
 
     <!-- Clients and tests -->
     <dependency>
+      <groupId>io.levee</groupId>
+      <artifactId>levee-store-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.apache.qpid</groupId>
       <artifactId>qpid-jms-client</artifactId>
       <version>2.10.0</version>
@@ -198,6 +203,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
+        <configuration>
+          <recompressZippedFiles>false</recompressZippedFiles>
+        </configuration>
         <executions>
           <execution>
             <id>zip</id>
@@ -221,7 +229,6 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/rocksdb</outputDirectory>
-              <recompressZippedFiles>false</recompressZippedFiles>
               <descriptors>
                 <descriptor>src/main/assembly/rocksdb.xml</descriptor>
               </descriptors>
@@ -235,7 +242,6 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.directory}/replication</outputDirectory>
-              <recompressZippedFiles>false</recompressZippedFiles>
               <descriptors>
                 <descriptor>src/main/assembly/replication.xml</descriptor>
               </descriptors>
@@ -274,7 +280,8 @@
               <skip>${assembly.skipAssembly}</skip>
               <target>
                 <exec executable="${java.home}/bin/java" failonerror="true">
-                  <arg value="-XX:TieredStopAtLevel=1" />
+                  <!-- Not limited to the first compiler tier, which has no fast SHA-256. -->
+                  <arg value="-XX:+UseSerialGC" />
                   <arg file="${maven.multiModuleProjectDirectory}/scripts/sbom/Sbom.java" />
                   <arg file="${maven.multiModuleProjectDirectory}/scripts/sbom/libraries.txt" />
                   <arg value="${project.version}" />
@@ -316,6 +323,7 @@
                 <levee.zip>${project.build.directory}/${project.build.finalName}.zip</levee.zip>
                 <levee.cli.zip>${maven.multiModuleProjectDirectory}/levee-cli/target/levee-cli-${project.version}.zip</levee.cli.zip>
                 <levee.installation>${project.build.directory}/activemq</levee.installation>
+                <sun.tools.attach.attachTimeout>60000</sun.tools.attach.attachTimeout>
               </systemPropertyVariables>
             </configuration>
           </execution>

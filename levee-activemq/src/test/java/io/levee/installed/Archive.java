@@ -2,66 +2,47 @@ package io.levee.installed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
+import java.util.stream.Stream;
 
-/** A zip or jar file, read into memory: its files by their names. */
-record Archive(Map<String, byte[]> files) {
+/** A zip or jar file and its sorted file names. Contents are read on demand, as some are large. */
+record Archive(Path path, List<String> files) {
 
-  /** The archive that this module has built. */
+  /** The broker's small zip, whose files are in all variants. */
   static Archive released() throws IOException {
     return Zip.BROKER.read();
   }
 
-  static Archive read(InputStream source) throws IOException {
-    Map<String, byte[]> files = new TreeMap<>();
-    try (ZipInputStream zip = new ZipInputStream(source)) {
-      for (ZipEntry entry; (entry = zip.getNextEntry()) != null; ) {
-        if (!entry.isDirectory()) {
-          files.put(entry.getName(), zip.readAllBytes());
-        }
-      }
+  static Archive read(Path path) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(path);
+        Stream<Path> files =
+            Files.find(zip.getPath("/"), Integer.MAX_VALUE, (file, kind) -> kind.isRegularFile())) {
+      return new Archive(path, files.map(file -> file.toString().substring(1)).sorted().toList());
     }
-    return new Archive(files);
+  }
+
+  byte[] bytes(String name) {
+    try (FileSystem zip = FileSystems.newFileSystem(path)) {
+      return Files.readAllBytes(zip.getPath(name));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   String text(String name) {
-    return new String(files.get(name), UTF_8);
+    return new String(bytes(name), UTF_8);
   }
 
-  /** The contents of the jars that a broker loads from this archive. */
-  List<Archive> brokerJars() throws IOException {
-    List<Archive> jars = new ArrayList<>();
-    for (Map.Entry<String, byte[]> file : files.entrySet()) {
-      if (file.getKey().startsWith("lib/")) {
-        jars.add(read(new ByteArrayInputStream(file.getValue())));
-      }
+  /** Returns the file names of a jar inside this archive. */
+  List<String> filesOf(String jar) throws IOException {
+    try (FileSystem zip = FileSystems.newFileSystem(path)) {
+      return read(zip.getPath(jar)).files();
     }
-    return jars;
-  }
-
-  /** What a class loader looks up in this jar: its packages, resources and service files. */
-  Set<String> exports() {
-    Set<String> names = new TreeSet<>();
-    for (String name : files.keySet()) {
-      if (name.startsWith("META-INF/") && !name.matches("META-INF/(services|native)/.*")) {
-        continue;
-      }
-      if (!name.endsWith(".class")) {
-        names.add(name);
-      } else if (name.contains("/")) {
-        names.add(name.substring(0, name.lastIndexOf('/')).replace('/', '.'));
-      }
-    }
-    return names;
   }
 }

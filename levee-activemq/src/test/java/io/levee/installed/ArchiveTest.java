@@ -13,7 +13,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -25,19 +24,32 @@ final class ArchiveTest {
   private static Set<String> exportsOfTheInstallation() throws IOException {
     Set<String> names = new TreeSet<>();
     for (Path jar : Installation.published()) {
-      names.addAll(Archive.read(Files.newInputStream(jar)).exports());
+      names.addAll(exports(Archive.read(jar).files()));
+    }
+    return names;
+  }
+
+  /** What a class loader looks up in a jar: its packages, resources and service files. */
+  private static Set<String> exports(List<String> files) {
+    Set<String> names = new TreeSet<>();
+    for (String name : files) {
+      if (name.startsWith("META-INF/") && !name.matches("META-INF/(services|native)/.*")) {
+        continue;
+      }
+      if (!name.endsWith(".class")) {
+        names.add(name);
+      } else if (name.contains("/")) {
+        names.add(name.substring(0, name.lastIndexOf('/')).replace('/', '.'));
+      }
     }
     return names;
   }
 
   private static List<String> names(Zip zip) throws IOException {
-    try (ZipFile file = new ZipFile(zip.file().toFile())) {
-      return file.stream()
-          .filter(entry -> !entry.isDirectory())
-          .map(entry -> entry.getName().replaceFirst("-[0-9][^/]*\\.jar", ".jar"))
-          .sorted()
-          .toList();
-    }
+    return zip.read().files().stream()
+        .map(name -> name.replaceFirst("-[0-9][^/]*\\.jar", ".jar"))
+        .sorted()
+        .toList();
   }
 
   @Test
@@ -139,8 +151,11 @@ final class ArchiveTest {
   @Test
   void noPackageOrResourceOfItIsInAnInstallationAlready() throws IOException {
     Set<String> ours = new TreeSet<>();
-    for (Zip zip : List.of(Zip.BROKER_ROCKSDB, Zip.BROKER_REPLICATION)) {
-      zip.read().brokerJars().forEach(jar -> ours.addAll(jar.exports()));
+    Archive largest = Zip.BROKER_REPLICATION.read();
+    for (String file : largest.files()) {
+      if (file.startsWith("lib/")) {
+        ours.addAll(exports(largest.filesOf(file)));
+      }
     }
     // Spring has this file too. Only BlockHound reads it, and that merges all copies.
     ours.remove("META-INF/services/reactor.blockhound.integration.BlockHoundIntegration");
@@ -154,7 +169,7 @@ final class ArchiveTest {
   @EnumSource
   void theNoticesNameEveryLicenceAndEveryLibrary(Zip zip) throws IOException {
     Archive archive = zip.read();
-    Set<String> files = archive.files().keySet();
+    List<String> files = archive.files();
     String notices =
         files.stream()
             .filter(name -> name.startsWith(zip.notices() + "NOTICE"))

@@ -1,6 +1,7 @@
 package io.levee.installed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What Helm makes of the chart. {@link ChartClusterIT} runs it. */
+@Tag("slow")
 final class ChartTest {
 
   @TempDir static Path home;
@@ -99,7 +102,9 @@ final class ChartTest {
     Process named = start(init, "mq-2", pods.getParent());
     try {
       assertThat(exitStatus(other)).isZero();
-      assertThat(named.waitFor(500, TimeUnit.MILLISECONDS)).isFalse();
+      awaitSleep(named);
+      awaitSleep(deleted);
+      assertThat(named.isAlive()).isTrue();
       deleted.destroy();
       assertThat(exitStatus(deleted)).isEqualTo(143);
       Files.writeString(pods, normal.object("ConfigMap", "mq-maintenance").text("data", "pods"));
@@ -118,6 +123,15 @@ final class ChartTest {
                 .toList());
     builder.environment().put("POD_NAME", pod);
     return builder.start();
+  }
+
+  /** Returns when the script has found its pod in the list, and waits to look again. */
+  private static void awaitSleep(Process script) {
+    await().atMost(1, TimeUnit.MINUTES).until(() -> script.children().anyMatch(ChartTest::isSleep));
+  }
+
+  private static boolean isSleep(ProcessHandle process) {
+    return process.info().command().orElse("").endsWith("sleep");
   }
 
   private static int exitStatus(Process process) throws InterruptedException {

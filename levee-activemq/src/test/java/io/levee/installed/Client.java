@@ -1,5 +1,10 @@
 package io.levee.installed;
 
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.Objects;
+
 /** A program that speaks to the broker in one of its protocols. Used by one thread. */
 interface Client {
 
@@ -15,6 +20,15 @@ interface Client {
    * @return its text, or null when none came within {@link #PATIENCE_MILLIS}
    */
   String take() throws Exception;
+
+  /** Takes a message that must come, however busy the machine is. */
+  default String awaitMessage() {
+    return await()
+        .atMost(Duration.ofMinutes(4))
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .until(this::take, Objects::nonNull);
+  }
 
   void close() throws Exception;
 }

@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Containerfile's step that prepares the installation. */
+@Tag("slow")
 final class ImageTest {
 
   private static final String PREPARE = "sh levee/deploy/prepare-image";

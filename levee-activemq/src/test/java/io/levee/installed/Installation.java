@@ -1,5 +1,6 @@
 package io.levee.installed;
 
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -20,8 +21,9 @@ import java.util.stream.Stream;
  *
  * @param home its directory, with {@code bin}, {@code conf} and {@code lib}; brokers read it
  * @param data the one directory that its brokers write
+ * @param runsAsNobody whether its brokers run as {@link #NOBODY}
  */
-record Installation(Path home, Path data) {
+record Installation(Path home, Path data, boolean runsAsNobody) {
 
   /** Who runs the brokers when the tests run as root: nobody, as it is called on Linux. */
   static final String NOBODY = "65534";
@@ -45,10 +47,19 @@ record Installation(Path home, Path data) {
 
   /** Makes an installation, with a data directory beside it, in {@code directory}. */
   static Installation make(Path directory) throws IOException {
+    return create(directory, Platform.isRoot());
+  }
+
+  /** The same without a change of user, which needs setpriv and a JDK that others can read. */
+  static Installation makeForThisUser(Path directory) throws IOException {
+    return create(directory, false);
+  }
+
+  private static Installation create(Path directory, boolean runsAsNobody) throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path home = directory.resolve("the broker");
     Path data = Files.createDirectory(directory.resolve("its data"));
-    if (isRoot()) {
+    if (runsAsNobody) {
       UserPrincipalLookupService users = data.getFileSystem().getUserPrincipalLookupService();
       Files.setOwner(data, users.lookupPrincipalByName(NOBODY));
     }
@@ -64,11 +75,7 @@ record Installation(Path home, Path data) {
     }
     Path logging = Path.of("conf", "log4j2.properties");
     Files.copy(Path.of("src/test/installation").resolve(logging), home.resolve(logging));
-    return new Installation(home, data);
-  }
-
-  static boolean isRoot() {
-    return System.getProperty("user.name").equals("root");
+    return new Installation(home, data, runsAsNobody);
   }
 
   /** The launcher is the console's main class in a jar of its own, as ActiveMQ builds it. */

@@ -20,7 +20,8 @@ import javax.management.remote.JMXServiceURL;
 
 /**
  * A broker that ActiveMQ's own launcher has started in a process of its own. The process may write
- * its data directory and nothing else: where the tests run as root, it runs as another user.
+ * its data directory and nothing else: where the tests run as root, it usually runs as another
+ * user.
  */
 final class InstalledBroker implements AutoCloseable {
 
@@ -66,13 +67,13 @@ final class InstalledBroker implements AutoCloseable {
   static InstalledBroker launch(Installation installation, String configuration)
       throws IOException {
     Path data = installation.data();
-    return spawn(data, command(installation.home(), data, "xbean:" + configuration));
+    return spawn(installation, command(installation.home(), data, "xbean:" + configuration));
   }
 
   /** Starts it with a script that takes {@code bin/activemq}'s variables, without waiting. */
   static InstalledBroker launchScript(Installation installation, Path script) throws IOException {
     return spawn(
-        installation.data(),
+        installation,
         List.of(
             "env",
             "-i",
@@ -83,9 +84,11 @@ final class InstalledBroker implements AutoCloseable {
             script.toString()));
   }
 
-  private static InstalledBroker spawn(Path data, List<String> program) throws IOException {
+  private static InstalledBroker spawn(Installation installation, List<String> program)
+      throws IOException {
+    Path data = installation.data();
     List<String> command = new ArrayList<>();
-    if (Installation.isRoot()) {
+    if (installation.runsAsNobody()) {
       command.addAll(
           List.of(
               "setpriv",

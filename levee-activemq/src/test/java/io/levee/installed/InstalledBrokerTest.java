@@ -3,16 +3,14 @@ package io.levee.installed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import javax.management.MBeanServerConnection;
 import javax.management.ObjectName;
@@ -25,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The archive in an installation of ActiveMQ whose directory has a space in its name and whose
  * libraries the broker cannot write.
  */
+@Tag("slow")
 final class InstalledBrokerTest {
 
   @Test
@@ -51,6 +50,7 @@ final class InstalledBrokerTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> all.stream().allMatch(traffic -> traffic.hasSent(200)));
+      await().atMost(Duration.ofMinutes(1)).until(() -> openwire.hasTaken() && amqp.hasTaken());
       broker.kill();
     }
     for (Traffic traffic : all) {
@@ -58,7 +58,7 @@ final class InstalledBrokerTest {
     }
 
     // Started again with every setting that the configuration explains.
-    int monitorPort = freePort();
+    int monitorPort = Ports.free();
     installation.configure(configuration.withEverythingOn().withMonitorPort(monitorPort));
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
       assertThat(broker.console())
@@ -74,12 +74,6 @@ final class InstalledBrokerTest {
               () ->
                   assertThat(metrics(monitorPort))
                       .contains("levee_active 1.0", "levee_failed 0.0", "{destination=\""));
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 
@@ -105,7 +99,7 @@ final class InstalledBrokerTest {
       assertThat(broker.console()).contains("Copied 50 messages");
       JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
       for (String order : orders) {
-        assertThat(client.take()).isEqualTo(order);
+        assertThat(client.awaitMessage()).isEqualTo(order);
       }
       client.close();
     }
@@ -122,7 +116,6 @@ final class InstalledBrokerTest {
   }
 
   @Test
-  @Tag("slow") // three broker processes
   void theQueuesOfKahaDbMoveOver(@TempDir Path directory) throws Exception {
     Installation installation = Installation.make(directory);
     installation.addLevee();
@@ -141,12 +134,7 @@ final class InstalledBrokerTest {
         assertThat(mover.console()).contains("from-kahadb");
         JmsClient client = JmsClient.overOpenWire(address);
         for (String order : orders) {
-          assertThat(
-                  await()
-                      .atMost(Duration.ofMinutes(1))
-                      .pollInSameThread()
-                      .until(client::take, Objects::nonNull))
-              .isEqualTo(order);
+          assertThat(client.awaitMessage()).isEqualTo(order);
         }
         assertThat(client.take()).isNull();
         client.close();

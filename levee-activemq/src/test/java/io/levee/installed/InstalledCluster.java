@@ -5,10 +5,8 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -17,9 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,7 +41,7 @@ final class InstalledCluster implements AutoCloseable {
     this.directory = directory;
     this.ids = ids;
     zip = Zip.BROKER_REPLICATION.read();
-    List<Integer> ports = freePorts(2 * ids.size());
+    List<Integer> ports = Ports.free(2 * ids.size());
     peers =
         ids.stream()
             .map(id -> id + "=localhost:" + ports.get(ids.indexOf(id)))
@@ -98,13 +94,7 @@ final class InstalledCluster implements AutoCloseable {
   /** Receives what {@link #send} has sent, in order, and nothing else. */
   void assertReceivesAll(JmsClient client) throws Exception {
     for (String text : sent) {
-      assertThat(
-              await()
-                  .atMost(LIMIT)
-                  .pollInSameThread()
-                  .pollDelay(Duration.ZERO)
-                  .until(client::take, Objects::nonNull))
-          .isEqualTo(text);
+      assertThat(client.awaitMessage()).isEqualTo(text);
     }
     assertThat(client.take()).isNull();
   }
@@ -164,19 +154,5 @@ final class InstalledCluster implements AutoCloseable {
     assertThat(console).doesNotContain("INFO  org.apache.ratis", PASSWORD);
     assertThat(console.lines().filter(line -> line.contains("server.GrpcLogAppender ")))
         .hasSizeLessThanOrEqualTo(2 + (int) Duration.between(began, Instant.now()).toMinutes());
-  }
-
-  /** Below the ephemeral range, where no outgoing connection takes a standby's unbound port. */
-  private static List<Integer> freePorts(int count) throws IOException {
-    List<Integer> ports = new ArrayList<>();
-    int port = ThreadLocalRandom.current().nextInt(10_000, 20_000);
-    for (; ports.size() < count; port++) {
-      try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        ports.add(socket.getLocalPort());
-      } catch (BindException inUse) {
-        // Try the next.
-      }
-    }
-    return ports;
   }
 }

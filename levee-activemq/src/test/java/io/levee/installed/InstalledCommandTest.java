@@ -11,6 +11,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command from each zip, outside the source tree and in a path with a space. */
+@Tag("slow")
 final class InstalledCommandTest {
 
   @TempDir private Path directory;
@@ -37,14 +38,12 @@ final class InstalledCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void theStandaloneZipRunsTheDemo() throws Exception {
     assertThat(standalone(Zip.CLI.forThisPlatform()).output("levee demo --messages 300"))
         .endsWith("sent=300 received=300 lost=0 duplicated=0\n");
   }
 
   @Test
-  @Tag("slow")
   void theRocksDbVariantRunsOnRocksDb() throws Exception {
     Terminal terminal = standalone(Zip.CLI_ROCKSDB);
     assertThat(terminal.output("levee demo --messages 50 --kills 0 --index rocksdb --directory d"))
@@ -53,7 +52,6 @@ final class InstalledCommandTest {
   }
 
   @Test
-  @Tag("slow")
   @EnabledOnOs(OS.LINUX) // macOS decodes arguments as UTF-8 in every locale
   void whatTheLocaleCannotDecodeIsRefused() throws Exception {
     Terminal terminal = standalone(Zip.CLI);
@@ -78,7 +76,6 @@ final class InstalledCommandTest {
 
   /** The rollback of install.md. Where the tests run as root, the broker is another user. */
   @Test
-  @Tag("slow")
   void theBrokerZipTakesABacklogBackToKahaDb() throws Exception {
     Installation installation = Installation.make(directory);
     installation.addLevee();
@@ -95,7 +92,7 @@ final class InstalledCommandTest {
     installation.configure(levee.withKahaDb(installation.data().resolve("back")));
     try (InstalledBroker broker = InstalledBroker.start(installation)) {
       JmsClient client = JmsClient.overOpenWire(broker.address("tcp"));
-      assertThat(new String[] {client.take(), client.take(), client.take()})
+      assertThat(new String[] {client.awaitMessage(), client.awaitMessage(), client.awaitMessage()})
           .containsExactly("1", "2", "3");
       client.close();
     }

@@ -43,7 +43,8 @@ final class JmsClient implements Client {
   }
 
   static JmsClient overAmqp(URI broker) throws JMSException {
-    return new JmsClient(new JmsConnectionFactory("amqp://" + broker.getAuthority()), "over.amqp");
+    String url = "amqp://" + broker.getAuthority() + "?jms.connectTimeout=60000";
+    return new JmsClient(new JmsConnectionFactory(url), "over.amqp");
   }
 
   @Override

@@ -22,12 +22,14 @@ import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.transaction.XATransaction;
 import org.jolokia.server.core.restrictor.policy.PolicyRestrictor;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The shipped rules, added as the manual says and read by Jolokia's own policy code. */
+@Tag("slow")
 final class JolokiaRulesTest {
 
   /** Built like ActiveMQ's. Its commands decide which of the other two sections Jolokia reads. */

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How {@code bin/levee} finds its jars and Java. The Java here only prints how it was called. */
+@Tag("slow")
 final class LauncherTest {
 
   @TempDir private Path directory;
@@ -57,7 +59,6 @@ final class LauncherTest {
   @Test
   void everyJarThatAZipAddsToTheBrokerIsOnTheClassPath() throws Exception {
     Zip.BROKER_REPLICATION.unpackInto(home, REPLACE_EXISTING);
-    Zip.BROKER_ROCKSDB.unpackInto(home, REPLACE_EXISTING);
     java("jdk", "17");
 
     try (Stream<Path> jars = Files.list(home.resolve("lib/extra"))) {

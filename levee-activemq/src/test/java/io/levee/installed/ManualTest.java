@@ -38,7 +38,7 @@ final class ManualTest {
         .anyMatch(link -> link.getFragment() != null)
         .allSatisfy(
             link -> {
-              assertThat(zip.files().keySet()).contains(link.getPath());
+              assertThat(zip.files()).contains(link.getPath());
               if (link.getFragment() != null) {
                 assertThat(anchors(link.getPath())).contains(link.getFragment());
               }
@@ -56,7 +56,7 @@ final class ManualTest {
   void theConfigurationsReferToPagesInTheZip() {
     assertThat(files(".xml").flatMap(name -> matches(PAGE_PATH, name)))
         .isNotEmpty()
-        .isSubsetOf(zip.files().keySet());
+        .isSubsetOf(zip.files());
   }
 
   @Test
@@ -74,7 +74,7 @@ final class ManualTest {
   }
 
   private static Stream<String> files(String extension) {
-    return zip.files().keySet().stream().filter(name -> name.endsWith(extension));
+    return zip.files().stream().filter(name -> name.endsWith(extension));
   }
 
   /** The link targets of {@code page}, relative to the root of the zip. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,14 +11,17 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Compares the SBOM and the checksums beside each zip with that zip. */
+@Tag("slow")
 final class SbomTest {
 
   /** A part of a class's path, and the library that the class comes from. */
@@ -72,30 +74,30 @@ final class SbomTest {
     for (JsonNode component : sbom(zip).get("components")) {
       components.put(component.at("/evidence/occurrences/0/location").asText(), component);
     }
-    Map<String, byte[]> jars = new TreeMap<>(zip.read().files());
-    jars.keySet().removeIf(name -> !name.endsWith(".jar"));
-    assertThat(components.keySet()).isNotEmpty().isEqualTo(jars.keySet());
+    Archive archive = zip.read();
+    List<String> jars = archive.files().stream().filter(name -> name.endsWith(".jar")).toList();
+    assertThat(components.keySet()).isNotEmpty().containsExactlyElementsOf(jars);
 
-    for (Map.Entry<String, byte[]> jar : jars.entrySet()) {
-      JsonNode component = components.get(jar.getKey());
-      assertThat(jar.getKey())
+    for (String jar : jars) {
+      JsonNode component = components.get(jar);
+      assertThat(jar)
           .endsWith(
               "/%s-%s.jar"
                   .formatted(component.get("name").asText(), component.get("version").asText()));
-      assertThat(component.at("/hashes/0/content").asText()).isEqualTo(sha256(jar.getValue()));
+      assertThat(component.at("/hashes/0/content").asText()).isEqualTo(sha256(archive.bytes(jar)));
       if (!CHECKED.add(component)) {
         continue;
       }
       assertThat(component.path("components").findValuesAsText("name"))
-          .as("libraries in %s", jar.getKey())
-          .containsAll(bundledIn(jar.getValue()));
+          .as("libraries in %s", jar)
+          .containsAll(bundledIn(archive.filesOf(jar)));
     }
   }
 
   /** Judges by the classes, whereas the build reads the jar's metadata. */
-  private static Set<String> bundledIn(byte[] jar) throws IOException {
+  private static Set<String> bundledIn(List<String> files) {
     Set<String> libraries = new TreeSet<>();
-    for (String name : Archive.read(new ByteArrayInputStream(jar)).files().keySet()) {
+    for (String name : files) {
       if (!name.endsWith(".class")) {
         continue;
       }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The systemd unit, and the script with which it and the image start the broker. */
+@Tag("slow")
 final class ServiceTest {
 
   private static final String UNIT = "levee/deploy/activemq.service";

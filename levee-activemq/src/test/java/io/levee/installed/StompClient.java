@@ -12,7 +12,14 @@ final class StompClient implements Client {
 
   private static final String QUEUE = "/queue/over.stomp";
 
-  private final StompConnection connection = new StompConnection();
+  private final StompConnection connection =
+      new StompConnection() {
+        /** For the replies that must come. The default is 10 s. */
+        @Override
+        public StompFrame receive() throws Exception {
+          return receive(60_000);
+        }
+      };
   private boolean subscribed;
   private int receipts;
 

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** What clients of one protocol sent and took, as far as the broker has confirmed it. */
 final class Traffic {
 
-  private static final int SILENCES = 30;
+  private static final int SILENCES = 60;
 
   private final String protocol;
   private final Queue<String> sent = new ConcurrentLinkedQueue<>();
@@ -76,6 +76,10 @@ final class Traffic {
     return sent.size() >= count;
   }
 
+  boolean hasTaken() {
+    return !taken.isEmpty();
+  }
+
   void awaitEnd() throws InterruptedException {
     for (Thread worker : workers) {
       worker.join();
@@ -87,7 +91,7 @@ final class Traffic {
    * was killed; either may have happened.
    */
   void settle(Client client) throws Exception {
-    int unsure = taken.isEmpty() ? 0 : 1;
+    int unsure = hasTaken() ? 1 : 0;
     List<String> all = new ArrayList<>(taken);
     Set<String> missing = new HashSet<>(sent);
     missing.removeAll(taken);

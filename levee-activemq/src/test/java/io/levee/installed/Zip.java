@@ -1,5 +1,6 @@
 package io.levee.installed;
 
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.nio.file.CopyOption;
 import java.nio.file.FileSystem;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.fusesource.leveldbjni.internal.NativeDB;
 
 /** The zips that the build has made. */
 enum Zip {
@@ -34,14 +34,9 @@ enum Zip {
     return isForBroker() ? BROKER_ROCKSDB : CLI_ROCKSDB;
   }
 
-  /** The variant that an operator of this machine would install. */
+  /** This small zip, or its RocksDB variant if this machine needs that. */
   Zip forThisPlatform() {
-    try {
-      NativeDB.LIBRARY.load();
-      return this;
-    } catch (LinkageError noLevelDbHere) {
-      return withRocksDb();
-    }
+    return Platform.hasLevelDb() ? this : withRocksDb();
   }
 
   Path file() {
@@ -56,7 +51,7 @@ enum Zip {
   }
 
   Archive read() throws IOException {
-    return Archive.read(Files.newInputStream(file()));
+    return Archive.read(file());
   }
 
   /** Writes all files with their permissions below {@code directory}; by default replaces none. */
