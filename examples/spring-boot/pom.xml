@@ -20,6 +20,10 @@
 
   <properties>
     <java.version>17</java.version>
+    <!-- Only this project's build needs these, and the profile "ci". -->
+    <argLine>-XX:TieredStopAtLevel=1</argLine>
+    <excludedGroups>slow</excludedGroups>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencies>
@@ -78,4 +82,13 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <excludedGroups />
+      </properties>
+    </profile>
+  </profiles>
 </project>

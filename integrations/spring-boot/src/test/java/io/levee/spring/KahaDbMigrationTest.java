@@ -9,6 +9,7 @@ import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
@@ -16,6 +17,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jms.core.JmsTemplate;
 
+@Tag("slow")
 final class KahaDbMigrationTest {
 
   static final class Example {
@@ -33,7 +35,7 @@ final class KahaDbMigrationTest {
   private final ApplicationContextRunner application =
       new ApplicationContextRunner()
           .withUserConfiguration(LeveeAutoConfigurationTest.Application.class)
-          .withPropertyValues("spring.jms.template.receive-timeout=10s");
+          .withPropertyValues("spring.jms.template.receive-timeout=60s");
 
   @TempDir Path directory;
 

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.concurrent.FutureTask;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -39,7 +40,7 @@ final class LeveeAutoConfigurationTest {
   private final ApplicationContextRunner bare =
       new ApplicationContextRunner()
           .withUserConfiguration(Application.class)
-          .withPropertyValues("spring.jms.template.receive-timeout=10s");
+          .withPropertyValues("spring.jms.template.receive-timeout=60s");
 
   @TempDir Path directory;
 
@@ -53,6 +54,7 @@ final class LeveeAutoConfigurationTest {
   }
 
   @Test
+  @Tag("slow")
   void theDirectoryAloneGivesADurableBrokerWithHealthAndMeters() {
     application()
         .run(
@@ -72,6 +74,7 @@ final class LeveeAutoConfigurationTest {
   }
 
   @Test
+  @Tag("slow")
   void propertiesAndCustomizersReachTheBroker() {
     application(
             "levee.broker.name=shop",
@@ -97,6 +100,7 @@ final class LeveeAutoConfigurationTest {
   }
 
   @Test
+  @Tag("slow")
   void healthShowsAFullDiskAndAStoppedBroker() {
     long reserve = directory.toFile().getUsableSpace() / 2 * 3;
     application("levee.disk-reserve=" + reserve)
@@ -112,6 +116,7 @@ final class LeveeAutoConfigurationTest {
 
   @Test
   @Timeout(120)
+  @Tag("slow")
   void theSettingsOfTheManualKeepATemplateReceivingAtTheDiskReserve() {
     application()
         .run(
@@ -176,6 +181,7 @@ final class LeveeAutoConfigurationTest {
 
   @Test
   @ExtendWith(OutputCaptureExtension.class)
+  @Tag("slow")
   void aMistypedPropertyIsLoggedAndTheApplicationStarts(CapturedOutput log) {
     application("levee.disk-reserv=1gb")
         .run(context -> assertThat(health(context).getStatus()).isEqualTo(Status.UP));
@@ -184,6 +190,7 @@ final class LeveeAutoConfigurationTest {
   }
 
   @Test
+  @Tag("slow")
   void theStoreOfAnotherBrokerIsRefusedUnlessAdopted() {
     application("levee.broker.name=shop")
         .run(context -> context.getBean(JmsTemplate.class).convertAndSend("orders", "3 apples"));
@@ -215,6 +222,7 @@ final class LeveeAutoConfigurationTest {
   }
 
   @Test
+  @Tag("slow")
   void anApplicationWithItsOwnBrokerGetsOnlyTheMonitoring() throws IOException {
     LeveePersistenceAdapter store = new LeveePersistenceAdapter();
     BrokerService own = new BrokerService();

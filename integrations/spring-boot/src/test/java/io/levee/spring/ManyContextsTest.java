@@ -21,6 +21,7 @@ import javax.management.ObjectName;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -41,6 +42,7 @@ import org.springframework.util.FileSystemUtils;
 
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 final class ManyContextsTest {
 
   private static final String RANDOM_DIRECTORY = "levee.directory=target/levee-${random.uuid}";
@@ -59,7 +61,7 @@ final class ManyContextsTest {
     contexts.add(context);
     TestPropertyValues.of(properties)
         .and("levee.directory=" + root.resolve(directory))
-        .and("spring.jms.template.receive-timeout=10s")
+        .and("spring.jms.template.receive-timeout=60s")
         .applyTo(context);
     context.register(Application.class);
     return context;

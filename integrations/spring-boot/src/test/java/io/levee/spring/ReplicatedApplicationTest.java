@@ -1,21 +1,22 @@
 package io.levee.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.leveldb.cluster.Cluster;
 import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
+import io.levee.testkit.process.Ports;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.StringReader;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
 import org.apache.activemq.broker.BrokerService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.jms.core.JmsTemplate;
 
 @Timeout(300)
+@Tag("slow")
 final class ReplicatedApplicationTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -38,10 +40,8 @@ final class ReplicatedApplicationTest {
 
   @TempDir Path directory;
 
-  private static String freeAddress() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
-    }
+  private static String freeAddress() {
+    return "127.0.0.1:" + Ports.free();
   }
 
   private ApplicationContextRunner node(String id, String peers) {
@@ -75,7 +75,7 @@ final class ReplicatedApplicationTest {
   }
 
   @Test
-  void instancesStartAsStandbysAndKeepTheirMessagesOverFailovers() throws IOException {
+  void instancesStartAsStandbysAndKeepTheirMessagesOverFailovers() {
     String peers = "a=" + freeAddress() + ",b=" + freeAddress();
     String connectorA = "tcp://" + freeAddress();
     String connectorB = "tcp://" + freeAddress();
@@ -97,19 +97,23 @@ final class ReplicatedApplicationTest {
   private static void failOverAndBack(String peers, ApplicationContext a, ApplicationContext b)
       throws InterruptedException {
     a.getBean(JmsTemplate.class).convertAndSend("orders", "3 apples");
-    while (!isActive(a) && !isActive(b)) {
-      Thread.sleep(10);
-    }
+    await().atMost(PATIENCE).until(() -> isActive(a) || isActive(b));
     ApplicationContext leader = isActive(a) ? a : b;
     ApplicationContext standby = isActive(a) ? b : a;
-    assertThat(health(leader).getDetails())
-        .containsEntry("role", "LEADER")
-        .containsKey("diskBytes");
-    assertThat(health(standby).getStatus()).isEqualTo(Status.UP);
-    assertThat(role(standby, "follower")).isOne();
+    // The standby may not have heard of the leader yet.
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              assertThat(health(leader).getDetails())
+                  .containsEntry("role", "LEADER")
+                  .containsKey("diskBytes");
+              assertThat(health(standby).getStatus()).isEqualTo(Status.UP);
+              assertThat(role(standby, "follower")).isOne();
+            });
 
     transfer(peers, standby);
-    assertThat(role(standby, "leader")).isOne();
+    await().atMost(PATIENCE).untilAsserted(() -> assertThat(role(standby, "leader")).isOne());
     transfer(peers, leader);
 
     assertThat(standby.getBean(JmsTemplate.class).receiveAndConvert("orders"))
@@ -119,7 +123,7 @@ final class ReplicatedApplicationTest {
   }
 
   @Test
-  void withoutABrokerUrlTheStartFailsAndNamesTheProperty() throws IOException {
+  void withoutABrokerUrlTheStartFailsAndNamesTheProperty() {
     node("a", "a=" + freeAddress() + ",b=" + freeAddress())
         .run(
             context ->

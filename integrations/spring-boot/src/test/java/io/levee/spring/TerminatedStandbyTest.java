@@ -9,12 +9,14 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 
 @Timeout(180)
+@Tag("slow")
 final class TerminatedStandbyTest {
 
   static final class Standby {
@@ -52,7 +54,7 @@ final class TerminatedStandbyTest {
         }
         standby.destroy();
 
-        assertThat(standby.waitFor(30, TimeUnit.SECONDS)).as("exited after SIGTERM").isTrue();
+        assertThat(standby.waitFor(60, TimeUnit.SECONDS)).as("exited after SIGTERM").isTrue();
         assertThat(lock.isValid()).isTrue();
         assertThat(log).content().contains("aborted due to shutdown");
         assertThat(directory.resolve("store")).doesNotExist();

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +19,7 @@ import org.springframework.jms.core.JmsTemplate;
 
 /** The application as its users run it, stopped and started again. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class OrdersApplicationTest {
 
   private static final String PACKING_OFF = "--spring.jms.listener.auto-startup=false";
@@ -55,8 +58,8 @@ class OrdersApplicationTest {
     }
     assertThat(output).doesNotContain("Packed");
     try (ConfigurableApplicationContext application = start()) {
-      await().until(() -> output.getOut().contains("Packed 2 pears"));
-      await().until(() -> waiting(application).isEmpty());
+      await().atMost(Duration.ofMinutes(1)).until(() -> output.getOut().contains("Packed 2 pears"));
+      await().atMost(Duration.ofMinutes(1)).until(() -> waiting(application).isEmpty());
     }
     assertThat(output).containsSubsequence("Packed 3 apples", "Packed 2 pears");
     try (ConfigurableApplicationContext application = start(PACKING_OFF)) {
