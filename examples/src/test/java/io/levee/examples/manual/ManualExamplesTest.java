@@ -8,11 +8,14 @@ import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
@@ -20,6 +23,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ManualExamplesTest {
 
   private static final Pattern JAVA_CALL = Pattern.compile("\\w\\.\\w+\\(.*\\);");
+  private static final Pattern LOOPBACK_PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:)\\d+");
 
   @TempDir static Path directory;
 
@@ -57,6 +62,7 @@ final class ManualExamplesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource({"examples", "overviewExamples"})
+  @Tag("slow")
   void exampleRunsAndPrintsWhatThePageShows(JavaExample example) throws IOException {
     Program program = example.program();
 
@@ -81,6 +87,7 @@ final class ManualExamplesTest {
   }
 
   @Test
+  @Tag("slow")
   void theReadmeExampleTurnsAnOrderIntoAnInvoice() throws IOException {
     MarkdownPage readme = MarkdownPage.read(MarkdownPage.ROOT.resolve("README.md"));
     Program program = JavaExample.in(List.of(readme)).get(0).program();
@@ -141,7 +148,8 @@ final class ManualExamplesTest {
   private Path compile(Program program) throws IOException {
     Path classes = Files.createTempDirectory(directory, "example");
     Path source =
-        Files.writeString(classes.resolve(program.className() + ".java"), program.source());
+        Files.writeString(
+            classes.resolve(program.className() + ".java"), onFreePorts(program.source()));
     Iterable<? extends JavaFileObject> units = files.getJavaFileObjects(source);
     List<String> options = List.of("-proc:none", "-d", classes.toString());
     StringWriter errors = new StringWriter();
@@ -150,6 +158,14 @@ final class ManualExamplesTest {
 
     assertThat(compiled).withFailMessage(errors::toString).isTrue();
     return classes;
+  }
+
+  private static String onFreePorts(String source) {
+    Map<String, String> ports = new HashMap<>();
+    return LOOPBACK_PORT
+        .matcher(source)
+        .replaceAll(
+            port -> ports.computeIfAbsent(port.group(), shown -> String.valueOf(Ports.free())));
   }
 
   private String run(Path classes, String mainClass) throws IOException {

@@ -28,11 +28,9 @@ final class PackageOverviews {
   /** The overviews in the main sources of all modules. */
   static List<MarkdownPage> all() throws IOException {
     List<MarkdownPage> pages = new ArrayList<>();
-    try (Stream<Path> modules = Files.walk(MarkdownPage.ROOT, 2)) {
-      for (Path module : modules.sorted().toList()) {
-        for (Path file : packageInfos(module.resolve("src/main/java"))) {
-          pages.add(read(file));
-        }
+    for (Path module : Poms.read().modules().values()) {
+      for (Path file : packageInfos(module.resolve("src/main/java"))) {
+        pages.add(read(file));
       }
     }
     return pages;

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,9 @@ final class ModulePathTest {
 
   private static final String LIBRARIES =
       "(levee-store-(?!testkit|ratis)|leveldbjni|rocksdbjni|slf4j-api).*[.]jar";
+
+  private static final String NATIVE_ACCESS =
+      "--enable-native-access=leveldbjni.all,rocksdbjni,io.levee.leveldb";
 
   private static final String PROGRAM =
       """
@@ -72,12 +76,28 @@ final class ModulePathTest {
                     source.toString()))
         .isZero();
 
+    String modules = jars + File.pathSeparator + classes;
+
+    assertThat(run(modules, System.getProperty("os.arch")).resolve("FORMAT-2-ROCKSDB"))
+        .matches(marker -> Files.exists(marker) != Platform.hasLevelDb(), "marks only a fallback");
+    if (Platform.hasLevelDb() && Platform.isLinux()) {
+      // LevelDB's loader takes arm64 for ARM, and RocksDB's takes it for x86_64.
+      assertThat(run(modules, "arm64").resolve("FORMAT-2-ROCKSDB")).exists();
+    }
+  }
+
+  /** Returns the store that the program has created with the default options. */
+  private Path run(String modules, String architecture) throws IOException {
+    assertThat(Files.readString(Path.of("../docs/embed/embed.md"))).contains(NATIVE_ACCESS);
+    Path stores = directory.resolve(architecture);
     String output =
         Launcher.jdkTool("java")
-            .arguments("-XX:TieredStopAtLevel=1", "-p", jars + File.pathSeparator + classes)
-            .arguments("-m", "app/app.Main", directory.toString())
+            .arguments("-XX:TieredStopAtLevel=1", "-Dos.arch=" + architecture, NATIVE_ACCESS)
+            .arguments("-p", modules, "-m", "app/app.Main", stores.toString())
             .run();
 
+    assertThat(output).doesNotContain("WARNING");
     assertThat(output.lines()).filteredOn("opened in module io.levee.leveldb"::equals).hasSize(2);
+    return stores.resolve("default");
   }
 }
