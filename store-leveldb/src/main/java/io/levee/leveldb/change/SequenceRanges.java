@@ -90,6 +90,15 @@ public final class SequenceRanges {
     return lastByFirst.getOrDefault(first, 0L);
   }
 
+  /** Copies a result of {@link #lastOf} from another set. Merges nothing. */
+  void setLastOf(long first, long last) {
+    if (last == 0) {
+      lastByFirst.remove(first);
+    } else {
+      lastByFirst.put(first, last);
+    }
+  }
+
   /** Drops the highest range. */
   void dropHighest() {
     lastByFirst.pollLastEntry();

@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The mutable state of a subscription. Only the committing thread changes it. Readers may call
- * {@link #isSettled} and {@link #nextPending}; at worst they skip a message whose settlement is
- * still being written.
+ * The mutable state of a subscription, changed under the writer lock. It includes unconfirmed
+ * commits, so reads use {@link #confirmed}. The sweep may look at it, because it only proposes.
  */
 public final class SubscriptionImage {
 
@@ -23,6 +22,9 @@ public final class SubscriptionImage {
   private final SequenceRanges settledAhead = new SequenceRanges();
   private final Map<Long, Long> heldBytesBySequence = new HashMap<>();
   private Set<Long> touchedFirsts = new HashSet<>();
+  private final ConfirmedSettlements confirmed = new ConfirmedSettlements();
+  private Set<Long> unpublishedFirsts = new HashSet<>();
+  private Map<Long, Boolean> unpublishedHolds = new HashMap<>();
   private long settledThrough;
   private long settledCount;
   private long settledBytes;
@@ -69,16 +71,21 @@ public final class SubscriptionImage {
     return ended || sequence <= settledThrough || settledAhead.contains(sequence);
   }
 
-  /** The lowest sequence at or above {@code sequence} that is neither settled nor held. */
-  public synchronized long nextPending(long sequence) {
-    long next = Math.max(sequence, settledThrough + 1);
-    long before;
-    do {
-      before = next;
-      next = settledAhead.nextAbsent(next);
-      next += heldBytesBySequence.containsKey(next) ? 1 : 0;
-    } while (next != before);
-    return next;
+  /** Returns what readers see. */
+  public ConfirmedSettlements confirmed() {
+    return confirmed;
+  }
+
+  /** Returns what was restored or written since the last call. */
+  public synchronized ConfirmedSettlements.Delta takeDelta() {
+    Map<Long, Long> ranges = new HashMap<>();
+    for (Long first : unpublishedFirsts) {
+      ranges.put(first, settledAhead.lastOf(first));
+    }
+    Map<Long, Boolean> holds = unpublishedHolds;
+    unpublishedFirsts = BatchBuffers.of(unpublishedFirsts);
+    unpublishedHolds = new HashMap<>();
+    return new ConfirmedSettlements.Delta(confirmed, settledThrough, ranges, holds);
   }
 
   /** Whether a prepared branch will settle the message of that sequence. */
@@ -106,17 +113,21 @@ public final class SubscriptionImage {
     }
     heldBytesBySequence.put(sequence, bytes);
     heldBytes += bytes;
+    unpublishedHolds.put(sequence, true);
   }
 
   /** Unlocks a message, because its branch has ended. */
   synchronized void release(long sequence) {
     Long bytes = heldBytesBySequence.remove(sequence);
-    heldBytes -= bytes == null ? 0 : bytes;
+    if (bytes != null) {
+      heldBytes -= bytes;
+      unpublishedHolds.put(sequence, false);
+    }
   }
 
   /** Adds a range that was read from disk. */
   public synchronized void restoreSettled(long first, long last) {
-    settledAhead.add(first, last, touched -> {});
+    settledAhead.add(first, last, unpublishedFirsts::add);
   }
 
   /**
@@ -151,7 +162,7 @@ public final class SubscriptionImage {
     settledBytes += delta;
   }
 
-  /** Marks it as removed, so that a reader that still has it sees no pending messages. */
+  /** Marks it as removed, so that a sweep that still has it sees no pending messages. */
   synchronized void end() {
     ended = true;
   }
@@ -169,6 +180,7 @@ public final class SubscriptionImage {
         out.put(rangeKey, new SettledRecord(last).toBytes(rangeKey));
       }
     }
+    unpublishedFirsts.addAll(touchedFirsts);
     touchedFirsts = BatchBuffers.of(touchedFirsts);
   }
 

@@ -1,7 +1,6 @@
 package io.levee.leveldb.read;
 
 import io.levee.leveldb.change.Intent;
-import io.levee.leveldb.change.SubscriptionImage;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.visible.Visible.DestinationView;
@@ -101,12 +100,11 @@ public final class SubscriptionReader implements Subscriptions {
           if (subscription.isEmpty()) {
             return NOTHING;
           }
-          SubscriptionImage image = subscription.get().image();
           long from =
               Math.max(request.afterSequence(), subscription.get().record().settledThrough());
           PageRequest unsettled =
               new PageRequest(request.lane(), from, request.limit(), request.maxBytes());
-          return messages.page(view.get(), unsettled, image::nextPending);
+          return messages.page(view.get(), unsettled, subscription.get()::nextPending);
         });
   }
 
@@ -117,7 +115,7 @@ public final class SubscriptionReader implements Subscriptions {
           Optional<DestinationView> view = view(topic);
           return sequence > 0
               && view.flatMap(found -> visible.subscription(found.id(), name))
-                  .filter(subscription -> subscription.image().nextPending(sequence) == sequence)
+                  .filter(subscription -> subscription.nextPending(sequence) == sequence)
                   .isPresent()
               && messages.entry(new Position(view.get().id(), 0, sequence)).isPresent();
         });

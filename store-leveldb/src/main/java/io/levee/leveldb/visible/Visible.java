@@ -1,6 +1,7 @@
 package io.levee.leveldb.visible;
 
 import io.levee.leveldb.change.BranchImage;
+import io.levee.leveldb.change.ConfirmedSettlements;
 import io.levee.leveldb.change.DestinationImage;
 import io.levee.leveldb.change.Image;
 import io.levee.leveldb.change.SubscriptionImage;
@@ -26,8 +27,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The committed state that readers see, published by the committing thread after each write: where
- * every scan may start and must end. The image itself runs ahead and is not for readers.
+ * The committed state that readers see, published after each confirmed write: where every scan may
+ * start and must end. The image itself runs ahead and is not for readers.
  */
 public final class Visible {
 
@@ -83,6 +84,11 @@ public final class Visible {
       this(image, image.toRecord(), image.heldCount(), image.heldBytes());
     }
 
+    /** As {@link ConfirmedSettlements#nextPending}. */
+    public long nextPending(long sequence) {
+      return image.confirmed().nextPending(sequence);
+    }
+
     public SubscriptionInfo toInfo(DestinationView topic) {
       return new SubscriptionInfo(
           topic.destination(),
@@ -100,7 +106,8 @@ public final class Visible {
   public record Update(
       Image.Touched touched,
       List<DestinationView> destinations,
-      List<SubscriptionView> subscriptions) {
+      List<SubscriptionView> subscriptions,
+      List<ConfirmedSettlements.Delta> settlements) {
 
     public static Update of(Image.Touched touched) {
       List<DestinationView> destinations = new ArrayList<>(touched.destinations().size());
@@ -114,10 +121,12 @@ public final class Visible {
                 image.sweepGeneration()));
       }
       List<SubscriptionView> subscriptions = new ArrayList<>(touched.subscriptions().size());
+      List<ConfirmedSettlements.Delta> settlements = new ArrayList<>();
       for (SubscriptionImage image : touched.subscriptions()) {
+        settlements.add(image.takeDelta());
         subscriptions.add(new SubscriptionView(image));
       }
-      return new Update(touched, destinations, subscriptions);
+      return new Update(touched, destinations, subscriptions, settlements);
     }
   }
 
@@ -166,6 +175,8 @@ public final class Visible {
       ofTopic(image.topicId())
           .computeIfPresent(image.name(), (name, view) -> view.image() == image ? null : view);
     }
+    // Before the topics, so that a message that its own batch settles is never seen as pending.
+    update.settlements().forEach(ConfirmedSettlements.Delta::publish);
     update.destinations().forEach(this::publish);
     for (int id : touched.forgottenDestinations()) {
       waitingForErasing.remove(id);
