@@ -28,6 +28,10 @@ final class Checkpointer {
   private volatile LogAppender.Frozen pending;
   private volatile EngineException failure;
 
+  /** Allocated in advance, for a failure that leaves no heap to describe it. */
+  private final EngineException outOfMemory =
+      new EngineException(Code.FAILED, "a checkpoint ran out of memory");
+
   Checkpointer(
       StoreLocation location,
       EngineOptions options,
@@ -151,12 +155,19 @@ final class Checkpointer {
     if (failure != null) {
       throw stopped();
     }
+    boolean intact = false;
     try {
       work.run();
+      intact = true;
     } catch (EngineException e) {
-      throw e.code() == Code.DISK_FULL ? e : fail(e);
+      intact = e.code() == Code.DISK_FULL;
+      throw intact ? e : fail(e);
     } catch (RuntimeException | Error e) {
       throw fail(new EngineException(Code.FAILED, e.toString(), e));
+    } finally {
+      if (!intact && failure == null) {
+        failure = outOfMemory;
+      }
     }
   }
 

@@ -38,6 +38,10 @@ final class LogAppender {
   private volatile LogPosition position;
   private volatile EngineException failure;
 
+  /** Allocated in advance, for a failure that leaves no heap to describe it. */
+  private final EngineException outOfMemory =
+      new EngineException(Code.FAILED, "a write to the commit log ran out of memory");
+
   LogAppender(StoreLocation location, CommitLog log, ReadViews views, RecoveredState recovered) {
     this.location = location;
     this.log = log;
@@ -126,6 +130,7 @@ final class LogAppender {
   }
 
   private <T> T locked(LogCall<T> call) {
+    boolean intact = false;
     lock.lock();
     try {
       if (failure != null) {
@@ -133,6 +138,7 @@ final class LogAppender {
       }
       T result = call.run();
       updateFigures();
+      intact = true;
       return result;
     } catch (IOException e) {
       failure = location.failure(Code.FAILED, "the commit log cannot be written: ", e);
@@ -143,6 +149,9 @@ final class LogAppender {
       }
       throw e;
     } finally {
+      if (!intact && failure == null) {
+        failure = outOfMemory;
+      }
       lock.unlock();
     }
   }
