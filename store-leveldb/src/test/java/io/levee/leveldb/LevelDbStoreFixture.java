@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Opens the store in a directory of its own, which it deletes in the end. */
-final class LevelDbStoreFixture implements StoreFixture {
+class LevelDbStoreFixture implements StoreFixture {
 
   private final Path directory;
   private final UnaryOperator<StoreOptions> adjustment;
@@ -36,7 +36,11 @@ final class LevelDbStoreFixture implements StoreFixture {
 
   @Override
   public MessageStore open(InstantSource clock) {
-    return LevelDbMessageStore.open(directory, adjustment.apply(SmallStore.options(clock)));
+    return open(directory, adjustment.apply(SmallStore.options(clock)));
+  }
+
+  MessageStore open(Path directory, StoreOptions options) {
+    return LevelDbMessageStore.open(directory, options);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package io.levee.leveldb.change;
 
-/** Receives the result of each append to a log topic, in order, on the committing thread. */
+/** Receives the result of each append to a log topic, in order, under the writer lock. */
 public interface AppendListener {
 
   /** Messages were appended at the positions {@code first} to {@code last}. */

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * The XA branches in the image: by id, in prepare order, by locked position, and counted per
- * destination. Used only by the committing thread, and by recovery before that thread starts.
+ * destination. Used only under the writer lock, and by recovery before the first commit.
  */
 public final class BranchTable {
 

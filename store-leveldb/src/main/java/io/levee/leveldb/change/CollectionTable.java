@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The collections in the image, with their counters but not their items. Used only by the
- * committing thread, and by recovery before that thread starts.
+ * The collections in the image, with their counters but not their items. Used only under the writer
+ * lock, and by recovery before the first commit.
  */
 public final class CollectionTable {
 

@@ -8,7 +8,7 @@ import io.levee.store.DestinationOptions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The mutable state of a destination. Used only by the committing thread. */
+/** The mutable state of a destination. Used only under the writer lock. */
 public final class DestinationImage {
 
   private final Destination destination;

@@ -15,10 +15,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * then need no lookup, which in a store of a million messages is the most expensive part of an
  * acknowledgement.
  *
- * <p>The committing thread never finds a stale entry. It records each batch's changes before it
- * plans the next. A reader's entry is rejected if a batch that the reader may not have seen has
- * changed the slot. Each slot therefore also stores the last batch that changed any message that
- * maps to it.
+ * <p>The writer never finds a stale entry. It records each batch's changes before it plans the
+ * next. A reader's entry is rejected if a batch that the reader may not have seen has changed the
+ * slot. Each slot therefore also stores the last batch that changed any message that maps to it.
  */
 public final class EntryOutlines {
 
@@ -55,7 +54,7 @@ public final class EntryOutlines {
     }
   }
 
-  // For the committing thread.
+  // For the writer.
 
   /**
    * Returns the outline at {@code position} as of the last batch. Empty means not cached: the

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 
 /**
  * A consumer group and its in-flight messages (at most 10,000), indexed by position and by
- * redelivery time. Used only by the committing thread, and by recovery before that thread starts.
+ * redelivery time. Used only under the writer lock, and by recovery before the first commit.
  */
 public final class GroupImage {
 

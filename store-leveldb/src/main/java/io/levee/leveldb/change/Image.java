@@ -27,8 +27,8 @@ import java.util.function.Predicate;
  * The in-memory state that planners use: destinations, subscriptions, producers, streamed bodies,
  * collections, log topics and the next ids. It has no entry per stored message.
  *
- * <p>Used only by the committing thread, and by recovery before that thread starts. It is ahead of
- * the disk by the pending batch, and by those whose sync is running.
+ * <p>Used only under the writer lock, and by recovery before the first commit. It is ahead of the
+ * disk by the pending batch, and by those whose sync is running.
  */
 public final class Image {
 

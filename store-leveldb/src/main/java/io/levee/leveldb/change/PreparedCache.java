@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * The messages of the newest small branches, without their bodies. A branch usually commits right
- * after its prepare, and then needs no read from the log. Used by the committing thread.
+ * after its prepare, and then needs no read from the log. Used under the writer lock.
  */
 public final class PreparedCache {
 

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 
 /**
  * The schedules of all log topics or all queues, ordered by due time. It has no entry per delayed
- * message. Used by the committing thread, and by recovery.
+ * message. Used under the writer lock, and by recovery.
  */
 public final class ScheduleTable {
 

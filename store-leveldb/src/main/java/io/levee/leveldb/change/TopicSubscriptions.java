@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * The subscriptions of one JMS topic. Each settlement must find out whether another subscription
  * still needs the message. The one that matched last time nearly always matches again, so the
  * search starts there. Over a message's life, each subscription is then checked about once, however
- * many there are. Used only by the committing thread.
+ * many there are. Used only under the writer lock.
  */
 final class TopicSubscriptions {
 

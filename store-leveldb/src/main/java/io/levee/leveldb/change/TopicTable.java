@@ -23,7 +23,7 @@ import java.util.TreeSet;
 
 /**
  * The log topics in the image: their first and last positions, readers and groups, but not their
- * messages. Used only by the committing thread, and by recovery before that thread starts.
+ * messages. Used only under the writer lock, and by recovery before the first commit.
  */
 public final class TopicTable {
 

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The streamed bodies that no message has claimed, by id. Used only by the committing thread,
- * except for the totals.
+ * The streamed bodies that no message has claimed, by id. Used only under the writer lock, except
+ * for the totals.
  */
 public final class UnfinishedContents {
 

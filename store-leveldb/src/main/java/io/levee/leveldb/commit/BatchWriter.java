@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes a planned group as one batch and decides whether it is synced. No other class calls {@link
- * Engine#write}. Called under the committer's lock; {@link #writes} may be read by any thread.
+ * Engine#write}. Called under the writer lock; {@link #writes} may be read by any thread.
  */
 final class BatchWriter {
 
@@ -74,9 +74,9 @@ final class BatchWriter {
   /**
    * Writes what is pending. May turn entries of {@code planned} into refusals on a full disk.
    *
-   * @param pipelined whether to leave the sync to the result's {@link WrittenGroup#write}
+   * @param pipelined whether to leave the sync to the result's {@link CommitGroup.Written#write}
    */
-  WrittenGroup write(List<PlannedCommit> planned, boolean sync, boolean pipelined) {
+  CommitGroup.Written write(List<PlannedCommit> planned, boolean sync, boolean pipelined) {
     if (pending.isEmpty() && !image.isTouched()) {
       return writeNothing(planned, sync, pipelined);
     }
@@ -99,7 +99,8 @@ final class BatchWriter {
    * A result can depend on an unsynced write, such as a buffered acknowledgement, so a group that
    * changes nothing may still need a sync. On a full disk, the commits that need it are rejected.
    */
-  private WrittenGroup writeNothing(List<PlannedCommit> planned, boolean sync, boolean pipelined) {
+  private CommitGroup.Written writeNothing(
+      List<PlannedCommit> planned, boolean sync, boolean pipelined) {
     PendingWrite write = CONFIRMED;
     try {
       write = sync ? syncBuffered(pipelined) : CONFIRMED;
@@ -116,14 +117,14 @@ final class BatchWriter {
     return written(planned, Image.Touched.NOTHING, new WrittenKeys(), write, OptionalLong.empty());
   }
 
-  private WrittenGroup written(
+  private CommitGroup.Written written(
       List<PlannedCommit> planned,
       Image.Touched touched,
       WrittenKeys keys,
       PendingWrite write,
       OptionalLong syncBegunNanos) {
     long commitNumber = image.head().commitNumber();
-    return new WrittenGroup(
+    return new CommitGroup.Written(
         planned, Visible.Update.of(touched), keys, commitNumber, !buffered, write, syncBegunNanos);
   }
 

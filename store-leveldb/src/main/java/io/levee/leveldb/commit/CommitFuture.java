@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The result of a commit. It can be cancelled until the committing thread takes the commit. Only
- * one of the two succeeds, so a cancelled commit is never written.
+ * The result of a commit. It can be cancelled until the writer takes the commit. Only one of the
+ * two succeeds, so a cancelled commit is never written.
  */
 final class CommitFuture extends CompletableFuture<Receipt> {
 
@@ -20,9 +20,7 @@ final class CommitFuture extends CompletableFuture<Receipt> {
    */
   private final AtomicReference<List<Runnable>> delegated = new AtomicReference<>();
 
-  /**
-   * Claims the commit, or returns false if it was cancelled. Called once, by the committing thread.
-   */
+  /** Claims the commit, or returns false if it was cancelled. Called once, by the writer. */
   boolean begin() {
     return decided.compareAndSet(false, true);
   }

@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * Plans the transactions of a group in order, each on top of those before it. Accepted changes go
- * into the image and the pending view. Called under the committer's lock.
+ * into the image and the pending view. Called under the writer lock.
  */
 final class CommitPlanner {
 

@@ -37,7 +37,7 @@ final class CommitPublisher {
     return commitNumber;
   }
 
-  void publish(WrittenGroup group, boolean large) {
+  void publish(CommitGroup.Written group, boolean large) {
     List<PlannedCommit> planned = group.planned();
     WrittenKeys writtenKeys = group.keys();
     commitNumber = group.commitNumber();

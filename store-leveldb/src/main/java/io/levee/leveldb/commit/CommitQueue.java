@@ -11,7 +11,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The transactions that wait for the committing thread. The queue is bounded in bytes and blocks
+ * The transactions that wait for the writer thread. The queue is bounded in bytes and blocks
  * callers when full, so that a burst of asynchronous commits cannot exhaust the heap.
  */
 final class CommitQueue {
@@ -35,7 +35,7 @@ final class CommitQueue {
   private final CommitDelayBackoff forSecond;
   private final CommitDelayBackoff forAll;
   private final StallRecorder full;
-  private int wanted; // how many SYNC commits must wait before the committing thread is woken
+  private int wanted; // how many SYNC commits must wait before the writer thread is woken
   private boolean taken; // the last group taken has not completed yet
   private boolean passing; // a caller bypasses the queue, and wakes the writer afterwards
   private int expected; // SYNC commits that completed together; their callers may return together
@@ -50,7 +50,7 @@ final class CommitQueue {
   }
 
   /**
-   * Adds a transaction, and blocks while the queue is full. The committing thread passes {@code
+   * Adds a transaction, and blocks while the queue is full. A commit callback passes {@code
    * unbounded} to skip that wait, because it would wait for itself.
    *
    * @throws StoreException if the queue was ended, or the wait was interrupted
@@ -184,7 +184,8 @@ final class CommitQueue {
 
   /** Drops cancelled commits. */
   private List<Commit> takeWaiting() {
-    List<Commit> group = new ArrayList<>();
+    // Sized first, so that a lack of heap cannot lose a commit that has left the queue.
+    List<Commit> group = new ArrayList<>(Math.min(waiting.size(), MAX_GROUP_COMMITS));
     long bytes = 0;
     while (!waiting.isEmpty() && bytes < MAX_GROUP_BYTES && group.size() < MAX_GROUP_COMMITS) {
       Commit next = waiting.remove();

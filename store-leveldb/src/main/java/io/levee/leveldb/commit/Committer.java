@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * CommitPlanner}, {@link BatchWriter} and {@link CommitPublisher}.
  *
  * <p>It has its own thread, but an uncontended blocking commit runs on the caller's thread, because
- * two thread wake-ups take longer than the work. Either thread holds {@link #committing}, which
+ * two thread wake-ups take longer than the work. Either thread holds {@link #writerLock}, which
  * guards the image, the planner and the writer.
  *
  * <p>On a fast disk, that thread also syncs and publishes the group. On a slow one, the group
@@ -46,8 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class Committer implements Runnable {
 
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
-  private static final Runnable NOTHING = () -> {};
-  private static final String AGAIN = " Close the store and reopen it.";
 
   /** The longest that a group waits while a backlog of due messages is written. */
   private static final long MAX_DUE_NANOS = 200_000_000L;
@@ -62,16 +59,11 @@ public final class Committer implements Runnable {
   private final BatchWriter writer;
   private final GroupPipeline pipeline;
   private final CommitPublisher publisher;
+  private final FailStop failStop;
   private final ExecutorService syncThreads = Executors.newCachedThreadPool(Committer::syncThread);
   private final Thread thread;
-  private final ReentrantLock committing = new ReentrantLock();
+  private final ReentrantLock writerLock = new ReentrantLock();
   private long untilFlushNanos = Long.MAX_VALUE; // used by the writer thread only
-
-  /** Allocated in advance, for a failure that leaves no heap to describe it. */
-  private final StoreException outOfMemory =
-      new StoreException(Code.STORE_FAILED, "A commit ran out of memory." + AGAIN);
-
-  private final AtomicReference<StoreException> failure = new AtomicReference<>();
 
   public Committer(
       Measures measures,
@@ -92,7 +84,10 @@ public final class Committer implements Runnable {
     this.flushing = new FlushPolicy(settings.flushCommits(), settings.flushIntervalMillis());
     this.planner = new CommitPlanner(planned, image, pending, settings, readOnly);
     this.writer = new BatchWriter(engine, image, pending, flushing);
-    this.pipeline = new GroupPipeline(writes.isPresent());
+    this.pipeline =
+        new GroupPipeline(
+            writes.isPresent(), engine.service(SyncPolicy.class).orElseGet(SyncPolicy::new));
+    this.failStop = new FailStop(queue, visible);
     this.publisher = new CommitPublisher(visible, image, observer, measures);
     this.thread = new Thread(this, "levee-committer");
     thread.setDaemon(true);
@@ -113,11 +108,11 @@ public final class Committer implements Runnable {
     BatchWriter.writeFirst(engine, format);
   }
 
-  /** Whether the caller is the committing thread, which must not wait for itself. */
+  /** Whether the caller plans or publishes a group, and so must not wait for itself. */
   boolean isCurrentThread() {
     return Thread.currentThread() == thread
         || pipeline.isTurnOfCurrentThread()
-        || committing.isHeldByCurrentThread();
+        || writerLock.isHeldByCurrentThread();
   }
 
   /**
@@ -128,24 +123,28 @@ public final class Committer implements Runnable {
    * @return true if the commit was completed; false if nothing was done
    */
   boolean commitHere(Commit commit, boolean interruptible) {
-    if (!flushing.isFreeFor(commit.durability()) || !committing.tryLock()) {
+    if (!flushing.isFreeFor(commit.durability()) || !writerLock.tryLock()) {
       return false;
     }
-    Runnable rest;
+    CommitGroup group;
     try {
+      group = newGroup();
+      group.take(List.of(commit));
       if (!(interruptible ? pipeline.isEmpty() : pipeline.hasRoom()) || !queue.pass()) {
         return false;
       }
       commit.answer().begin();
-      rest = process(List.of(commit));
+      process(group);
     } finally {
-      committing.unlock();
+      writerLock.unlock();
     }
-    rest.run();
+    if (group.isInPipeline()) {
+      group.finish();
+    }
     return true;
   }
 
-  /** Queues a transaction. The committing thread completes its future. */
+  /** Queues a transaction. Its group completes its future. */
   void submit(Commit commit) {
     queue.add(commit, isCurrentThread());
   }
@@ -169,7 +168,7 @@ public final class Committer implements Runnable {
 
   /** Returns the failure that stopped the store, or empty if there is none. */
   public Optional<StoreException> failure() {
-    return Optional.ofNullable(failure.get());
+    return failStop.failure();
   }
 
   public long commitNumber() {
@@ -184,22 +183,18 @@ public final class Committer implements Runnable {
   public void run() {
     try {
       takeGroups();
-      committing.lock();
+      writerLock.lock();
       try {
         pipeline.awaitEmpty();
-        if (failure.get() == null) {
+        if (failure().isEmpty()) {
           syncAtTheEnd();
         }
       } finally {
-        committing.unlock();
+        writerLock.unlock();
       }
     } catch (RuntimeException | Error e) {
-      fail(
-          e instanceof EngineException engine && engine.code() == EngineException.Code.TAKEN_OVER
-              ? EngineErrors.of(engine)
-              : new StoreException(Code.STORE_FAILED, "The commit thread terminated: " + e, e));
+      failWhatIsLeft(e);
     } finally {
-      refuseWhatIsLeft();
       syncThreads.shutdown();
     }
   }
@@ -220,14 +215,29 @@ public final class Committer implements Runnable {
   }
 
   /** Fails the remaining commits, so that no caller waits forever, whatever ended the thread. */
-  private void refuseWhatIsLeft() {
-    StoreException reason = failure().orElseGet(Committer::closed);
-    queue.end(reason);
-    pipeline.awaitEmpty();
-    while (!queue.isDrained()) {
-      List<Commit> left = queue.takeGroup();
-      left.forEach(commit -> commit.answer().completeExceptionally(reason));
+  private void failWhatIsLeft(Throwable cause) {
+    boolean drained = false;
+    while (!drained) {
+      try {
+        failStop.stop(cause); // first, so that no commit overtakes those taken here
+        CommitGroup group = newGroup();
+        group.take(queue.takeGroup());
+        group.fail(cause);
+        writerLock.lock(); // waits for a caller that is committing on its own thread
+        try {
+          pipeline.awaitEmpty();
+          drained = queue.isDrained();
+        } finally {
+          writerLock.unlock();
+        }
+      } catch (OutOfMemoryError stillFull) {
+        HeapReserve.releaseAndPause();
+      }
     }
+  }
+
+  private CommitGroup newGroup() {
+    return new CommitGroup(pipeline, publisher, failStop);
   }
 
   private static StoreException closed() {
@@ -249,47 +259,42 @@ public final class Committer implements Runnable {
       return false;
     }
     pipeline.awaitRoom(); // first, so that the group includes what arrives meanwhile
-    List<Commit> group = arrived ? queue.takeGroup() : List.of();
-    Runnable rest = NOTHING;
-    committing.lock();
+    CommitGroup group = newGroup();
+    group.take(arrived ? queue.takeGroup() : List.of());
     try {
-      pipeline.awaitRoom(); // a caller may have taken the slot
-      if (!arrived || !group.isEmpty()) {
-        rest = process(arrived ? group : flushWhatIsDue());
+      lockAndProcess(group, !arrived);
+      if (group.isInPipeline()) {
+        finishOnSyncThread(group);
       }
-      untilFlushNanos = flushing.nanosUntilDue(System.nanoTime());
-    } finally {
-      committing.unlock();
-    }
-    if (!NOTHING.equals(rest)) {
-      runOnSyncThread(rest);
+    } catch (RuntimeException | Error e) {
+      group.fail(e);
     }
     return true;
   }
 
-  private void runOnSyncThread(Runnable rest) {
+  private void lockAndProcess(CommitGroup group, boolean flushIsDue) {
+    writerLock.lock();
     try {
-      syncThreads.execute(rest);
+      pipeline.awaitRoom(); // a caller may have taken the slot
+      if (flushIsDue) {
+        group.take(flushWhatIsDue());
+      }
+      if (!group.commits().isEmpty()) {
+        process(group);
+      }
+      untilFlushNanos = flushing.nanosUntilDue(System.nanoTime());
+    } finally {
+      writerLock.unlock();
+    }
+  }
+
+  private void finishOnSyncThread(CommitGroup group) {
+    try {
+      syncThreads.execute(group::finish);
     } catch (OutOfMemoryError e) {
-      rest.run();
+      group.finish();
       log.warn("Cannot start a sync thread, so a sync did not overlap: {}", e.toString());
     }
-  }
-
-  private static int countSyncs(List<Commit> group) {
-    int syncs = 0;
-    for (Commit commit : group) {
-      syncs += commit.isSync() ? 1 : 0;
-    }
-    return syncs;
-  }
-
-  private static boolean isLarge(List<Commit> group) {
-    long bytes = 0;
-    for (Commit commit : group) {
-      bytes += commit.weightBytes();
-    }
-    return bytes >= CommitQueue.LARGE_GROUP_BYTES;
   }
 
   void pauseDelayedJobs() {
@@ -302,38 +307,20 @@ public final class Committer implements Runnable {
     return List.of(new Commit(List.of(), CommitDurability.SYNC));
   }
 
-  /**
-   * Plans and writes a group, and returns the work that remains to be done without the lock. That
-   * task holds a slot of the pipeline, so the caller must run it, and must do nothing before it
-   * that can fail.
-   */
-  private Runnable process(List<Commit> group) {
+  /** Plans and writes a group. Afterwards it has either ended, or is in the pipeline. */
+  private void process(CommitGroup group) {
     try {
       long begin = System.nanoTime();
-      boolean large = isLarge(group);
-      Optional<WrittenGroup> unconfirmed;
-      try {
-        unconfirmed = planAndWrite(group, large);
-      } finally {
-        boolean delayPays = !large && !pipeline.overlaps();
-        queue.answered(delayPays ? countSyncs(group) : 0, System.nanoTime() - begin);
-      }
-      return enterPipeline(unconfirmed, large);
+      failStop.requireNoFailure();
+      long now = clock.millis();
+      List<PlannedCommit> planned = planDue(now);
+      planned.addAll(planner.plan(group.commits(), now));
+      write(group, planned);
+      boolean delayPays = !pipeline.overlaps() && !group.isLarge();
+      queue.answered(delayPays ? group.syncCount() : 0, System.nanoTime() - begin);
     } catch (RuntimeException | Error e) {
-      failAfter(e);
-      pipeline.awaitEmpty(); // commits complete in order
-      // Completing a future again does nothing, so earlier results stand.
-      group.forEach(commit -> commit.answer().completeExceptionally(failure.get()));
-      return NOTHING;
+      group.fail(e);
     }
-  }
-
-  private Optional<WrittenGroup> planAndWrite(List<Commit> group, boolean large) {
-    requireNoFailure();
-    long now = clock.millis();
-    List<PlannedCommit> planned = planDue(now);
-    planned.addAll(planner.plan(group, now));
-    return write(planned, large);
   }
 
   /**
@@ -350,94 +337,22 @@ public final class Committer implements Runnable {
         && planned.stream().allMatch(p -> p.refusal() == null)
         && (planned.isEmpty() || System.nanoTime() - begin < MAX_DUE_NANOS)) {
       if (!planned.isEmpty()) {
-        enterPipeline(write(planned, false), false).run();
+        CommitGroup due = newGroup();
+        write(due, planned);
+        if (due.isInPipeline()) {
+          due.finish();
+        }
+        failStop.requireNoFailure();
       }
       planned = planner.plan(dueMessages.find(now), now);
     }
     return planned;
   }
 
-  /** Returns the group if it has to be confirmed in the pipeline. Otherwise it is published. */
-  private Optional<WrittenGroup> write(List<PlannedCommit> planned, boolean large) {
+  private void write(CommitGroup group, List<PlannedCommit> planned) {
     boolean sync = writer.wantsSync(planned);
     boolean pipelined = !pipeline.isEmpty() || (sync && pipeline.overlaps());
-    WrittenGroup group = writer.write(planned, sync, pipelined);
-    if (pipelined) {
-      return Optional.of(group);
-    }
-    publish(group, System.nanoTime(), large);
-    return Optional.empty();
-  }
-
-  private Runnable enterPipeline(Optional<WrittenGroup> group, boolean large) {
-    return group.isEmpty()
-        ? NOTHING
-        : pipeline.enter(slot -> confirmAndPublish(group.get(), slot, large));
-  }
-
-  /** Runs concurrently for several groups, but publishes them one at a time, in log order. */
-  private void confirmAndPublish(WrittenGroup group, GroupPipeline.Slot slot, boolean large) {
-    try {
-      long confirmedNanos;
-      try {
-        group.write().confirm();
-        confirmedNanos = System.nanoTime();
-      } finally {
-        slot.awaitTurn();
-      }
-      publish(group, confirmedNanos, large);
-    } catch (RuntimeException | Error e) {
-      failAfter(e);
-      group.planned().forEach(each -> each.commit().answer().completeExceptionally(failure.get()));
-    }
-  }
-
-  private void publish(WrittenGroup group, long confirmedNanos, boolean large) {
-    requireNoFailure(); // even a group that wrote nothing was planned on top of the earlier ones
-    group.syncBegunNanos().ifPresent(begin -> pipeline.synced(begin, confirmedNanos));
-    publisher.publish(group, large);
-  }
-
-  private void requireNoFailure() {
-    StoreException earlier = failure.get();
-    if (earlier != null) {
-      throw earlier;
-    }
-  }
-
-  /** Stops the store, unless it has already failed. */
-  private void failAfter(Throwable e) {
-    try {
-      fail(
-          e instanceof EngineException engine
-              ? EngineErrors.of(engine)
-              : new StoreException(Code.STORE_FAILED, "The commit thread failed: " + e, e));
-    } finally {
-      failure.compareAndSet(null, outOfMemory);
-    }
-  }
-
-  private void fail(StoreException cause) {
-    boolean takenOver = cause.code() == Code.TAKEN_OVER;
-    if (failure.compareAndSet(null, takenOver ? cause : failed(cause))) {
-      queue.end(failure.get());
-      visible.topics().wake();
-      visible.listener().ifPresent(QueueListener::storeStopped);
-      if (takenOver) { // routine in a cluster, and the stack would say nothing about the cause
-        log.error("The store has stopped: {}", cause.getMessage());
-      } else {
-        log.error("The store has stopped: {}{}", cause.getMessage(), AGAIN, cause);
-      }
-    }
-  }
-
-  private static StoreException failed(StoreException cause) {
-    return new StoreException(
-        Code.STORE_FAILED,
-        "A write failed and its outcome is unknown. Close the store and reopen it."
-            + " Cause: "
-            + cause.getMessage(),
-        cause);
+    group.written(writer.write(planned, sync, pipelined), pipelined);
   }
 
   /** Planners must see the groups whose sync is still running. Readers must not. */

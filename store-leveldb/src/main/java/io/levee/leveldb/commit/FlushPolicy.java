@@ -4,8 +4,8 @@ import io.levee.store.CommitDurability;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits what a power cut can lose, by the number and the age of unsynced commits. Used by the
- * committing thread.
+ * Limits what a power cut can lose, by the number and the age of unsynced commits. Used under the
+ * writer lock.
  */
 final class FlushPolicy {
 
@@ -22,7 +22,7 @@ final class FlushPolicy {
 
   /**
    * Whether a caller may run such a commit on its own thread. A write that waits for a timed sync
-   * needs the committing thread.
+   * needs the writer thread.
    */
   boolean isFreeFor(CommitDurability durability) {
     return intervalNanos == 0 || durability == CommitDurability.SYNC;

@@ -1,10 +1,8 @@
 package io.levee.leveldb.commit;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 
 /**
  * Counts the groups that are written but not yet published, admits new ones as the {@link
@@ -12,49 +10,22 @@ import java.util.function.Consumer;
  */
 final class GroupPipeline {
 
-  /** A group's place in the pipeline. */
-  final class Slot {
-    private final CompletableFuture<Void> previous;
-    private final CompletableFuture<Void> released = new CompletableFuture<>();
-
-    private Slot(CompletableFuture<Void> previous) {
-      this.previous = previous;
-    }
-
-    /** Waits until all earlier groups are finished. Ignores interrupts. */
-    void awaitTurn() {
-      previous.join();
-      inTurn = Thread.currentThread();
-    }
-
-    private void release() {
-      previous.join();
-      inTurn = null;
-      released.complete(null);
-      lock.lock();
-      try {
-        groups.decrementAndGet();
-        changed.signalAll();
-      } finally {
-        lock.unlock();
-      }
-    }
-  }
-
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
-  private final SyncPolicy policy = new SyncPolicy();
+  private final SyncPolicy policy;
   private final boolean supported;
-  private CompletableFuture<Void> newest = CompletableFuture.completedFuture(null);
   private long newestNanos;
   private volatile Thread inTurn;
 
   // Written under the lock, but read without it, so that a fast disk's commits need not take it.
-  private final AtomicInteger groups = new AtomicInteger();
+  private final AtomicLong entered = new AtomicLong();
+  private volatile long left;
   private volatile boolean overlaps;
 
   /** Without {@code supported}, the engine confirms one write at a time. */
-  GroupPipeline(boolean supported) {
+  GroupPipeline(boolean supported, SyncPolicy policy) {
+    this.policy = policy;
+    this.overlaps = supported && policy.depth() > 1;
     this.supported = supported;
   }
 
@@ -64,7 +35,7 @@ final class GroupPipeline {
   }
 
   boolean isEmpty() {
-    return groups.get() == 0;
+    return left == entered.get();
   }
 
   /** Whether a group may start now. */
@@ -105,47 +76,58 @@ final class GroupPipeline {
 
   /** A burst must not take all slots at once: the next commit would wait for a whole sync. */
   private long nanosUntilRoom() {
-    if (groups.get() >= policy.depth()) {
+    long groups = entered.get() - left;
+    if (groups >= policy.depth()) {
       return Long.MAX_VALUE;
     }
-    return groups.get() < 2 ? 0 : newestNanos + policy.spacingNanos() - System.nanoTime();
+    return groups < 2 ? 0 : newestNanos + policy.spacingNanos() - System.nanoTime();
   }
 
-  /**
-   * Adds a group after all others.
-   *
-   * @return a task that runs {@code finish} and then frees the slot. It must be run.
-   */
-  Runnable enter(Consumer<Slot> finish) {
+  /** Adds a group after all others, and returns its ticket, from 1. It must {@link #leave}. */
+  long enter() {
     lock.lock();
     try {
-      Slot slot = new Slot(newest);
-      Runnable task =
-          () -> {
-            try {
-              finish.accept(slot);
-            } finally {
-              slot.release();
-            }
-          };
-      newest = slot.released;
       newestNanos = System.nanoTime();
-      groups.incrementAndGet();
-      return task;
+      return entered.incrementAndGet();
     } finally {
       lock.unlock();
     }
+  }
+
+  /** Waits until all earlier groups have left. Ignores interrupts. */
+  void awaitTurn(long ticket) {
+    awaitLeft(ticket - 1);
+    inTurn = Thread.currentThread();
   }
 
   boolean isTurnOfCurrentThread() {
     return inTurn == Thread.currentThread();
   }
 
-  /** Waits until all groups are published. Ignores interrupts. */
-  void awaitEmpty() {
+  /** Removes the group whose turn it is. */
+  void leave(long ticket) {
     lock.lock();
     try {
-      while (groups.get() > 0) {
+      changed.signalAll(); // first, so that the call can be repeated if this runs out of heap
+      inTurn = null;
+      left = ticket;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits until the groups that have entered have left. Ignores interrupts. */
+  void awaitEmpty() {
+    awaitLeft(entered.get());
+  }
+
+  private void awaitLeft(long ticket) {
+    if (left >= ticket) {
+      return;
+    }
+    lock.lock();
+    try {
+      while (left < ticket) {
         changed.awaitUninterruptibly();
       }
     } finally {

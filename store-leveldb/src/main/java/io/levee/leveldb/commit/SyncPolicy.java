@@ -28,13 +28,21 @@ final class SyncPolicy {
   private int queued;
   private long lastEndNanos;
   private boolean overlaps;
+  private boolean forced;
   private long aloneNanos;
   private int backoffWindows;
   private int windowsToSkip;
 
+  /** Returns a policy that overlaps on any disk. A test's engine offers it as a service. */
+  static SyncPolicy alwaysOverlapping() {
+    SyncPolicy policy = new SyncPolicy();
+    policy.forced = true;
+    return policy;
+  }
+
   /** How many groups may be written and unconfirmed at once. */
   int depth() {
-    return overlaps ? MAX_SYNCS : 1;
+    return overlaps || forced ? MAX_SYNCS : 1;
   }
 
   /** The time between two starts that spreads the syncs evenly. */

@@ -5,8 +5,8 @@ import io.levee.leveldb.key.Keys;
 
 /**
  * The instant below which no message is known to expire, so that a sweep does not walk over what it
- * removed before. Lowered by the committing thread, raised by the sweep; lost at a restart, where
- * the first sweep starts from the beginning.
+ * removed before. Lowered by the publisher, raised by the sweep; lost at a restart, where the first
+ * sweep starts from the beginning.
  */
 public final class ExpiryWatermark {
 

@@ -17,8 +17,8 @@ import java.util.Map;
  * rewritten.
  *
  * <p>A range is due when its deleted keys outweigh the live ones that a compaction would rewrite,
- * or when its deletes have paused. Smaller amounts add up until then. The committing thread notes
- * keys, and the housekeeper takes ranges.
+ * or when its deletes have paused. Smaller amounts add up until then. The publisher notes keys, and
+ * the housekeeper takes ranges.
  */
 public final class DeadSpace {
 

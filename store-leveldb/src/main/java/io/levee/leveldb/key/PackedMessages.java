@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Messages to append to a log topic, encoded by the appending thread. The committing thread adds
- * only the position, the time and the running size. {@link MessagePack} reads the result and
- * documents the format.
+ * Messages to append to a log topic, encoded by the appending thread. The writer adds only the
+ * position, the time and the running size. {@link MessagePack} reads the result and documents the
+ * format.
  */
 public final class PackedMessages {
 

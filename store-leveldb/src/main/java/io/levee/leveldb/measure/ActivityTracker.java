@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What the store is doing at this moment: one thing on the committing thread, and compactions. */
+/** What the store is doing at this moment: one thing on the writer, and compactions. */
 final class ActivityTracker {
 
   private final AtomicInteger compactions = new AtomicInteger();

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Everything that one opening of a store measures of itself. For any thread; but {@link #answered}
- * is called by the committing thread alone.
+ * is called by the publisher alone.
  */
 public final class Measures {
 

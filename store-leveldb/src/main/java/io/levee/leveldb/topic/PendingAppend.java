@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Receives the positions of appended messages from the committing thread, and gives them to the
- * caller after the commit.
+ * Receives the positions of appended messages from the writer, and gives them to the caller after
+ * the commit.
  */
 public final class PendingAppend implements Appended, AppendListener {
 

@@ -15,9 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/**
- * Collects the positions that the committing thread assigned to one poll, and reads their messages.
- */
+/** Collects the positions that the writer assigned to one poll, and reads their messages. */
 final class PollResult implements Intent.PollListener {
 
   private record Handed(int groupId, int deliveries, long dueAtMillis) {}

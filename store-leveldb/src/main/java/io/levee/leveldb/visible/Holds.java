@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The messages that prepared branches hold, for readers. The committing thread updates it after
- * each write. Thread-safe.
+ * The messages that prepared branches hold, for readers. The publisher updates it after each write.
+ * Thread-safe.
  *
  * <p>A reader checks each message while it scans a slightly older snapshot. It may therefore find a
  * message that a branch's commit has just removed and released. A changed {@link #version} tells it

@@ -6,29 +6,30 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.engine.ForwardingEngine;
-import io.levee.engine.KeyRange;
-import io.levee.engine.ScanVisitor;
-import io.levee.engine.WritePipeline;
 import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.Message;
+import io.levee.store.PageRequest;
 import io.levee.store.Position;
 import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import io.levee.store.Subscriptions.Start;
+import io.levee.store.topic.TopicMessage;
+import io.levee.store.topic.TopicOptions;
+import io.levee.testkit.StoreText;
 import io.levee.testkit.process.Platform;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,17 +40,24 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store on a slow disk, whose syncs end when the test says so. */
+@EnabledIf(
+    value = "io.levee.testkit.process.Platform#canOverlapSyncs",
+    disabledReason = Platform.NEEDS_OVERLAPPING_SYNCS)
 final class OverlappingSyncsTest {
 
   private static final Destination QUEUE = Destination.queue("orders");
   private static final Message MESSAGE = Message.of(Bytes.EMPTY, Bytes.wrap(new byte[] {1}));
   private static final Bytes KEY = Bytes.wrap(new byte[] {2});
+  private static final Destination TOPIC = Destination.topic("prices");
+  private static final BranchId BRANCH = new BranchId(1, KEY, KEY);
 
   /** One for each write that has reached its confirmation while {@link #holding} was set. */
   private final List<CompletableFuture<Void>> syncs = new CopyOnWriteArrayList<>();
@@ -65,8 +73,6 @@ final class OverlappingSyncsTest {
         LevelDbMessageStore.open(
             new SlowDisk(engine),
             StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0));
-    assumeTrue(Platform.canOverlapSyncs(), Platform.NEEDS_OVERLAPPING_SYNCS);
-    assertThat(engine.pipeline()).isPresent();
     store.declare(QUEUE);
     for (int i = 0; i < SyncPolicy.WINDOW; i++) {
       store.collections().declare("c" + i);
@@ -118,6 +124,64 @@ final class OverlappingSyncsTest {
     syncs.get(1).complete(null);
     second.get(1, MINUTES);
     assertThat(store.collections().get("c0", KEY)).contains(KEY);
+  }
+
+  @Test
+  void subscriptionShowsEachAcknowledgementOnlyOnceItIsConfirmed() throws Exception {
+    subscribeToThreeMessages();
+    CompletableFuture<Receipt> ahead = hold(SYNC, tx -> tx.settle(TOPIC, KEY, 2));
+    CompletableFuture<Receipt> head = hold(SYNC, tx -> tx.settle(TOPIC, KEY, 1));
+    CompletableFuture<Void> purge = hold(() -> store.purge(TOPIC));
+    assertPending(1L, 2L, 3L);
+
+    confirm(0, ahead);
+    assertPending(1L, 3L);
+    confirm(1, head);
+    assertPending(3L);
+    confirm(2, purge);
+    assertPending();
+  }
+
+  @Test
+  void subscriptionShowsAPrepareAndItsRollbackOnlyOnceTheyAreConfirmed() throws Exception {
+    subscribeToThreeMessages();
+    StoreTransaction work = store.begin();
+    work.settle(TOPIC, KEY, 2);
+
+    CompletableFuture<Void> prepare = hold(() -> store.dtx().prepare(BRANCH, work));
+    assertPending(1L, 2L, 3L);
+    confirm(0, prepare);
+    CompletableFuture<Void> rollback = hold(() -> store.dtx().rollback(BRANCH));
+    assertPending(1L, 3L);
+    confirm(1, rollback);
+    assertPending(1L, 2L, 3L);
+  }
+
+  @Test
+  void noReadSeesUnconfirmedBranchesAppendsOrRemovals() throws Exception {
+    subscribeToThreeMessages();
+    store.topics().create("events", TopicOptions.KEEP_ALL);
+    StoreTransaction work = store.begin();
+    work.acknowledge(enqueueNow());
+    work.enqueue(QUEUE, MESSAGE);
+    store.dtx().prepare(BRANCH, work);
+    String confirmed = StoreText.describe(store);
+
+    List<CompletableFuture<?>> commits =
+        List.of(
+            hold(() -> store.dtx().commit(BRANCH)),
+            hold(SYNC, tx -> tx.append("events", TopicMessage.of(KEY))),
+            hold(() -> store.subscriptions().unsubscribe(TOPIC, KEY)));
+
+    assertThat(StoreText.describe(store)).isEqualTo(confirmed);
+    assertThat(store.workQueue(QUEUE).receive(0)).isEmpty();
+    for (int i = 0; i < commits.size(); i++) {
+      confirm(i, commits.get(i));
+      assertThat(StoreText.describe(store)).isNotEqualTo(confirmed);
+      confirmed = StoreText.describe(store);
+    }
+    holding = false;
+    assertThat(store.workQueue(QUEUE).receive(0)).isPresent();
   }
 
   @Test
@@ -234,6 +298,31 @@ final class OverlappingSyncsTest {
         .hasMessageContaining("it would deadlock");
   }
 
+  /** A second subscription keeps the acknowledged messages in the topic. */
+  private void subscribeToThreeMessages() {
+    store.declare(TOPIC);
+    store.subscriptions().subscribe(TOPIC, KEY, Bytes.EMPTY, Start.AT_FIRST);
+    store.subscriptions().subscribe(TOPIC, Bytes.utf8("other"), Bytes.EMPTY, Start.AT_FIRST);
+    StoreTransaction tx = store.begin();
+    for (int i = 0; i < 3; i++) {
+      tx.enqueue(TOPIC, MESSAGE);
+    }
+    tx.commit();
+  }
+
+  private void assertPending(Long... sequences) {
+    assertThat(store.subscriptions().browse(TOPIC, KEY, PageRequest.first(10)).items())
+        .extracting(message -> message.position().sequence())
+        .containsExactly(sequences);
+    assertThat(LongStream.of(1, 2, 3).filter(n -> store.subscriptions().isPending(TOPIC, KEY, n)))
+        .containsExactly(sequences);
+  }
+
+  private void confirm(int sync, CompletableFuture<?> commit) throws Exception {
+    syncs.get(sync).complete(null);
+    commit.get(1, MINUTES);
+  }
+
   private static void enqueueAndNote(StoreTransaction tx, List<Integer> order, int number) {
     tx.enqueue(QUEUE, MESSAGE);
     tx.beforeVisible(receipt -> order.add(number));
@@ -259,9 +348,18 @@ final class OverlappingSyncsTest {
   /** Returns when the commit is written and its confirmation has begun. */
   private CompletableFuture<Receipt> hold(
       CommitDurability durability, Consumer<StoreTransaction> work) {
+    return startHeld(() -> submit(durability, work));
+  }
+
+  private CompletableFuture<Void> hold(Runnable blockingCall) {
+    return startHeld(
+        () -> CompletableFuture.runAsync(blockingCall, task -> new Thread(task).start()));
+  }
+
+  private <T> CompletableFuture<T> startHeld(Supplier<CompletableFuture<T>> start) {
     holding = true;
     int before = syncs.size();
-    CompletableFuture<Receipt> commit = submit(durability, work);
+    CompletableFuture<T> commit = start.get();
     await().pollInterval(Duration.ofMillis(2)).until(() -> syncs.size() > before);
     return commit;
   }
@@ -273,12 +371,9 @@ final class OverlappingSyncsTest {
         .until(() -> !CompletableFuture.anyOf(futures).isDone());
   }
 
-  private final class SlowDisk extends ForwardingEngine {
-    private final Engine engine;
-
+  private final class SlowDisk extends OverlappingEngine {
     SlowDisk(Engine engine) {
       super(engine);
-      this.engine = engine;
     }
 
     @Override
@@ -290,22 +385,15 @@ final class OverlappingSyncsTest {
       }
     }
 
+    /** The store must find out by itself that this disk is slow. */
     @Override
-    public Optional<WritePipeline> pipeline() {
-      return engine.pipeline().map(HeldSyncs::new);
-    }
-  }
-
-  private final class HeldSyncs implements WritePipeline {
-    private final WritePipeline real;
-
-    HeldSyncs(WritePipeline real) {
-      this.real = real;
+    public <T> Optional<T> service(Class<T> type) {
+      return Optional.empty();
     }
 
     @Override
-    public PendingWrite begin(Batch batch, Durability durability) {
-      PendingWrite write = real.begin(batch, durability);
+    protected PendingWrite begin(Batch batch, Durability durability) {
+      PendingWrite write = super.begin(batch, durability);
       return () -> {
         if (holding) {
           CompletableFuture<Void> sync = new CompletableFuture<>();
@@ -317,15 +405,8 @@ final class OverlappingSyncsTest {
     }
 
     @Override
-    public Optional<byte[]> get(byte[] key) {
-      Optional<byte[]> value = real.get(key);
+    protected void afterPlannerRead() {
       afterPlannerRead.run();
-      return value;
-    }
-
-    @Override
-    public boolean scan(KeyRange range, ScanVisitor visitor) {
-      return real.scan(range, visitor);
     }
   }
 }

@@ -133,7 +133,8 @@ class WaitingCallerTest {
           begun.countDown();
           join(waiting);
         });
-    CompletableFuture<Receipt> busy = CompletableFuture.supplyAsync(first::commit);
+    CompletableFuture<Receipt> busy =
+        CompletableFuture.supplyAsync(first::commit, task -> new Thread(task).start());
     join(begun);
     Thread reader = Thread.currentThread();
     CompletableFuture<Void> release =

@@ -37,7 +37,7 @@ public final class TopicChore implements Housekeeper.Chore {
 
   private static final int BATCH_PACKS = 500;
 
-  /** The committing thread looks up each name; about what a transaction with it weighs. */
+  /** The writer looks up each name; about what a transaction with it weighs. */
   private static final int NAME_WEIGHT = 256;
 
   private static final int BATCH_WEIGHT = 512 << 10;

@@ -1,0 +1,219 @@
+package io.levee.leveldb.commit;
+
+import static io.levee.store.CommitDurability.SYNC;
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.Engine;
+import io.levee.engine.ForwardingEngine;
+import io.levee.engine.WritePipeline.PendingWrite;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.measure.StoreLog;
+import io.levee.store.Bytes;
+import io.levee.store.Destination;
+import io.levee.store.Message;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.TopicOptions;
+import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.process.Platform;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Every commit ends, even if there is no heap left to report why it failed. */
+@Timeout(value = 3, unit = MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class ExhaustedHeapTest {
+
+  private static final Destination ORDERS = Destination.queue("orders");
+  private static final Destination IDLE = Destination.queue("idle");
+  private static final long HOUR_MILLIS = 3_600_000;
+  private static final StoreOptions OPTIONS =
+      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void secondErrorFailsAllCommitsAndWakesReaders(boolean overlapping, boolean blocking)
+      throws Exception {
+    assumeTrue(!overlapping || Platform.canOverlapSyncs(), Platform.NEEDS_OVERLAPPING_SYNCS);
+    AtomicReference<Runnable> sync = new AtomicReference<>(() -> {});
+    try (MessageStore store = open(directory, overlapping, sync)) {
+      store.declare(IDLE);
+      Topic events = store.topics().create("events", TopicOptions.KEEP_ALL);
+      List<Future<?>> calls = new ArrayList<>();
+      calls.add(blocked(() -> store.workQueue(IDLE).receive(HOUR_MILLIS)));
+      calls.add(blocked(() -> events.await(1, HOUR_MILLIS)));
+      CompletableFuture<Void> submitted = new CompletableFuture<>();
+      sync.set(
+          () -> {
+            submitted.join();
+            throw new Indescribable();
+          });
+      calls.add(blocking ? blocked(send(store)::commit) : send(store).commitAsync(SYNC));
+      for (int i = 0; i < 10; i++) {
+        calls.add(send(store).commitAsync(SYNC));
+      }
+
+      submitted.complete(null);
+
+      for (Future<?> call : calls) {
+        assertThatThrownBy(() -> call.get(1, MINUTES))
+            .cause()
+            .hasMessageContaining("ran out of memory")
+            .isInstanceOfSatisfying(
+                StoreException.class,
+                e -> assertThat(e.code()).isEqualTo(StoreException.Code.STORE_FAILED));
+      }
+    }
+    assertWorkResumes();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"false,G1", "true,G1", "false,Serial"})
+  void commitEndsWhileTheHeapStaysFull(boolean overlapping, String collector) throws Exception {
+    assumeTrue(!overlapping || Platform.canOverlapSyncs(), Platform.NEEDS_OVERLAPPING_SYNCS);
+    List<String> options =
+        List.of(
+            "-Xmx16m",
+            "-XX:+Use" + collector + "GC",
+            "-Dorg.slf4j.simpleLogger.log." + StoreLog.NAME + "=error");
+    try (ForkedJvm jvm =
+        ForkedJvm.start(options, Leak.class, directory.toString(), String.valueOf(overlapping))) {
+      assertThat(jvm.readAll())
+          .contains("failed=true", "closed")
+          .anyMatch(line -> line.contains("The store has stopped"));
+    }
+    assertWorkResumes();
+  }
+
+  /** Fills the heap during a commit, and frees it only when that commit has ended. */
+  static final class Leak {
+    private static final AtomicReference<Object[]> leaked = new AtomicReference<>();
+
+    public static void main(String[] args) {
+      AtomicReference<Runnable> sync = new AtomicReference<>(() -> {});
+      try (MessageStore store = open(Path.of(args[0]), Boolean.parseBoolean(args[1]), sync)) {
+        CompletableFuture<Void> waiting = new CompletableFuture<>();
+        sync.set(
+            () -> {
+              waiting.join();
+              fill(1 << 12);
+            });
+        CompletableFuture<?> commit = send(store).commitAsync(SYNC);
+        for (int i = 0; i < 6000 && !commit.isDone(); i++) { // join() would need heap
+          LockSupport.parkNanos(10_000_000);
+          waiting.complete(null);
+        }
+        boolean failed = commit.isCompletedExceptionally();
+        leaked.set(null);
+        System.out.println("failed=" + failed);
+      }
+      System.out.println("closed");
+    }
+
+    private static void fill(int length) {
+      try {
+        while (true) {
+          Object[] link = new Object[length];
+          link[0] = leaked.getAndSet(link);
+        }
+      } catch (OutOfMemoryError full) {
+        if (length == 1) {
+          throw full;
+        }
+        fill(length / 16);
+      }
+    }
+  }
+
+  private void assertWorkResumes() {
+    try (MessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
+      long before = store.find(ORDERS).orElseThrow().messageCount();
+      send(store).commit();
+      assertThat(before).isPositive();
+      assertThat(store.find(ORDERS).orElseThrow().messageCount()).isEqualTo(before + 1);
+    }
+  }
+
+  /** Opens a store with one confirmed message, which runs {@code sync} before each fsync. */
+  private static MessageStore open(
+      Path directory, boolean overlapping, AtomicReference<Runnable> sync) {
+    Engine real = LevelDbEngine.open(directory, OPTIONS.engineOptions()).engine();
+    MessageStore store =
+        LevelDbMessageStore.open(
+            overlapping ? overlapping(real, sync) : serial(real, sync), OPTIONS);
+    store.declare(ORDERS);
+    send(store).commit();
+    return store;
+  }
+
+  private static Engine serial(Engine real, AtomicReference<Runnable> sync) {
+    return new ForwardingEngine(real) {
+      @Override
+      public void write(Batch batch, Durability durability) {
+        sync.get().run();
+        super.write(batch, durability);
+      }
+    };
+  }
+
+  private static Engine overlapping(Engine real, AtomicReference<Runnable> sync) {
+    return new OverlappingEngine(real) {
+      @Override
+      protected PendingWrite begin(Batch batch, Durability durability) {
+        PendingWrite write = super.begin(batch, durability);
+        return () -> {
+          sync.get().run();
+          write.confirm();
+        };
+      }
+    };
+  }
+
+  private static StoreTransaction send(MessageStore store) {
+    StoreTransaction tx = store.begin();
+    tx.enqueue(ORDERS, Message.of(Bytes.EMPTY, Bytes.utf8("order")));
+    return tx;
+  }
+
+  private static <T> Future<T> blocked(Callable<T> call) {
+    FutureTask<T> task = new FutureTask<>(call);
+    Thread thread = new Thread(task);
+    thread.setDaemon(true);
+    thread.start();
+    await().until(() -> LockSupport.getBlocker(thread) != null);
+    return task;
+  }
+
+  private static final class Indescribable extends OutOfMemoryError {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public String getMessage() {
+      throw new OutOfMemoryError("no heap for the message");
+    }
+  }
+}
