@@ -59,6 +59,15 @@
     <levee.test.jvms>1</levee.test.jvms>
     <!-- JUnit tags that a plain "mvn verify" leaves out. The profile "ci" runs them too. -->
     <levee.test.excludedTags>slow</levee.test.excludedTags>
+    <!-- A module whose tests are all slow sets levee.test.skip to ${levee.test.skipSlow}. -->
+    <levee.test.skipSlow>true</levee.test.skipSlow>
+    <levee.test.skip>false</levee.test.skip>
+    <maven.test.skip>${levee.test.skip}</maven.test.skip>
+    <!-- To target/surefire-reports/CLASS-output.txt. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- The profiles "ci" and "artifacts" turn these on. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <levee.format.phase>none</levee.format.phase>
 
     <activemq.version>6.3.3</activemq.version>
     <!-- ActiveMQ's test classes, launcher, JAAS and runtime configuration, which only tests use. -->
@@ -762,6 +771,14 @@
             <excludedGroups>${levee.test.excludedTags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
+            <properties>
+              <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled = true
+                junit.jupiter.extensions.autodetection.include = io.levee.*
+                junit.jupiter.execution.timeout.default = 10 m
+                junit.jupiter.execution.timeout.threaddump.enabled = true
+              </configurationParameters>
+            </properties>
           </configuration>
         </plugin>
         <plugin>
@@ -839,7 +856,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>verify</phase>
+            <phase>${levee.format.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -943,11 +960,26 @@
         </plugins>
       </build>
     </profile>
-    <!-- Adds Error Prone and the tests tagged "slow". jms-adapter also adds some of ActiveMQ's classes by name. -->
+    <!-- A build without tests is run for its artifacts, so it includes the Javadoc jars. -->
+    <profile>
+      <id>artifacts</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+      </properties>
+    </profile>
+    <!-- Adds the slow tests, Error Prone, the format check and Javadoc. jms-adapter also adds some of ActiveMQ's classes by name. -->
     <profile>
       <id>ci</id>
       <properties>
         <levee.test.excludedTags />
+        <levee.test.skipSlow>false</levee.test.skipSlow>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+        <levee.format.phase>verify</levee.format.phase>
         <!-- Saves CPU time on two cores. A plain "mvn verify" keeps the JVM's default collector. -->
         <levee.test.jvmArgs>-XX:+UseSerialGC</levee.test.jvmArgs>
         <!-- Ends a test JVM whose test ignores the interrupt. -->
@@ -986,18 +1018,6 @@
                   <version>${errorprone.version}</version>
                 </dependency>
               </dependencies>
-            </plugin>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <properties>
-                  <configurationParameters>
-                    junit.jupiter.execution.timeout.default = 10 m
-                    junit.jupiter.execution.timeout.threaddump.enabled = true
-                  </configurationParameters>
-                </properties>
-              </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
