@@ -44,6 +44,7 @@ final class BackgroundScrubber implements Scrubber {
   private final StoreLocation location;
   private final long storeId;
   private final ScrubOptions options;
+  private final Scheduler scheduler;
   private final long intervalNanos;
   private final ScrubThrottle throttle;
   private final ScrubbedFiles files;
@@ -65,12 +66,14 @@ final class BackgroundScrubber implements Scrubber {
   private long dueAtNanos;
   private long prunedAtNanos;
 
-  BackgroundScrubber(ScrubbedFiles.Sources sources, ScrubOptions options) {
+  BackgroundScrubber(ScrubbedFiles.Sources sources, ScrubOptions options, Scheduler scheduler) {
     this.location = sources.location();
     this.storeId = sources.storeId();
     this.options = options;
+    this.scheduler = scheduler;
+    this.savedAtNanos = scheduler.nanoTime();
     this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(options.intervalMillis());
-    this.throttle = new ScrubThrottle(options.bytesPerSecond());
+    this.throttle = new ScrubThrottle(options.bytesPerSecond(), scheduler);
     this.files = new ScrubbedFiles(sources, options, throttle);
     thread.setDaemon(true);
   }
@@ -92,8 +95,8 @@ final class BackgroundScrubber implements Scrubber {
     state.findings().forEach(BackgroundScrubber::logFinding);
     Duration interval = Duration.ofNanos(intervalNanos);
     Duration wait = created ? interval : state.untilDue(now(), interval);
-    dueAtNanos = System.nanoTime() + Math.max(wait.toNanos(), delayNanos());
-    thread.start();
+    dueAtNanos = scheduler.nanoTime() + Math.max(wait.toNanos(), delayNanos());
+    scheduler.start(thread);
   }
 
   /** Saves the progress. Afterwards the thread neither uses the index nor writes a file. */
@@ -156,31 +159,41 @@ final class BackgroundScrubber implements Scrubber {
   private void run() {
     try {
       while (true) {
-        boolean onRequest = awaitPass();
-        runPass(onRequest);
+        if (!runPassIfDue()) {
+          long wait = nanosUntilDue();
+          throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
+          prune();
+          save();
+        }
       }
     } catch (CancellationException e) {
       log.debug("The scrubber of {} has stopped.", location.directory());
     }
   }
 
-  /** Returns whether the pass was requested. */
-  private boolean awaitPass() {
-    while (true) {
-      long wait = intervalNanos == 0 ? Long.MAX_VALUE : dueAtNanos - System.nanoTime();
-      synchronized (this) {
-        if (!closed && (wait <= 0 || !requested.isEmpty())) {
-          served.addAll(requested);
-          requested.clear();
-          running = true;
-          progress = 0;
-          return !served.isEmpty();
-        }
+  /**
+   * Runs a pass if one is due or requested, and returns whether it did.
+   *
+   * @throws CancellationException if the engine is closed during the pass
+   */
+  boolean runPassIfDue() {
+    boolean onRequest;
+    synchronized (this) {
+      if (closed || (nanosUntilDue() > 0 && requested.isEmpty())) {
+        return false;
       }
-      throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
-      prune();
-      save();
+      served.addAll(requested);
+      requested.clear();
+      running = true;
+      progress = 0;
+      onRequest = !served.isEmpty();
     }
+    runPass(onRequest);
+    return true;
+  }
+
+  private long nanosUntilDue() {
+    return intervalNanos == 0 ? Long.MAX_VALUE : dueAtNanos - scheduler.nanoTime();
   }
 
   private void runPass(boolean onRequest) {
@@ -189,7 +202,7 @@ final class BackgroundScrubber implements Scrubber {
       prune();
       state = new ScrubState(Optional.of(now()), Optional.empty(), state.findings());
       save();
-      dueAtNanos = System.nanoTime() + intervalNanos;
+      dueAtNanos = scheduler.nanoTime() + intervalNanos;
       List<CompletableFuture<ScrubStatus>> waiting = endPass(1);
       ScrubStatus status = status();
       log.info(
@@ -204,7 +217,8 @@ final class BackgroundScrubber implements Scrubber {
       // A store that has failed stays so, and has logged why.
       boolean lasting = e instanceof EngineException;
       dueAtNanos =
-          System.nanoTime() + (lasting ? Math.min(intervalNanos, 60 * DELAY_NANOS) : delayNanos());
+          scheduler.nanoTime()
+              + (lasting ? Math.min(intervalNanos, 60 * DELAY_NANOS) : delayNanos());
       String message =
           "The scrub of the store in " + location.directory() + " did not finish: " + e;
       log.warn("{}. The next scheduled pass continues it.", message, lasting ? null : e);
@@ -273,10 +287,10 @@ final class BackgroundScrubber implements Scrubber {
 
   private void advance(Pass remaining, double done) {
     state = state.withPass(remaining);
-    if (System.nanoTime() - prunedAtNanos >= PRUNE_NANOS) {
+    if (scheduler.nanoTime() - prunedAtNanos >= PRUNE_NANOS) {
       prune();
     }
-    if (System.nanoTime() - savedAtNanos >= Math.min(SAVE_NANOS, delayNanos())) {
+    if (scheduler.nanoTime() - savedAtNanos >= Math.min(SAVE_NANOS, delayNanos())) {
       save();
     }
     setProgress(done);
@@ -330,7 +344,7 @@ final class BackgroundScrubber implements Scrubber {
 
   /** Drops the findings whose files have left the store. */
   private void prune() {
-    prunedAtNanos = System.nanoTime();
+    prunedAtNanos = scheduler.nanoTime();
     removeFindings(
         name -> {
           try {
@@ -363,7 +377,7 @@ final class BackgroundScrubber implements Scrubber {
     if (now.equals(saved)) {
       return;
     }
-    savedAtNanos = System.nanoTime();
+    savedAtNanos = scheduler.nanoTime();
     try {
       now.write(location, storeId);
       saved = now;

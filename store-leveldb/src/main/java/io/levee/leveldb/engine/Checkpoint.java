@@ -56,7 +56,7 @@ final class Checkpoint {
   static final class Usage {
     private long length;
     private long liveBytes;
-    private long changedAtNanos = System.nanoTime();
+    private long changedAtNanos;
 
     long length() {
       return length;
@@ -201,13 +201,17 @@ final class Checkpoint {
     return loggedByFirstByte.get(firstByte);
   }
 
+  /** Times are not stored, so an opening counts as the last change of every segment. */
+  void markOpened(long nowNanos) {
+    segments.values().forEach(usage -> usage.changedAtNanos = nowNanos);
+  }
+
   /** Adds the changes to {@code batch}, and returns the segments that die with it. */
-  List<Long> writeTo(Batch batch) {
+  List<Long> writeTo(Batch batch, long nowNanos) {
     List<Long> dead = new ArrayList<>();
-    long now = System.nanoTime();
     for (long segment : changed) {
       Usage usage = segments.get(segment);
-      usage.changedAtNanos = now;
+      usage.changedAtNanos = nowNanos;
       if (usage.liveBytes == 0 && segment < position.segment()) {
         segments.remove(segment);
         dead.add(segment);

@@ -9,6 +9,7 @@ import io.levee.leveldb.engine.index.IndexReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +36,7 @@ final class IndexWriter {
   private final ReadViews views;
   private final DiskSpace space;
   private final long indexBufferBytes;
+  private final LongSupplier nanoTime;
   private boolean warned;
 
   IndexWriter(
@@ -43,13 +45,15 @@ final class IndexWriter {
       Checkpoint checkpoint,
       ReadViews views,
       DiskSpace space,
-      long indexBufferBytes) {
+      long indexBufferBytes,
+      LongSupplier nanoTime) {
     this.reader = reader;
     this.index = index;
     this.checkpoint = checkpoint;
     this.views = views;
     this.space = space;
     this.indexBufferBytes = indexBufferBytes;
+    this.nanoTime = nanoTime;
   }
 
   /**
@@ -172,7 +176,7 @@ final class IndexWriter {
 
   /** Writes {@code batch} with the checkpoint. Only then are the segments that it empties dead. */
   void commit(Batch batch) {
-    List<Long> dead = checkpoint.writeTo(batch);
+    List<Long> dead = checkpoint.writeTo(batch, nanoTime.getAsLong());
     index.write(batch);
     views.retire(dead);
   }

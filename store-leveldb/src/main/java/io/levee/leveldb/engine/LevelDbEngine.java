@@ -73,7 +73,8 @@ public final class LevelDbEngine implements RawEngine {
       StartState startState,
       CommitLog commitLog,
       Index index,
-      Duration stallTime) {
+      Duration stallTime,
+      Scheduler scheduler) {
     this.held = held;
     this.options = options;
     this.startState = startState;
@@ -82,6 +83,7 @@ public final class LevelDbEngine implements RawEngine {
     this.commitLog = commitLog;
     this.index = index;
     this.checkpoint = state.checkpoint();
+    checkpoint.markOpened(scheduler.nanoTime());
     Path directory = location.directory();
     ReadViews views = new ReadViews(state.overlay());
     views.retire(state.deadSegments());
@@ -91,9 +93,11 @@ public final class LevelDbEngine implements RawEngine {
     appender = new LogAppender(location, commitLog, views, state);
     usage =
         new DiskUsage(
-            directory, commitLog::unusedBytes, commitLog::appendedBytes, System::nanoTime);
+            directory, commitLog::unusedBytes, commitLog::appendedBytes, scheduler::nanoTime);
     long indexBufferBytes = options.indexSettings(directory).writeBufferBytes();
-    writer = new IndexWriter(index, watched, checkpoint, views, space, indexBufferBytes);
+    writer =
+        new IndexWriter(
+            index, watched, checkpoint, views, space, indexBufferBytes, scheduler::nanoTime);
     checkpointer = new Checkpointer(location, options, appender, writer, checkpoint, views);
     maintenance =
         new Maintenance(
@@ -108,7 +112,8 @@ public final class LevelDbEngine implements RawEngine {
                 options.segmentBytes(),
                 state.fileLengths()),
             new SpaceReclaimer(
-                location, options, checkpoint, views, segments, commitLog.pool(), space, usage));
+                location, options, checkpoint, views, segments, commitLog.pool(), space, usage),
+            scheduler);
     snapshot =
         new LocalSnapshot(
             visitor -> reads.scan(EngineOptions.ALL_KEYS, visitor),
@@ -121,7 +126,8 @@ public final class LevelDbEngine implements RawEngine {
         new BackgroundScrubber(
             new ScrubbedFiles.Sources(
                 location, checkpoint, new GuardedEngine(this), index, appender, checkpointer),
-            options.scrub());
+            options.scrub(),
+            scheduler);
   }
 
   /**
@@ -316,6 +322,9 @@ public final class LevelDbEngine implements RawEngine {
   public <T> Optional<T> service(Class<T> type) {
     if (type == StartState.class) {
       return Optional.of(type.cast(startState));
+    }
+    if (type == Maintenance.class) {
+      return Optional.of(type.cast(maintenance));
     }
     return type == Scrubber.class ? Optional.of(type.cast(scrubber)) : Optional.empty();
   }

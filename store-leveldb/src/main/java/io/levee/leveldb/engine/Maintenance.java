@@ -28,13 +28,14 @@ final class Maintenance {
   private final Checkpointer checkpointer;
   private final SegmentCollector collector;
   private final SpaceReclaimer reclaimer;
+  private final Scheduler scheduler;
   private final Thread thread = new Thread(this::run, "levee-checkpointer");
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile boolean stopping;
-  private long upToDateAtNanos = System.nanoTime();
-  private long writtenAtNanos = System.nanoTime();
-  private long rolledAtNanos = System.nanoTime();
-  private volatile long urgentUntilNanos = System.nanoTime();
+  private long upToDateAtNanos;
+  private long writtenAtNanos;
+  private long rolledAtNanos;
+  private volatile long urgentUntilNanos;
   private LogPosition seen;
   private boolean collected;
 
@@ -42,16 +43,23 @@ final class Maintenance {
       LogAppender appender,
       Checkpointer checkpointer,
       SegmentCollector collector,
-      SpaceReclaimer reclaimer) {
+      SpaceReclaimer reclaimer,
+      Scheduler scheduler) {
     this.appender = appender;
     this.checkpointer = checkpointer;
     this.collector = collector;
     this.reclaimer = reclaimer;
+    this.scheduler = scheduler;
+    long now = scheduler.nanoTime();
+    upToDateAtNanos = now;
+    writtenAtNanos = now;
+    rolledAtNanos = now;
+    urgentUntilNanos = now;
     thread.setDaemon(true);
   }
 
   void start() {
-    thread.start();
+    scheduler.start(thread);
   }
 
   void wake() {
@@ -60,7 +68,7 @@ final class Maintenance {
 
   /** Reclaims space for a few seconds as if the disk were low. */
   void hurry() {
-    urgentUntilNanos = System.nanoTime() + URGENT_NANOS;
+    urgentUntilNanos = scheduler.nanoTime() + URGENT_NANOS;
     wake();
   }
 
@@ -88,8 +96,7 @@ final class Maintenance {
     try {
       while (!stopping && !checkpointer.hasFailed()) {
         if (!tryStep()) {
-          Thread.interrupted(); // or parking would return at once
-          LockSupport.parkNanos(this, TICK_NANOS);
+          scheduler.park(TICK_NANOS);
         }
       }
     } finally {
@@ -97,8 +104,8 @@ final class Maintenance {
     }
   }
 
-  /** Returns whether more work is waiting. */
-  private boolean tryStep() {
+  /** Does the work that is due, and returns whether more is waiting. */
+  boolean tryStep() {
     try {
       checkpointer.exclusively(this::step);
       return collected || checkpointer.isFull();
@@ -112,7 +119,7 @@ final class Maintenance {
   }
 
   private void step() {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     noteWrites(now);
     boolean quiet = now - rolledAtNanos >= IDLE_NANOS;
     boolean urgent = now - urgentUntilNanos < 0 || reclaimer.isDiskLow();

@@ -39,12 +39,14 @@ import org.slf4j.LoggerFactory;
  *
  * @param indexDecorator wraps the index; tests inject faults with it
  * @param stallTime how long the index may make no progress
+ * @param scheduler runs and times the background work
  */
 record Opening(
     Path directory,
     EngineOptions options,
     UnaryOperator<Index> indexDecorator,
-    Duration stallTime) {
+    Duration stallTime,
+    Scheduler scheduler) {
 
   /** The resources that an engine holds besides its log and index, and releases when it closes. */
   record Held(StoreLocation location, DiskSpace space, DirectoryLock lock) {}
@@ -58,7 +60,7 @@ record Opening(
   static final long OPEN_MARGIN_BYTES = 4 << 20;
 
   Opening(Path directory, EngineOptions options) {
-    this(directory, options, UnaryOperator.identity(), WatchedIndex.STALL_TIME);
+    this(directory, options, UnaryOperator.identity(), WatchedIndex.STALL_TIME, Scheduler.SYSTEM);
   }
 
   /** {@code check} reads an existing store before any file changes, and refuses it by throwing. */
@@ -221,7 +223,7 @@ record Opening(
       throw e;
     }
     LevelDbEngine engine =
-        new LevelDbEngine(held, options, state, found, commitLog, index, stallTime);
+        new LevelDbEngine(held, options, state, found, commitLog, index, stallTime, scheduler);
     try {
       engine.start();
       return engine;

@@ -3,7 +3,6 @@ package io.levee.leveldb.engine;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
@@ -13,38 +12,40 @@ import java.util.function.Supplier;
 final class ScrubThrottle {
 
   private final double nanosPerByte;
+  private final Scheduler scheduler;
   private final AtomicLong bytesRead = new AtomicLong();
   private volatile boolean stopped;
-  private long paidUntilNanos = System.nanoTime();
+  private long paidUntilNanos;
 
-  ScrubThrottle(long bytesPerSecond) {
+  ScrubThrottle(long bytesPerSecond, Scheduler scheduler) {
     this.nanosPerByte = 1e9 / bytesPerSecond;
+    this.scheduler = scheduler;
+    this.paidUntilNanos = scheduler.nanoTime();
   }
 
   /** Waits as long as reading {@code bytes} may take. Idle time earns no credit. */
   void read(long bytes) {
     bytesRead.addAndGet(bytes);
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     long cost = (long) (bytes * nanosPerByte);
     paidUntilNanos = now + Math.max(0, paidUntilNanos - now + cost);
     sleepUntil(paidUntilNanos);
   }
 
   void sleep(long millis) {
-    sleepUntil(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+    sleepUntil(scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
   private void sleepUntil(long nanos) {
     do {
-      park(nanos - System.nanoTime());
-    } while (nanos - System.nanoTime() > 0);
+      park(nanos - scheduler.nanoTime());
+    } while (nanos - scheduler.nanoTime() > 0);
   }
 
   /** Waits for {@code nanos}, or until the thread is unparked. */
   void park(long nanos) {
     requireRunning();
-    Thread.interrupted(); // or parking would return at once
-    LockSupport.parkNanos(this, nanos);
+    scheduler.park(nanos);
     requireRunning();
   }
 

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * deletion is intact. Opening the store first must not cost more. {@code -Dlevee.salvage.seeds}
  * runs more seeds.
  */
+@Tag("slow")
 class AgedSalvageTest {
   private static final int TRIALS = 14;
   private static final String TABLE = ".*\\.(sst|ldb)";
@@ -119,7 +121,7 @@ class AgedSalvageTest {
 
   private static boolean opens(Path store, EngineOptions options) {
     try {
-      LevelDbEngine.openExisting(store, options).engine().close();
+      SteppedEngine.open(store, options).close();
       return true;
     } catch (EngineException e) {
       assertThat(e.code()).as("%s", e).isEqualTo(EngineException.Code.CORRUPT);

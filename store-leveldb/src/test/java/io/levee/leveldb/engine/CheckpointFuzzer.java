@@ -51,7 +51,7 @@ public final class CheckpointFuzzer {
 
   private static byte[] input(Checkpoint checkpoint) {
     Batch batch = new Batch();
-    check(checkpoint.writeTo(batch).isEmpty(), "a seed has a dead segment");
+    check(checkpoint.writeTo(batch, 0).isEmpty(), "a seed has a dead segment");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (Batch.Cursor entry = batch.cursor(); entry.next(); ) {
       int suffixBytes = entry.key().length - PREFIX_BYTES;

@@ -3,7 +3,6 @@ package io.levee.leveldb.engine;
 import static io.levee.leveldb.engine.TestStore.assertRefused;
 import static io.levee.leveldb.engine.TestStore.range;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -21,6 +20,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,9 +54,10 @@ final class CheckpointTest {
   }
 
   @Test
+  @Tag("slow")
   void aStalledIndexHoldsWritersBackAndThenStopsTheEngine() {
     index.beforeWrite = batch -> index.pause();
-    Engine engine = index.open(store, TestStore.options(), SHORT_STALL);
+    Engine engine = index.openWithThreads(store, SHORT_STALL);
     AtomicInteger confirmed = new AtomicInteger();
 
     assertRefused(
@@ -81,6 +82,7 @@ final class CheckpointTest {
   }
 
   @Test
+  @Tag("slow")
   void aSlowIndexThatMakesProgressIsWaitedFor() {
     AtomicLong polls = new AtomicLong();
     index.beforeWrite = batch -> index.pause();
@@ -92,7 +94,7 @@ final class CheckpointTest {
           return polls.get() / 5;
         };
 
-    try (Engine engine = index.open(store, TestStore.options(), SHORT_STALL)) {
+    try (Engine engine = index.openWithThreads(store, SHORT_STALL)) {
       TestStore.fill(engine, 1, 1_000);
       assertThat(TestStore.numbers(engine)).isEqualTo(range(1, 1_000));
     }
@@ -124,7 +126,7 @@ final class CheckpointTest {
     index.beforeWrite = batch -> fail(Code.CORRUPT);
     EngineOptions tolerant = TestStore.options().withToleratesDamage(true);
 
-    try (Engine engine = index.open(store, tolerant, WatchedIndex.STALL_TIME)) {
+    try (Engine engine = index.open(store, tolerant)) {
       TestStore.fill(engine, 1, 2_000);
       TestStore.delete(engine, 1_000, number -> true);
       assertThat(TestStore.numbers(engine)).isEqualTo(range(1_001, 2_000));
@@ -142,7 +144,7 @@ final class CheckpointTest {
     index.beforeWrite = batch -> fail(Code.CORRUPT);
     EngineOptions tolerant = TestStore.options().withToleratesDamage(true);
 
-    try (Engine engine = index.open(store, tolerant, WatchedIndex.STALL_TIME)) {
+    try (Engine engine = index.open(store, tolerant)) {
       TestStore.delete(engine, 50, number -> true);
       assertThat(values).exists();
     }
@@ -152,6 +154,7 @@ final class CheckpointTest {
   }
 
   @Test
+  @Tag("slow")
   void aTableThatCannotBeCompactedStopsTheWrites() throws IOException {
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.fill(engine, 1, 5_000);
@@ -179,11 +182,15 @@ final class CheckpointTest {
 
   @Test
   void aSlowWriterGetsACheckpointWithoutAsking() {
-    index.beforeWrite = batch -> index.paused.complete(null);
-    try (Engine engine = index.open(store)) {
+    AtomicInteger checkpoints = new AtomicInteger();
+    index.beforeWrite = batch -> checkpoints.incrementAndGet();
+    try (SteppedEngine engine = index.open(store)) {
       TestStore.put(engine, 1, 1);
 
-      await().atMost(Duration.ofSeconds(60)).until(index.paused::isDone);
+      engine.advance(Duration.ofMillis(1_999));
+      assertThat(checkpoints).hasValue(0);
+      engine.advance(Duration.ofMillis(1));
+      assertThat(checkpoints).hasValue(1);
     }
   }
 
@@ -204,6 +211,7 @@ final class CheckpointTest {
   }
 
   @Test
+  @Tag("slow")
   void theSizeOfARangeCountsItsValuesInTheLog() {
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.fill(engine, 1, 4_000);

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,14 +50,10 @@ final class CrashRecoveryTest {
   /** The files that a kill after {@code writes} leaves, when none of them is in the index. */
   private Map<String, ByteBuffer> killedAfter(Writes writes) throws IOException {
     ScriptedIndex index = new ScriptedIndex();
-    index.beforeWrite = batch -> index.pause();
+    index.losesWrites = true;
     try (Engine engine = index.open(running)) {
-      try {
-        writes.to(engine);
-        return StoreFiles.read(running);
-      } finally {
-        index.resume();
-      }
+      writes.to(engine);
+      return StoreFiles.snapshot(running);
     }
   }
 
@@ -83,6 +80,7 @@ final class CrashRecoveryTest {
   }
 
   @Test
+  @Tag("slow")
   void everyFlippedByteOfASyncedRecordIsRefusedTheLastRecordIncluded() throws IOException {
     StoreFiles.write(killedAfter(engine -> TestStore.put(engine, 1, 2)), store);
     Path segment = StoreFiles.newestSegment(store);
@@ -167,7 +165,7 @@ final class CrashRecoveryTest {
     Map<String, ByteBuffer> killedAgain;
     try (Engine engine = opened.engine()) {
       TestStore.put(engine, 9, 9);
-      killedAgain = StoreFiles.read(store);
+      killedAgain = StoreFiles.snapshot(store);
     }
 
     assertThat(opened.report().droppedTailBytes()).isEqualTo(12L * RECORD_BYTES);
@@ -271,14 +269,16 @@ final class CrashRecoveryTest {
   }
 
   /** Kills the store after a checkpoint that is only in LevelDB's log, and empties that log. */
-  private void loseTheLastCheckpointAfter(Writes writes) throws IOException {
-    ScriptedIndex index = new ScriptedIndex();
-    try (Engine engine = index.open(running)) {
+  private void loseTheLastCheckpointAfter(Writes writes, boolean segmentsFreed) throws IOException {
+    try (SteppedEngine engine = SteppedEngine.open(running)) {
       TestStore.put(engine, 1, 100);
       TestStore.checkpoint(engine);
       writes.to(engine);
       engine.checkpointTo(temporary.resolve("forces a checkpoint"));
-      StoreFiles.write(StoreFiles.read(running), store);
+      if (segmentsFreed) {
+        engine.maintain();
+      }
+      StoreFiles.write(StoreFiles.snapshot(running), store);
     }
     for (Path log : NumberedFiles.in(store, NumberedFiles.LOG).values()) {
       StoreFiles.truncate(log, 0);
@@ -287,17 +287,32 @@ final class CrashRecoveryTest {
 
   @Test
   void anIndexThatLostItsLastCheckpointIsRestoredFromTheLog() throws IOException {
-    loseTheLastCheckpointAfter(engine -> TestStore.put(engine, 101, 140));
+    loseTheLastCheckpointAfter(engine -> TestStore.put(engine, 101, 140), true);
 
     assertThat(TestStore.numbers(store)).isEqualTo(range(1, 140));
   }
 
   @Test
   void anIndexThatLostACheckpointWhichFreedSegmentsIsRefused() throws IOException {
-    loseTheLastCheckpointAfter(engine -> TestStore.delete(engine, 70, number -> true));
-    Files.deleteIfExists(store.resolve(NumberedFiles.segmentName(1))); // if it was not freed yet
+    loseTheLastCheckpointAfter(engine -> TestStore.delete(engine, 70, number -> true), true);
+
+    assertThat(NumberedFiles.in(store, NumberedFiles.SPARE)).hasSize(1);
+    assertRefusedUnchanged("the index may lack the writes that freed segment-0000000001");
+  }
+
+  @Test
+  void anIndexThatLostACheckpointIsRefusedIfADeadSegmentLeftNoSpare() throws IOException {
+    loseTheLastCheckpointAfter(engine -> TestStore.delete(engine, 70, number -> true), false);
+    Files.delete(store.resolve(NumberedFiles.segmentName(1)));
 
     assertRefusedUnchanged("segment-0000000001 belongs to the store and is missing");
+  }
+
+  @Test
+  void anIndexThatLostACheckpointIsRestoredIfNoSegmentWasFreedYet() throws IOException {
+    loseTheLastCheckpointAfter(engine -> TestStore.delete(engine, 70, number -> true), false);
+
+    assertThat(TestStore.numbers(store)).isEqualTo(range(71, 100));
   }
 
   @Test
@@ -320,7 +335,7 @@ final class CrashRecoveryTest {
     try (Engine engine = TestStore.open(running).engine()) {
       TestStore.put(engine, 1, 10);
       TestStore.checkpoint(engine); // leaves LevelDB's log empty
-      killed = StoreFiles.read(running);
+      killed = StoreFiles.snapshot(running);
     }
 
     for (Map<String, ByteBuffer> files : List.of(killed, StoreFiles.read(running))) {

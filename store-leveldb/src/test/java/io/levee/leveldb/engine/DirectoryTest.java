@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ final class DirectoryTest {
   }
 
   @Test
+  @Tag("slow")
   void aSecondProcessIsRefusedAndToldWhichIsTheFirst() throws IOException {
     try (ForkedJvm first = ForkedJvm.start(EngineProcess.class, store.toString());
         ForkedJvm second = startAfter(first)) {
@@ -49,6 +51,7 @@ final class DirectoryTest {
   }
 
   @Test
+  @Tag("slow")
   void aRefusedOpenInTheProcessDoesNotGiveTheLockAway() throws IOException {
     try (Engine engine = TestStore.open(store).engine()) {
       assertRefused(Code.LOCKED, "already open in this process", () -> TestStore.open(store));
@@ -74,6 +77,7 @@ final class DirectoryTest {
   }
 
   @Test
+  @Tag("slow")
   void aKilledProcessLeavesTheDirectoryFreeAndEveryAcknowledgedWrite() throws IOException {
     for (int cycle = 0; cycle < 5; cycle++) {
       try (ForkedJvm writer = ForkedJvm.start(EngineProcess.class, store.toString())) {
@@ -192,7 +196,7 @@ final class DirectoryTest {
   @Test
   void anInterruptedThreadOpensAndStaysInterrupted() {
     Thread.currentThread().interrupt();
-    try (Engine engine = TestStore.open(store).engine()) {
+    try (Engine engine = TestStore.openWithThreads(store)) {
       TestStore.put(engine, 1, 1);
       assertRefused(Code.LOCKED, "already open", () -> TestStore.open(store));
       assertThat(Thread.interrupted()).isTrue();

@@ -147,6 +147,6 @@ final class DiskSpaceTest {
   }
 
   private OpenedEngine open(long floorBytes, long ballastBytes) {
-    return LevelDbEngine.open(store, TestStore.options().withDiskReserve(floorBytes, ballastBytes));
+    return TestStore.open(store, TestStore.options().withDiskReserve(floorBytes, ballastBytes));
   }
 }

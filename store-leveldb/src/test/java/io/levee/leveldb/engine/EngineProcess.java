@@ -18,7 +18,7 @@ final class EngineProcess {
   private EngineProcess() {}
 
   public static void main(String[] args) {
-    try (Engine engine = TestStore.open(Path.of(args[0])).engine()) {
+    try (Engine engine = TestStore.openWithThreads(Path.of(args[0]))) {
       System.out.println("opened");
       for (int number = 0; ; number++) {
         Batch batch = new Batch();

@@ -1,8 +1,8 @@
 package io.levee.leveldb.engine;
 
 import static io.levee.leveldb.engine.TestStore.assertRefused;
+import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.levee.engine.Durability;
@@ -12,6 +12,7 @@ import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.index.EpochSymlink;
 import io.levee.leveldb.engine.index.IndexFiles;
+import io.levee.leveldb.engine.index.IndexFixture;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
@@ -85,6 +86,7 @@ final class EpochTest {
   }
 
   @Test
+  @Tag("slow")
   void anOwnerThatWasPausedWritesNothingMoreAndIsToldWhy() throws Exception {
     try (ForkedJvm paused = ForkedJvm.start(EngineProcess.class, store.toString())) {
       paused.awaitLine("wrote 500");
@@ -95,6 +97,7 @@ final class EpochTest {
         Path pausedIn = StoreFiles.segments(store).get(StoreFiles.segments(store).size() - 2);
         TestStore.put(engine, 1_000_000, 1_000_600);
         engine.compact(EVERYTHING);
+        IndexFixture.awaitIdle(store);
         List<String> before = filesOfTheNewOwner(pausedIn);
         signal("CONT", paused);
         assertThat(paused.awaitLine("refused "))
@@ -119,7 +122,7 @@ final class EpochTest {
       try (ForkedJvm former = ForkedJvm.start(EngineProcess.class, store.toString())) {
         former.awaitLine("wrote " + (100 + race * 37));
         loseTheLocks();
-        try (Engine engine = TestStore.open(store).engine()) {
+        try (Engine engine = TestStore.openWithThreads(store)) {
           int first = 1_000_000 + race * 1_000;
           TestStore.put(engine, first, first + 300);
           assertThat(former.awaitLine("refused ")).startsWith("TAKEN_OVER: ");
@@ -164,13 +167,13 @@ final class EpochTest {
   @Tag("slow")
   void aFormerOwnerClosesWhateverItIsDoing() throws Exception {
     for (int race = 0; race < RACES; race++) {
-      Engine former = TestStore.open(store).engine();
+      Engine former = TestStore.openWithThreads(store);
       AtomicInteger written = new AtomicInteger();
       Thread writer =
           untilRefused(() -> TestStore.put(former, written.incrementAndGet(), Durability.BUFFERED));
       Thread merger = untilRefused(() -> former.compact(EVERYTHING));
       int enough = 50 * race;
-      await().until(() -> written.get() > enough);
+      eventually().until(() -> written.get() > enough);
       Epoch next = Epoch.raise(store);
       IndexFiles.validate(store).prepare(next);
 

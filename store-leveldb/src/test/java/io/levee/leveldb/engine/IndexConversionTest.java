@@ -58,7 +58,7 @@ final class IndexConversionTest {
 
   /** Leaves entries in tables, in the index's log and in the commit log only. */
   private Engine fill(IndexType type) {
-    Engine engine = LevelDbEngine.open(store, OPTIONS.withIndex(type)).engine();
+    Engine engine = TestStore.open(store, OPTIONS.withIndex(type)).engine();
     TestStore.fill(engine, 1, 400);
     engine.compact(TestStore.ALL);
     TestStore.fill(engine, 401, 600);
@@ -110,7 +110,7 @@ final class IndexConversionTest {
     Path killed;
     try (Engine engine = fill(from)) {
       assertThat(TestStore.has(engine, 600)).isTrue();
-      killed = StoreFiles.write(StoreFiles.read(store), temporary.resolve("killed"));
+      killed = StoreFiles.write(StoreFiles.snapshot(store), temporary.resolve("killed"));
     }
     convert(killed, other(from));
 
@@ -119,6 +119,7 @@ final class IndexConversionTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void whileTheFilesOfBothIndexesArePresentCurrentDecides(IndexType from) throws IOException {
     fill(from).close();
     Map<String, ByteBuffer> before = StoreFiles.read(store);

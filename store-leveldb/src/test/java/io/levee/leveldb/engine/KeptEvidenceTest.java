@@ -3,7 +3,6 @@ package io.levee.leveldb.engine;
 import static io.levee.leveldb.engine.SalvageSample.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
@@ -21,7 +20,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -50,7 +48,7 @@ class KeptEvidenceTest {
 
     for (Map<String, ByteBuffer> files : List.of(torn, emptied, sample.without(log))) {
       Path store = StoreFiles.write(files, work.resolve("copy"));
-      TestStore.assertRefused(Code.CORRUPT, log, () -> LevelDbEngine.open(store, TOLERANT));
+      TestStore.assertRefused(Code.CORRUPT, log, () -> TestStore.open(store, TOLERANT));
       assertThat(StoreFiles.read(store)).containsAllEntriesOf(files);
       assertThat(Salvage.isIndexDamaged(store, Seal::isIntact)).isTrue();
       assertThat(sample.salvage(store, work).lost()).isEmpty();
@@ -74,7 +72,7 @@ class KeptEvidenceTest {
             });
 
     Path store = StoreFiles.write(files, work.resolve("copy"));
-    TestStore.assertRefused(Code.CORRUPT, ".log", () -> LevelDbEngine.open(store, TOLERANT));
+    TestStore.assertRefused(Code.CORRUPT, ".log", () -> TestStore.open(store, TOLERANT));
     assertThat(sample.salvage(store, work).lost()).isEmpty();
   }
 
@@ -100,7 +98,7 @@ class KeptEvidenceTest {
         sample.zeroed(manifest, sample.usedBytes(manifest) / 2, 1 << 20);
 
     Path store = StoreFiles.write(files, work.resolve("copy"));
-    TestStore.assertRefused(Code.CORRUPT, manifest, () -> LevelDbEngine.open(store, TOLERANT));
+    TestStore.assertRefused(Code.CORRUPT, manifest, () -> TestStore.open(store, TOLERANT));
     SalvageSample.Outcome outcome = sample.salvage(store, work);
     assertThat(outcome.isExact()).as("%s", outcome).isTrue();
     assertThat(outcome.findings().uncertainRanges()).isEmpty();
@@ -163,9 +161,9 @@ class KeptEvidenceTest {
     Map<String, ByteBuffer> files;
     try (Engine engine = TestStore.open(work.resolve("store")).engine()) {
       TestStore.put(engine, 1, 1);
-      files = StoreFiles.read(work.resolve("store"));
+      files = StoreFiles.snapshot(work.resolve("store"));
       TestStore.fill(engine, 2, 10);
-      files.put(FIRST_SEGMENT, StoreFiles.read(work.resolve("store")).get(FIRST_SEGMENT));
+      files.put(FIRST_SEGMENT, StoreFiles.snapshot(work.resolve("store")).get(FIRST_SEGMENT));
     }
     Path store = StoreFiles.write(files, work.resolve("copy"));
     StoreFiles.flip(store.resolve(FIRST_SEGMENT), 2 * TestStore.VALUE_BYTES);
@@ -209,7 +207,7 @@ class KeptEvidenceTest {
     assertThat(sample.salvage(store, work).back()).isEmpty();
   }
 
-  private static Engine copyTablesAndOpen(Path store, Path to, EngineOptions options) {
+  private static SteppedEngine copyTablesAndOpen(Path store, Path to, EngineOptions options) {
     try {
       for (Path table : NumberedFiles.in(store, NumberedFiles.TABLE).values()) {
         Files.copy(table, to.resolve(table.getFileName()));
@@ -217,7 +215,7 @@ class KeptEvidenceTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return LevelDbEngine.open(store, options).engine();
+    return SteppedEngine.open(store, options);
   }
 
   @Test
@@ -234,12 +232,12 @@ class KeptEvidenceTest {
             });
     String table = last(sample.names(".*\\.sst"));
     Path store = StoreFiles.write(sample.zeroed(table, 9000, 100), work.resolve("copy"));
-    try (Engine engine = LevelDbEngine.open(store, TOLERANT).engine()) {
+    try (Engine engine = TestStore.open(store, TOLERANT).engine()) {
       TestStore.fill(engine, 1, 200);
     }
     String[] kept = store.resolve("levee.kept").toFile().list();
 
-    OpenedEngine opened = LevelDbEngine.open(store, TOLERANT);
+    OpenedEngine opened = TestStore.open(store, TOLERANT);
     opened.engine().close();
 
     assertThat(opened.report().damage()).singleElement().asString().contains(table);
@@ -280,13 +278,13 @@ class KeptEvidenceTest {
                 store.commit();
               }
               store.compact();
-              store.reopen(() -> LevelDbEngine.open(live, ROCKSDB).engine());
+              store.reopen(() -> SteppedEngine.open(live, ROCKSDB));
             });
     Path store = StoreFiles.write(sample.files(), work.resolve("copy"));
     assertThat(Salvage.isIndexDamaged(store, Seal::isIntact)).isFalse();
 
     Files.delete(store.resolve(FIRST_SEGMENT));
-    OpenedEngine opened = LevelDbEngine.open(store, ROCKSDB.withToleratesDamage(true));
+    OpenedEngine opened = TestStore.open(store, ROCKSDB.withToleratesDamage(true));
     opened.engine().close();
 
     assertThat(opened.report().damage()).singleElement().asString().contains(FIRST_SEGMENT);
@@ -305,7 +303,7 @@ class KeptEvidenceTest {
           store.commit();
           store.reclaimSpace();
           Path first = work.resolve("store").resolve(FIRST_SEGMENT);
-          await().atMost(Duration.ofMinutes(2)).until(() -> Files.notExists(first));
+          assertThat(first).doesNotExist();
         });
   }
 

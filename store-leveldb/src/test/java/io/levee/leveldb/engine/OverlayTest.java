@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ final class OverlayTest {
   }
 
   @Test
+  @Tag("slow")
   void concurrentReadersNeverMissAPublishedBatchOrSeePartOfOne() throws Exception {
     int keys = 7;
     int batches = 20_000;

@@ -1,7 +1,6 @@
 package io.levee.leveldb.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
 import io.levee.leveldb.engine.directory.NumberedFiles;
@@ -13,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,8 +24,6 @@ final class PreallocatedSpaceTest {
   private static final int BURST = 20;
 
   private static final long BURST_BYTES = TestStore.SEGMENT_BYTES / 2;
-
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @TempDir private Path temporary;
   private Path store;
@@ -86,7 +82,7 @@ final class PreallocatedSpaceTest {
       TestStore.delete(engine, 200, number -> true);
       TestStore.checkpoint(engine);
       assertThat(Files.size(burstAndPause(engine, 1_001, BURST))).isGreaterThan(BURST_BYTES);
-      killed = StoreFiles.read(store);
+      killed = StoreFiles.snapshot(store);
     }
 
     OpenedEngine opened = TestStore.open(StoreFiles.write(killed, store));
@@ -97,28 +93,28 @@ final class PreallocatedSpaceTest {
   }
 
   @Test
-  @Tag("slow")
   void theUnusedEndThatAKillLeftIsCollected() throws IOException {
     Map<String, ByteBuffer> killed;
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.put(engine, 1, BURST);
-      killed = StoreFiles.read(store);
+      killed = StoreFiles.snapshot(store);
     }
     Path inherited = StoreFiles.newestSegment(StoreFiles.write(killed, store));
     assertThat(inherited).hasSize(TestStore.SEGMENT_BYTES);
 
-    try (Engine engine = TestStore.open(store).engine()) {
-      await().atMost(PATIENCE).until(() -> !Files.exists(inherited));
+    try (SteppedEngine engine = SteppedEngine.open(store)) {
+      engine.advance(Duration.ofSeconds(15));
+
+      assertThat(inherited).doesNotExist();
       assertThat(TestStore.numbers(engine)).hasSize(BURST);
     }
   }
 
   /** With segments of 4 MiB, one burst leaves too little garbage for the collector. */
   @Test
-  @Tag("slow")
   void anIdleStoreReleasesItsSparesAndUnusedEnds() throws IOException {
     EngineOptions options = TestStore.options().withWriteBufferBytes(8 << 20);
-    try (Engine engine = LevelDbEngine.open(store, options).engine()) {
+    try (SteppedEngine engine = SteppedEngine.open(store, options)) {
       Path sealed = burstAndPause(engine, 1, 2 * BURST);
       TestStore.put(engine, 101, 100 + 2 * BURST);
       TestStore.delete(engine, 100 + 2 * BURST, number -> number > 100);
@@ -126,7 +122,10 @@ final class PreallocatedSpaceTest {
       long preallocatedBytes = Files.size(sealed);
       assertThat(NumberedFiles.in(store, NumberedFiles.SPARE)).isNotEmpty();
 
-      await().atMost(PATIENCE).until(() -> Files.size(sealed) < preallocatedBytes / 4);
+      engine.advance(Duration.ofSeconds(14));
+      assertThat(sealed).hasSize(preallocatedBytes);
+      engine.advance(Duration.ofSeconds(1));
+      assertThat(Files.size(sealed)).isLessThan(preallocatedBytes / 4);
       assertThat(NumberedFiles.in(store, NumberedFiles.SPARE)).isEmpty();
       assertThat(TestStore.numbers(engine)).containsExactly(2 * BURST);
     }

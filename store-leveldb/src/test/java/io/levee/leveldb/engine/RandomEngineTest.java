@@ -10,14 +10,18 @@ import io.levee.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random writes, reads, kills and reopens against a sorted map, with tiny segments. */
+@Tag("slow")
 final class RandomEngineTest {
 
   private static final int KEYS = 600;
@@ -29,10 +33,14 @@ final class RandomEngineTest {
 
   @TempDir private Path store;
   private Engine engine;
+  private boolean threads;
 
-  @Test
-  void theEngineHoldsWhatTheMapHoldsAndFreesAllElse() throws IOException {
-    engine = TestStore.open(store).engine();
+  /** Without threads, the seed also decides when the checkpointer runs, and the store is killed. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theEngineHoldsWhatTheMapHoldsAndFreesAllElse(boolean withThreads) throws IOException {
+    threads = withThreads;
+    engine = open(TestStore.options()).engine();
     try {
       for (int step = 0; step < operations; step++) {
         step();
@@ -48,7 +56,14 @@ final class RandomEngineTest {
     }
   }
 
+  private OpenedEngine open(EngineOptions options) {
+    return threads ? LevelDbEngine.open(store, options) : TestStore.open(store, options);
+  }
+
   private void step() throws IOException {
+    if (engine instanceof SteppedEngine stepped && random.nextInt(10) == 0) {
+      stepped.advance(Duration.ofMillis(random.nextInt(3_000)));
+    }
     int choice = random.nextInt(1_000);
     int number = 1 + random.nextInt(KEYS);
     if (choice < 700) {
@@ -61,7 +76,7 @@ final class RandomEngineTest {
     } else if (choice < 992) {
       engine.compact(TestStore.ALL);
     } else {
-      reopen(random.nextBoolean());
+      reopen(!threads && random.nextBoolean());
     }
   }
 
@@ -103,7 +118,7 @@ final class RandomEngineTest {
   }
 
   private void reopen(boolean killed) throws IOException {
-    Map<String, ByteBuffer> files = StoreFiles.read(store);
+    Map<String, ByteBuffer> files = killed ? StoreFiles.snapshot(store) : Map.of();
     engine.close();
     if (killed) {
       StoreFiles.write(files, store);
@@ -113,8 +128,7 @@ final class RandomEngineTest {
     engine.close();
     int threshold =
         random.nextInt(4) == 0 ? EngineOptions.MAX_FILED_BYTES : 1 + random.nextInt(400);
-    OpenedEngine opened =
-        LevelDbEngine.open(store, TestStore.options().withFiledValues(TestStore.ALL, threshold));
+    OpenedEngine opened = open(TestStore.options().withFiledValues(TestStore.ALL, threshold));
     engine = opened.engine();
     assertThat(opened.report().warnings(store)).isEmpty();
   }

@@ -15,6 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,7 +44,7 @@ final class ReadOnlyEngineTest {
     try (Engine engine = TestStore.open(closed).engine()) {
       TestStore.fill(engine, 1, 1_000);
       TestStore.delete(engine, 500, number -> true);
-      StoreFiles.write(StoreFiles.read(closed), killed);
+      StoreFiles.write(StoreFiles.snapshot(closed), killed);
     }
 
     for (Path store : new Path[] {closed, killed}) {
@@ -58,6 +59,7 @@ final class ReadOnlyEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void aReaderAndAWriterLockEachOtherOut() throws IOException {
     try (ForkedJvm writer = ForkedJvm.start(EngineProcess.class, temporary.toString())) {
       writer.awaitLine("wrote 1");

@@ -40,7 +40,7 @@ final class RocksDbSalvageTest {
             .withIndex(IndexType.ROCKSDB)
             .withNativeDirectory(IndexAssumptions.LIBRARIES)
             .withFiledValues(TestStore.ALL, EngineOptions.MAX_FILED_BYTES);
-    try (Engine engine = LevelDbEngine.open(original, options).engine()) {
+    try (Engine engine = TestStore.open(original, options).engine()) {
       TestStore.fill(engine, 1, 400);
       engine.compact(TestStore.ALL);
       TestStore.delete(engine, 100, number -> true);

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
-import io.levee.engine.Engine;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.index.IndexFixture;
 import io.levee.leveldb.engine.salvage.Findings;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,21 +45,26 @@ final class SalvageSample {
   private final Set<ByteBuffer> everWritten = new HashSet<>();
   private final SplittableRandom random = new SplittableRandom(28);
   private final Batch batch = new Batch();
-  private Engine engine;
+  private final Path directory;
+  private SteppedEngine engine;
   private Map<String, ByteBuffer> files;
+
+  private SalvageSample(Path directory) {
+    this.directory = directory;
+  }
 
   /** Runs {@code workload} in {@code directory}, then closes the store or copies it while open. */
   static SalvageSample of(
       Path directory, EngineOptions options, boolean closed, Consumer<SalvageSample> workload)
       throws IOException {
-    SalvageSample sample = new SalvageSample();
-    sample.engine = LevelDbEngine.open(directory, options).engine();
+    SalvageSample sample = new SalvageSample(directory);
+    sample.engine = SteppedEngine.open(directory, options);
     try {
       sample.put(FIRST_KEY, 10);
       sample.commit();
       workload.accept(sample);
       sample.engine.write(new Batch(), Durability.SYNC);
-      sample.files = StoreFiles.read(directory);
+      sample.files = StoreFiles.snapshot(directory);
     } finally {
       sample.engine.close();
     }
@@ -90,13 +96,23 @@ final class SalvageSample {
   void commit() {
     engine.write(batch, Durability.BUFFERED);
     batch.clear();
+    maintain();
+  }
+
+  private void maintain() {
+    engine.maintain();
+    IndexFixture.awaitIdle(directory);
+  }
+
+  void advance(Duration time) {
+    engine.advance(time);
   }
 
   void checkpoint() {
     TestStore.checkpoint(engine);
   }
 
-  void reopen(Supplier<Engine> opening) {
+  void reopen(Supplier<SteppedEngine> opening) {
     engine.close();
     engine = opening.get();
   }
@@ -104,6 +120,7 @@ final class SalvageSample {
   void reclaimSpace() {
     checkpoint();
     engine.reclaimSpace();
+    maintain();
   }
 
   void compact() {

@@ -3,7 +3,6 @@ package io.levee.leveldb.engine;
 import static io.levee.leveldb.engine.SalvageSample.key;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
@@ -13,7 +12,6 @@ import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +50,7 @@ class SalvageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void oneFlippedByteIsNeverCorrectedAndCostsAtMostItsBlock(boolean closed) throws IOException {
     SalvageSample sample = sample(closed, SalvageTest::churn);
     for (String name : sample.names(INDEX + "|" + SEGMENTS + "|levee.tail|levee.closed")) {
@@ -66,6 +66,7 @@ class SalvageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void theCommitLogReplacesAnyPartOfTheIndexOfABacklog(boolean closed) throws IOException {
     SalvageSample sample = sample(closed, SalvageTest::backlog);
     for (String name : sample.names(INDEX)) {
@@ -82,6 +83,7 @@ class SalvageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("slow")
   void aZeroedBlockCostsLittleAndADeletedFileIsNeverHidden(boolean closed) throws IOException {
     SalvageSample sample = sample(closed, SalvageTest::churn);
     for (String name : sample.names(INDEX + "|" + SEGMENTS + "|levee.tail")) {
@@ -96,6 +98,7 @@ class SalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void aMovedValueThatIsLostWithABlockOfTheIndexLogIsReported() throws IOException {
     SalvageSample sample =
         sample(
@@ -116,7 +119,8 @@ class SalvageTest {
               store.commit();
               store.checkpoint();
               Path first = work.resolve("store/segment-0000000001");
-              await().atMost(Duration.ofMinutes(2)).until(() -> Files.notExists(first));
+              store.advance(Duration.ofSeconds(10));
+              assertThat(first).doesNotExist();
             });
 
     String log = largest(sample, "\\d+\\.log");
@@ -130,6 +134,7 @@ class SalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void aHalfCollectedSegmentReplacesTheValuesThatWereMovedOutOfIt() throws IOException {
     Path directory = work.resolve("store");
     EngineOptions options = TestStore.options().withWriteBufferBytes(16 << 20);
@@ -149,13 +154,13 @@ class SalvageTest {
             store -> {
               IntStream.range(0, 1500).forEach(n -> store.put(key("q", n), 4000));
               store.commit();
-              store.reopen(() -> LevelDbEngine.open(directory, options).engine());
+              store.reopen(() -> SteppedEngine.open(directory, options));
               IntStream.range(0, 750).forEach(n -> store.delete(key("q", 2 * n)));
               store.commit();
-              store.reopen(() -> index.open(directory, options, WatchedIndex.STALL_TIME));
+              store.reopen(() -> index.open(directory, options));
               store.reclaimSpace();
-              await().atMost(Duration.ofMinutes(2)).until(() -> moves.get() > 1);
-              store.reopen(() -> LevelDbEngine.open(directory, options).engine());
+              assertThat(moves).hasValue(2);
+              store.reopen(() -> SteppedEngine.open(directory, options));
               store.compact();
             });
 
@@ -196,6 +201,7 @@ class SalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void theDataBlocksOfATableAreFoundWithoutFooterAndManifest() throws IOException {
     SalvageSample sample = sample(true, SalvageTest::onlyInTheIndex);
     String table = largest(sample, TABLES);
@@ -212,6 +218,7 @@ class SalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void valuesThatWereDeletedInFreedSegmentsDoNotComeBackFromOlderOnes() throws IOException {
     SalvageSample sample =
         sample(
@@ -243,6 +250,7 @@ class SalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void anObsoleteTableIsIgnoredOrAnnounced() throws IOException {
     Path directory = work.resolve("store");
     Map<String, ByteBuffer> before = new HashMap<>();
@@ -252,7 +260,7 @@ class SalvageTest {
             store -> {
               backlog(store);
               store.compact();
-              before.putAll(read(directory));
+              before.putAll(StoreFiles.snapshot(directory));
               IntStream.range(0, 1200).forEach(n -> store.delete(key("q", n)));
               store.commit();
               filler(store);
@@ -278,7 +286,7 @@ class SalvageTest {
               IntStream.range(0, 50).forEach(n -> store.put(key("q", n), SMALL));
               store.commit();
               store.compact();
-              before.putAll(read(directory));
+              before.putAll(StoreFiles.snapshot(directory));
               IntStream.range(0, 20).forEach(n -> store.delete(key("q", n)));
               store.commit();
               filler(store);
@@ -291,6 +299,7 @@ class SalvageTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutTheTailOnlyAnEndMarkProvesThatNoCommitIsLost() throws IOException {
     SalvageSample sample = sample(false, SalvageTest::churn);
     Map<String, ByteBuffer> files = sample.without("levee.tail");
@@ -356,10 +365,10 @@ class SalvageTest {
     long end;
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.put(engine, 1, 1);
-      files = StoreFiles.read(store);
+      files = StoreFiles.snapshot(store);
       end = files.get("levee.tail").getLong(16);
       TestStore.put(engine, 2, 2);
-      files.put("levee.tail", StoreFiles.read(store).get("levee.tail"));
+      files.put("levee.tail", StoreFiles.snapshot(store).get("levee.tail"));
     }
     StoreFiles.truncate(
         StoreFiles.write(files, store).resolve("segment-0000000001"), Math.toIntExact(end + 20));
@@ -380,10 +389,10 @@ class SalvageTest {
     int start;
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.put(engine, 1, 1);
-      files = StoreFiles.read(store);
+      files = StoreFiles.snapshot(store);
       start = Math.toIntExact(files.get("levee.tail").getLong(16));
       TestStore.put(engine, 2, 2);
-      files.put("segment-0000000001", StoreFiles.read(store).get("segment-0000000001"));
+      files.put("segment-0000000001", StoreFiles.snapshot(store).get("segment-0000000001"));
     }
     Path segment = StoreFiles.write(files, store).resolve("segment-0000000001");
     switch (damage) {
@@ -410,7 +419,7 @@ class SalvageTest {
     try (Engine engine = TestStore.open(store).engine()) {
       TestStore.put(engine, 1, 1);
       TestStore.checkpoint(engine);
-      files = StoreFiles.read(store);
+      files = StoreFiles.snapshot(store);
     }
     Files.delete(StoreFiles.newestSegment(StoreFiles.write(files, store)));
 
@@ -540,14 +549,6 @@ class SalvageTest {
     return sample.names(pattern).stream()
         .max(Comparator.comparingInt(sample::usedBytes))
         .orElseThrow();
-  }
-
-  private static Map<String, ByteBuffer> read(Path directory) {
-    try {
-      return StoreFiles.read(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private static void assertExactAndCertain(String what, Outcome outcome) {

@@ -24,12 +24,16 @@ final class ScriptedIndex implements Index {
   private final CompletableFuture<Void> resumed = new CompletableFuture<>();
   private Index index;
 
-  Engine open(Path directory) {
-    return open(directory, TestStore.options(), WatchedIndex.STALL_TIME);
+  SteppedEngine open(Path directory) {
+    return open(directory, TestStore.options());
   }
 
-  Engine open(Path directory, EngineOptions options, Duration stallTime) {
-    return new Opening(directory, options, this::wrap, stallTime)
+  SteppedEngine open(Path directory, EngineOptions options) {
+    return SteppedEngine.open(directory, options, this::wrap);
+  }
+
+  Engine openWithThreads(Path directory, Duration stallTime) {
+    return new Opening(directory, TestStore.options(), this::wrap, stallTime, Scheduler.SYSTEM)
         .readWrite(true, view -> {})
         .engine();
   }

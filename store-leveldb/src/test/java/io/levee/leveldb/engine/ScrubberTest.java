@@ -4,6 +4,7 @@ import static io.levee.leveldb.engine.TestStore.checkpoint;
 import static io.levee.leveldb.engine.TestStore.delete;
 import static io.levee.leveldb.engine.TestStore.fill;
 import static io.levee.leveldb.engine.TestStore.value;
+import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,10 +15,13 @@ import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.IndexAssumptions;
+import io.levee.leveldb.engine.index.IndexFixture;
 import io.levee.store.ScrubFinding;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
+import io.levee.testkit.ManualClock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -25,15 +29,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,35 +56,35 @@ class ScrubberTest {
 
   @TempDir Path root;
 
-  private IndexType type = IndexType.LEVELDB;
-  private InstantSource clock = InstantSource.system();
-
-  private CompletableFuture<Boolean> listening = CompletableFuture.completedFuture(true);
+  private final ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
+  private EngineOptions base = TestStore.options();
 
   private Path store() throws IOException {
     return root.toRealPath().resolve("store");
   }
 
-  private Engine open(long intervalMillis, long bytesPerSecond) throws IOException {
-    ScrubOptions scrub =
+  private EngineOptions options(long intervalMillis, long bytesPerSecond) {
+    return base.withScrub(
         new ScrubOptions(
             intervalMillis,
             bytesPerSecond,
             clock,
-            engine ->
-                key -> listening.thenApply(any -> "value " + EngineProcess.number(key)).join());
-    return LevelDbEngine.open(store(), TestStore.options().withIndex(type).withScrub(scrub))
-        .engine();
+            engine -> key -> "value " + EngineProcess.number(key)));
+  }
+
+  private SteppedEngine open(long intervalMillis, long bytesPerSecond) throws IOException {
+    return SteppedEngine.open(store(), options(intervalMillis, bytesPerSecond));
   }
 
   /** Holds 601 to 1,200 in reused segment files, and has tables and a log with a batch. */
-  private Engine openAged() throws IOException {
-    Engine engine = open(0, FAST);
+  private SteppedEngine openAged() throws IOException {
+    SteppedEngine engine = open(0, FAST);
     fill(engine, 1, 600);
     delete(engine, 600, number -> true);
     checkpoint(engine);
     fill(engine, 601, 1200);
     checkpoint(engine);
+    IndexFixture.awaitIdle(store());
     return engine;
   }
 
@@ -86,20 +92,23 @@ class ScrubberTest {
     return engine.service(Scrubber.class).orElseThrow();
   }
 
-  private static List<ScrubFinding> scrub(Engine engine) throws Exception {
-    return scrubber(engine).startPass().get(60, SECONDS).findings();
+  private static List<ScrubFinding> scrub(SteppedEngine engine) throws Exception {
+    CompletableFuture<ScrubStatus> pass = scrubber(engine).startPass();
+    engine.scrubIfDue();
+    return pass.get(0, SECONDS).findings();
   }
 
-  private static ScrubFinding onlyFinding(Engine engine, Path file) throws Exception {
+  /** Runs the scheduled pass, if it is due after {@code millis}. */
+  private static ScrubStatus scrubAfter(SteppedEngine engine, long millis) {
+    engine.advance(Duration.ofMillis(millis));
+    engine.scrubIfDue();
+    return scrubber(engine).status();
+  }
+
+  private static ScrubFinding onlyFinding(SteppedEngine engine, Path file) throws Exception {
     List<ScrubFinding> findings = scrub(engine);
     assertThat(findings).extracting(ScrubFinding::file).containsExactly(file);
     return findings.get(0);
-  }
-
-  private static void await(Callable<Boolean> condition) throws Exception {
-    while (!condition.call()) {
-      Thread.sleep(5);
-    }
   }
 
   /** In place, because the library may have the file mapped. A second call undoes it. */
@@ -147,10 +156,10 @@ class ScrubberTest {
   @ParameterizedTest
   @EnumSource
   void namesADamagedLiveValueUntilItsSegmentIsFreed(IndexType index) throws Exception {
-    type = index;
+    base = base.withIndex(IndexAssumptions.available(index));
     List<ScrubFinding> heard = new CopyOnWriteArrayList<>();
     ScrubFinding finding;
-    try (Engine engine = openAged()) {
+    try (SteppedEngine engine = openAged()) {
       assertThat(scrub(engine)).isEmpty();
       scrubber(engine)
           .addListener(
@@ -170,19 +179,19 @@ class ScrubberTest {
       assertThat(heard).containsExactly(finding);
       TestStore.put(engine, 1201, 1201);
     }
-    try (Engine engine = open(0, FAST)) {
+    try (SteppedEngine engine = open(0, FAST)) {
       assertThat(scrubber(engine).status().findings()).containsExactly(finding);
       delete(engine, 1201, number -> true);
       checkpoint(engine);
     }
-    try (Engine engine = open(0, FAST)) {
+    try (SteppedEngine engine = open(0, FAST)) {
       assertThat(scrubber(engine).status().findings()).isEmpty();
     }
   }
 
   @Test
   void tellsDeadDataFromLiveData() throws Exception {
-    try (Engine engine = openAged()) {
+    try (SteppedEngine engine = openAged()) {
       Place place = damageValue(700);
       assertThat(onlyFinding(engine, place.file()).live()).isTrue();
 
@@ -198,7 +207,7 @@ class ScrubberTest {
 
   @Test
   void findsDamageInRecordsThatNoCheckpointCoversYet() throws Exception {
-    try (Engine engine = open(0, FAST)) {
+    try (SteppedEngine engine = open(0, FAST)) {
       fill(engine, 1, 3);
       Place place = damageValue(3);
       assertThat(onlyFinding(engine, place.file()).unreadable()).containsExactly("value 3");
@@ -207,11 +216,12 @@ class ScrubberTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void findsAFlippedBitAnywhereInASegmentOrTable(IndexType index) throws Exception {
-    type = index;
+    base = base.withIndex(IndexAssumptions.available(index));
     SplittableRandom random = new SplittableRandom(45);
     openAged().close();
-    try (Engine engine = open(0, FAST)) {
+    try (SteppedEngine engine = open(0, FAST)) {
       checkpoint(engine);
       engine.compact(EngineOptions.ALL_KEYS); // so that no compaction meets the damage
       for (Path file : List.of(placeOf(700).file(), newest(NumberedFiles.TABLE))) {
@@ -237,11 +247,12 @@ class ScrubberTest {
   @ParameterizedTest
   @EnumSource
   void findsDamageInTheManifestTheLogAndCurrent(IndexType index) throws Exception {
-    type = index;
-    try (Engine engine = openAged()) {
+    base = base.withIndex(IndexAssumptions.available(index));
+    try (SteppedEngine engine = openAged()) {
       engine.compact(EngineOptions.ALL_KEYS);
       TestStore.put(engine, 1201, 1201);
-      await(() -> writtenBytes(newest(NumberedFiles.LOG)) > 0);
+      engine.advance(Duration.ofSeconds(2));
+      assertThat(writtenBytes(newest(NumberedFiles.LOG))).isPositive();
       assertThat(scrub(engine)).isEmpty();
       for (Path file :
           List.of(
@@ -262,7 +273,7 @@ class ScrubberTest {
 
   @Test
   void reportsMissingShortAndUnreadableFilesAndGoesOn() throws Exception {
-    try (Engine engine = openAged()) {
+    try (SteppedEngine engine = openAged()) {
       engine.compact(EngineOptions.ALL_KEYS);
       assertThat(TestStore.numbers(engine)).hasSize(600); // the engine now has the files open
       Path missing = placeOf(700).file();
@@ -270,8 +281,8 @@ class ScrubberTest {
       Path table = newest(NumberedFiles.TABLE);
       Files.delete(missing);
       StoreFiles.truncate(cut, 1_000);
-      // Otherwise the index's background thread may put the table back from this hard link.
-      Files.delete(store().resolve("levee.retained").resolve(table.getFileName()));
+      // Otherwise LevelDB's manifest guard may put the table back from this hard link.
+      Files.deleteIfExists(store().resolve("levee.retained").resolve(table.getFileName()));
       Files.delete(table);
       Path unreadable = Files.createDirectory(store().resolve("999999.log"));
 
@@ -289,14 +300,15 @@ class ScrubberTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void raisesNoFalseAlarmUnderLoad(IndexType index) throws Exception {
-    type = index;
+    base = base.withIndex(IndexAssumptions.available(index));
     List<ScrubFinding> heard = new CopyOnWriteArrayList<>();
     SplittableRandom random = new SplittableRandom(45);
     // At the lower rate, segments are freed and reused while they are read.
     for (long rate : new long[] {FAST, 1 << 20}) {
       Map<String, ByteBuffer> killed;
-      try (Engine engine = open(1, rate)) {
+      try (Engine engine = LevelDbEngine.open(store(), options(1, rate)).engine()) {
         scrubber(engine).addListener(heard::add);
         int rounds = Integer.getInteger("levee.scrub.rounds", 1_000);
         for (int round = 0; round < rounds || scrubber(engine).status().passes() < 3; round++) {
@@ -310,11 +322,11 @@ class ScrubberTest {
             engine.compact(EngineOptions.ALL_KEYS);
           }
         }
-        assertThat(scrub(engine)).isEmpty();
+        assertThat(scrubber(engine).startPass().get(60, SECONDS).findings()).isEmpty();
       }
-      try (Engine engine = open(0, rate)) {
+      try (SteppedEngine engine = open(0, rate)) {
         TestStore.put(engine, 1, 20);
-        killed = StoreFiles.read(store());
+        killed = StoreFiles.snapshot(store());
       }
       StoreFiles.write(killed, store());
       Path newest = StoreFiles.newestSegment(store());
@@ -326,46 +338,61 @@ class ScrubberTest {
   @Test
   void resumesAPassAfterAKill() throws Exception {
     openAged().close();
-    Map<String, ByteBuffer> killed;
-    try (Engine engine = open(50, SLOW)) {
-      await(() -> scrubber(engine).status().progress() > 0.25);
-      killed = StoreFiles.read(store());
+    Path store = store();
+    Map<String, ByteBuffer> killed = new HashMap<>();
+    try (SteppedEngine engine = open(50, SLOW)) {
+      engine.advance(Duration.ofMillis(50));
+      engine.scrubIfDue(
+          () -> {
+            if (killed.isEmpty() && scrubber(engine).status().progress() > 0.25) {
+              killed.putAll(StoreFiles.snapshot(store));
+            }
+          });
     }
-    StoreFiles.write(killed, store());
+    StoreFiles.write(killed, store);
     damageValue(610); // before the saved position
-    listening = new CompletableFuture<>();
 
-    try (Engine engine = open(50, FAST)) {
-      CompletableFuture<Long> passesBeforeFinding = new CompletableFuture<>();
-      scrubber(engine)
-          .addListener(each -> passesBeforeFinding.complete(scrubber(engine).status().passes()));
-      listening.complete(true);
-      assertThat(passesBeforeFinding.get()).isEqualTo(1);
+    try (SteppedEngine engine = open(50, FAST)) {
+      ScrubStatus resumed = scrubAfter(engine, 50);
+      assertThat(resumed.passes()).isOne();
+      assertThat(resumed.findings()).isEmpty();
+      assertThat(scrubAfter(engine, 50).findings()).hasSize(1);
     }
   }
 
   @Test
   void finishesAPassInShortRuns() throws Exception {
     openAged().close();
-    int runs = 0;
-    for (Optional<Instant> end = Optional.empty(); end.isEmpty(); runs++) {
-      try (Engine engine = open(20, 16 * SLOW)) {
+    int cancelled = 0;
+    for (Optional<Instant> end = Optional.empty(); end.isEmpty() && cancelled < 19; ) {
+      try (SteppedEngine engine = open(20, 16 * SLOW)) {
         Scrubber scrubber = scrubber(engine);
-        await(() -> scrubber.status().bytesRead() > 100_000 || scrubber.status().passes() > 0);
+        Runnable close = engine::close;
+        engine.advance(Duration.ofMillis(20));
+        engine.scrubIfDue(
+            () -> {
+              if (scrubber.status().bytesRead() > 100_000) {
+                close.run();
+              }
+            });
         end = scrubber.status().lastPassEnd();
+        assertThat(end).isPresent();
+      } catch (CancellationException e) {
+        cancelled++;
       }
     }
-    assertThat(runs).isLessThan(20);
+    assertThat(cancelled).isBetween(2, 18);
   }
 
   @Test
   void aLargeRecordCountsOnceAgainstTheRate() throws Exception {
-    try (Engine engine = open(0, FAST)) {
+    try (SteppedEngine engine = open(0, FAST)) {
       Batch batch = new Batch();
       TestStore.range(1, 2_000).forEach(n -> batch.put(EngineProcess.key(n), value(n)));
       engine.write(batch, Durability.BUFFERED);
 
-      long read = scrubber(engine).startPass().get().bytesRead();
+      scrub(engine);
+      long read = scrubber(engine).status().bytesRead();
 
       assertThat(read).isBetween(2_000L * TestStore.VALUE_BYTES, 1_500_000L);
     }
@@ -376,10 +403,21 @@ class ScrubberTest {
     openAged().close();
     CompletableFuture<ScrubStatus> pass;
     Scrubber scrubber;
-    try (Engine engine = open(0, SLOW)) {
+    // The real thread, with a clock that stands still: only the close can end its first wait.
+    Scheduler frozen =
+        new Scheduler() {
+          @Override
+          public long nanoTime() {
+            return 0;
+          }
+        };
+    Opening opening =
+        new Opening(
+            store(), options(0, SLOW), UnaryOperator.identity(), WatchedIndex.STALL_TIME, frozen);
+    try (Engine engine = opening.readWrite(false, view -> {}).engine()) {
       scrubber = scrubber(engine);
       pass = scrubber.startPass();
-      await(() -> scrubber.status().bytesRead() > 0);
+      eventually().until(() -> scrubber.status().bytesRead() > 0);
     }
     assertThatThrownBy(pass::get).hasCauseInstanceOf(StoreException.class);
     assertThat(scrubber.status().running()).isFalse();
@@ -389,9 +427,10 @@ class ScrubberTest {
 
   @Test
   void aListenerMayCloseTheEngine() throws Exception {
-    try (Engine engine = openAged()) {
+    openAged().close();
+    damageValue(700);
+    try (Engine engine = LevelDbEngine.open(store(), options(0, FAST)).engine()) {
       Runnable close = engine::close;
-      damageValue(700);
       CompletableFuture<Boolean> closed = new CompletableFuture<>();
       scrubber(engine)
           .addListener(
@@ -399,24 +438,27 @@ class ScrubberTest {
                 close.run();
                 closed.complete(true);
               });
-      assertThatThrownBy(() -> scrub(engine)).hasCauseInstanceOf(StoreException.class);
+      assertThatThrownBy(() -> scrubber(engine).startPass().get(60, SECONDS))
+          .hasCauseInstanceOf(StoreException.class);
       assertThat(closed.get()).isTrue();
     }
   }
 
   @Test
   void aDamagedProgressFileOrAFutureDateDoesNotStopIt() throws Exception {
-    clock = InstantSource.offset(InstantSource.system(), Duration.ofDays(10_000));
-    try (Engine engine = openAged()) {
+    clock.advance(Duration.ofDays(10_000));
+    try (SteppedEngine engine = openAged()) {
       scrub(engine);
     }
-    clock = InstantSource.system();
-    try (Engine engine = open(20, FAST)) {
-      await(() -> scrubber(engine).status().passes() > 1);
+    clock.advance(Duration.ofDays(-10_000));
+    try (SteppedEngine engine = open(20, FAST)) {
+      assertThat(scrubAfter(engine, 20).passes()).isOne();
+      assertThat(scrubAfter(engine, 19).passes()).isOne();
+      assertThat(scrubAfter(engine, 1).passes()).isEqualTo(2);
     }
     flip(store().resolve(ScrubState.FILE), 12);
-    try (Engine engine = open(20, FAST)) {
-      await(() -> scrubber(engine).status().passes() > 0);
+    try (SteppedEngine engine = open(20, FAST)) {
+      assertThat(scrubAfter(engine, 20).passes()).isOne();
     }
   }
 
@@ -438,7 +480,7 @@ class ScrubberTest {
     Path file = store().resolve(ScrubState.FILE);
     open(WEEK, FAST).close();
     assertThat(file).doesNotExist();
-    try (Engine engine = open(WEEK, FAST)) {
+    try (SteppedEngine engine = open(WEEK, FAST)) {
       scrub(engine);
       Files.delete(file);
     }
@@ -450,7 +492,7 @@ class ScrubberTest {
 
   @Test
   void aStoreThatWasTakenOverReportsNoDamage() throws Exception {
-    try (Engine engine = openAged()) {
+    try (SteppedEngine engine = openAged()) {
       Path mark = store().resolve("levee.epoch.1");
       Path raised = Files.move(mark, mark.resolveSibling("levee.epoch.2"));
       assertThatThrownBy(() -> scrub(engine)).hasMessageContaining("another process");

@@ -3,7 +3,6 @@ package io.levee.leveldb.engine;
 import static io.levee.leveldb.engine.TestStore.assertRefused;
 import static io.levee.leveldb.engine.TestStore.range;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
@@ -33,7 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class SegmentReclaimTest {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  /** A slow writer gets a checkpoint after this time. */
+  private static final Duration CHECKPOINT = Duration.ofSeconds(2);
+
+  /** The collector takes a segment that has not changed for this time. */
+  private static final Duration SETTLE = Duration.ofSeconds(10);
 
   /** Fills about 50 segments. */
   private static final int KEYS = 3_000;
@@ -104,7 +107,7 @@ final class SegmentReclaimTest {
       TestStore.checkpoint(engine);
       TestStore.put(engine, 1_001, 1_003); // end exactly where an old record begins
       assertThat(earlier).contains(inode(StoreFiles.newestSegment(store)));
-      killed = StoreFiles.read(store);
+      killed = StoreFiles.snapshot(store);
     }
 
     OpenedEngine opened = TestStore.open(StoreFiles.write(killed, store));
@@ -122,7 +125,7 @@ final class SegmentReclaimTest {
       TestStore.delete(engine, 150, number -> true);
       TestStore.checkpoint(engine);
       TestStore.put(engine, 401, 410);
-      store = StoreFiles.write(StoreFiles.read(store), temporary.resolve("killed"));
+      store = StoreFiles.write(StoreFiles.snapshot(store), temporary.resolve("killed"));
     }
     Path held = Files.createDirectory(temporary.resolve("held"));
     for (String name : StoreFiles.read(store).keySet()) {
@@ -143,17 +146,17 @@ final class SegmentReclaimTest {
   }
 
   @Test
-  void aFewSurvivorsDoNotKeepTheirSegments() {
+  void aFewSurvivorsDoNotKeepTheirSegments() throws IOException {
     List<Integer> survivors = range(1, KEYS).stream().filter(n -> n % 50 == 0).toList();
-    try (Engine engine = TestStore.open(store).engine()) {
+    try (SteppedEngine engine = SteppedEngine.open(store)) {
       TestStore.fill(engine, 1, KEYS);
       TestStore.delete(engine, KEYS, number -> number % 50 != 0);
 
-      await().atMost(PATIENCE).until(() -> StoreFiles.segments(store).size() <= 10);
+      engine.advance(CHECKPOINT);
+      assertThat(StoreFiles.segments(store)).hasSizeBetween(2, 10);
       assertThat(TestStore.numbers(engine)).isEqualTo(survivors);
-      await("the rest has settled")
-          .atMost(PATIENCE)
-          .until(() -> StoreFiles.segments(store).size() == 1);
+      engine.advance(SETTLE);
+      assertThat(StoreFiles.segments(store)).hasSize(1);
     }
     assertThat(TestStore.numbers(store)).isEqualTo(survivors);
   }
@@ -161,12 +164,13 @@ final class SegmentReclaimTest {
   @Test
   void onALowDiskDeletingAThirdOfEachSegmentMakesRoom() throws IOException {
     long floorBytes = Files.getFileStore(temporary).getUsableSpace() / 3;
-    try (Engine engine =
-        LevelDbEngine.open(store, TestStore.options().withDiskReserve(floorBytes, 0)).engine()) {
+    try (SteppedEngine engine =
+        SteppedEngine.open(store, TestStore.options().withDiskReserve(floorBytes, 0))) {
       TestStore.fill(engine, 1, 600);
       TestStore.delete(engine, 600, number -> number % 3 == 0);
 
-      await().atMost(PATIENCE).until(() -> StoreFiles.segments(store).size() == 1);
+      engine.advance(CHECKPOINT);
+      assertThat(StoreFiles.segments(store)).hasSize(1);
       assertThat(TestStore.numbers(engine)).hasSize(400).noneMatch(number -> number % 3 == 0);
     }
   }
@@ -181,10 +185,12 @@ final class SegmentReclaimTest {
             index.pause(); // only the collector puts such values into the index
           }
         };
-    try (Engine engine = index.open(store)) {
+    try (SteppedEngine engine = index.open(store)) {
       TestStore.fill(engine, 1, KEYS);
       TestStore.delete(engine, KEYS, number -> number % 25 != 0);
-      index.paused.join();
+      CompletableFuture<Void> collection =
+          CompletableFuture.runAsync(engine::maintain, task -> new Thread(task).start());
+      assertThat(index.paused).succeedsWithin(Duration.ofSeconds(60));
       Batch meanwhile = new Batch();
       for (int number = 50; number <= KEYS; number += 50) {
         meanwhile.delete(EngineProcess.key(number - 25));
@@ -192,6 +198,7 @@ final class SegmentReclaimTest {
       }
       engine.write(meanwhile, Durability.SYNC);
       index.resume();
+      collection.join();
       TestStore.checkpoint(engine);
     }
 
@@ -205,21 +212,23 @@ final class SegmentReclaimTest {
 
   @Test
   void aDamagedValueIsNamedAndKeptWhileItsNeighboursAreMoved() throws IOException {
-    try (Engine engine = TestStore.open(store).engine()) {
+    try (SteppedEngine engine = SteppedEngine.open(store)) {
       TestStore.fill(engine, 1, KEYS);
     }
     Path first = StoreFiles.segments(store).get(0);
     StoreFiles.zero(first, 44, 200); // the first record's header, key and some of its value
 
-    try (Engine engine = TestStore.open(store).engine()) {
+    try (SteppedEngine engine = SteppedEngine.open(store)) {
       TestStore.delete(engine, KEYS, number -> number > 1 && number != 30);
-      await().atMost(PATIENCE).until(() -> StoreFiles.segments(store).size() <= 2);
+      engine.advance(CHECKPOINT.plus(SETTLE));
+      assertThat(StoreFiles.segments(store)).hasSizeLessThanOrEqualTo(2);
 
       assertRefused(
           Code.CORRUPT, first + " is damaged at byte", () -> engine.get(EngineProcess.key(1)));
       assertThat(engine.get(EngineProcess.key(30))).contains(TestStore.value(30));
       TestStore.delete(engine, 1, number -> true);
-      await().atMost(PATIENCE).until(() -> !Files.exists(first));
+      engine.advance(CHECKPOINT);
+      assertThat(first).doesNotExist();
       assertThat(TestStore.numbers(engine)).containsExactly(30);
     }
   }
@@ -235,7 +244,7 @@ final class SegmentReclaimTest {
     Files.delete(first);
     assertRefused(Code.CORRUPT, "or set skipDamagedMessages", () -> TestStore.open(store));
 
-    OpenedEngine opened = LevelDbEngine.open(store, TestStore.options().withToleratesDamage(true));
+    OpenedEngine opened = TestStore.open(store, TestStore.options().withToleratesDamage(true));
     try (Engine engine = opened.engine()) {
       assertThat(opened.report().warnings(store)).singleElement().asString().contains("" + first);
       assertRefused(Code.CORRUPT, first + " is missing", () -> engine.get(EngineProcess.key(1)));

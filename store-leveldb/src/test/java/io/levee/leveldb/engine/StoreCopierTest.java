@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,9 +29,10 @@ final class StoreCopierTest {
 
   /** Each batch adds the next key and deletes the oldest, so segments are freed and reused. */
   @Test
+  @Tag("slow")
   void everyCopyOfABusyEngineIsOneOfItsStatesAndStaysThat() {
     List<Integer> confirmedBefore = new ArrayList<>();
-    try (Engine engine = TestStore.open(temporary.resolve("store")).engine()) {
+    try (Engine engine = TestStore.openWithThreads(temporary.resolve("store"))) {
       TestStore.fill(engine, 1, WINDOW);
       AtomicInteger newest = new AtomicInteger(WINDOW);
       AtomicBoolean done = new AtomicBoolean();

@@ -1,6 +1,9 @@
 package io.levee.leveldb.engine;
 
+import static io.levee.testkit.contract.StoreContractCase.eventually;
+
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.IndexFixture;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -11,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads, copies and damages the files of a store. */
@@ -18,20 +22,26 @@ final class StoreFiles {
 
   private StoreFiles() {}
 
-  /** The files at one moment, also of an open store: it reads until two readings agree. */
-  static Map<String, ByteBuffer> read(Path store) throws IOException {
-    Map<String, ByteBuffer> previous = null;
-    while (true) {
-      Map<String, ByteBuffer> files = readOnce(store);
-      if (files != null && files.equals(previous)) {
-        return files;
-      }
-      previous = files;
-    }
+  /**
+   * Returns the files that a kill of an open {@link SteppedEngine} would leave while its index is
+   * idle. A read can also start a compaction, so two readings must agree.
+   */
+  static Map<String, ByteBuffer> snapshot(Path store) {
+    return eventually()
+        .ignoreException(NoSuchFileException.class)
+        .until(() -> readIfIdle(store), Optional::isPresent)
+        .orElseThrow();
   }
 
-  /** Null if a file went away meanwhile. Reading a lock file would release its lock. */
-  private static Map<String, ByteBuffer> readOnce(Path store) throws IOException {
+  private static Optional<Map<String, ByteBuffer>> readIfIdle(Path store) throws IOException {
+    Map<String, ByteBuffer> files = read(store);
+    return IndexFixture.isIdle(store) && files.equals(read(store))
+        ? Optional.of(files)
+        : Optional.empty();
+  }
+
+  /** Returns the files of a store that is not open. Reading a lock file would release its lock. */
+  static Map<String, ByteBuffer> read(Path store) throws IOException {
     Map<String, ByteBuffer> files = new HashMap<>();
     try (Stream<Path> all = Files.list(store)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
@@ -39,10 +49,8 @@ final class StoreFiles {
           files.put(file.getFileName().toString(), ByteBuffer.wrap(Files.readAllBytes(file)));
         }
       }
-      return files;
-    } catch (NoSuchFileException e) {
-      return null;
     }
+    return files;
   }
 
   /** Makes {@code directory} hold exactly {@code files}: what a kill would have left. */

@@ -34,8 +34,19 @@ final class TestStore {
         .withDiskReserve(0, 0);
   }
 
+  /** Opens a {@link SteppedEngine}, so that no segment changes unless the test causes it. */
   static OpenedEngine open(Path directory) {
-    return LevelDbEngine.open(directory, options());
+    return open(directory, options());
+  }
+
+  static OpenedEngine open(Path directory, EngineOptions options) {
+    SteppedEngine engine = SteppedEngine.open(directory, options);
+    return new OpenedEngine(engine, engine.report());
+  }
+
+  /** Opens the engine as the store does, for tests that must hold whatever its threads do. */
+  static Engine openWithThreads(Path directory) {
+    return LevelDbEngine.open(directory, options()).engine();
   }
 
   static byte[] value(int number) {

@@ -34,7 +34,7 @@ final class WritePipelineTest {
 
   @Test
   void aBatchIsVisibleToTheEngineOnlyOnceItOrALaterOneIsConfirmed() {
-    try (Engine engine = LevelDbEngine.open(directory, EngineOptions.defaults()).engine()) {
+    try (Engine engine = SteppedEngine.open(directory)) {
       WritePipeline pipeline = pipelineOf(engine);
       List<PendingWrite> writes = new ArrayList<>();
       for (int key = 1; key <= 3; key++) {

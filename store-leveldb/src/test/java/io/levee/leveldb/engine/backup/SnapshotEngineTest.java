@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +65,7 @@ final class SnapshotEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void readsMatchTheModelWhenThePiecesExceedTheCache() {
     fill(3_000);
     assertThat(engine.diskBytes()).isGreaterThan(30 << 20);
@@ -79,6 +81,7 @@ final class SnapshotEngineTest {
   }
 
   @Test
+  @Tag("slow")
   void scatteredLookupsReadLittleMoreThanTheirEntries() {
     fill(4_000);
     AtomicLong read = new AtomicLong();

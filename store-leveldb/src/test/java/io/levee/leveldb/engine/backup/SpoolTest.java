@@ -20,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,7 @@ final class SpoolTest {
   }
 
   @Test
+  @Tag("slow")
   void aClientThatStopsReadingIsDropped() {
     serve(SHORT);
     assertFails("stopped waiting", Spool.TIMEOUT, released::join);
@@ -140,6 +142,7 @@ final class SpoolTest {
   }
 
   @Test
+  @Tag("slow")
   void inspectionsLeaveASlotForABackup() {
     serve(Spool.TIMEOUT);
     whileInspecting(
@@ -184,6 +187,7 @@ final class SpoolTest {
   }
 
   @Test
+  @Tag("slow")
   void aKilledInspectionIsDroppedWithoutATimeout() throws Exception {
     serve(Duration.ofHours(1));
     try (ChildProcess client =
@@ -202,6 +206,7 @@ final class SpoolTest {
   }
 
   @Test
+  @Tag("slow")
   void aFormerOwnerDoesNotAnswer() throws IOException {
     serve(Spool.TIMEOUT);
     Epoch.raise(directory);
@@ -210,6 +215,7 @@ final class SpoolTest {
   }
 
   @Test
+  @Tag("slow")
   void aKilledServerIsNoticedByItsLock() throws IOException {
     lock.close();
     assertFails("has ended", Spool.TIMEOUT, () -> {});

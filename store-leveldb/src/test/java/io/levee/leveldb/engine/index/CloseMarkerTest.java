@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,7 +40,7 @@ final class CloseMarkerTest {
   void closeAStoreWithALog() throws IOException {
     store = temporary.resolve("store");
     marker = store.resolve(CloseMarker.FILE);
-    try (Index index = IndexFixture.create(store)) {
+    try (Index index = IndexFixture.createDefault(store)) {
       put(index, 1, RECORDS);
     }
     IndexFiles.markClosed(store);
@@ -74,6 +75,7 @@ final class CloseMarkerTest {
   }
 
   @Test
+  @Tag("slow")
   void whereverALogIsCutItIsRefused() throws IOException {
     for (long length = Files.size(log) - 1; length >= 0; length--) {
       resize(log, length);
@@ -217,6 +219,7 @@ final class CloseMarkerTest {
   }
 
   @Test
+  @Tag("slow")
   void aKilledProcessLeavesNoMarker() throws IOException {
     try (ForkedJvm writer = ForkedJvm.start(IndexFixture.class, store.toString())) {
       writer.awaitLine("wrote 100");

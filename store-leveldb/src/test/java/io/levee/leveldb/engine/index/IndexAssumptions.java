@@ -28,4 +28,9 @@ public final class IndexAssumptions {
       throw new UncheckedIOException(e);
     }
   }
+
+  /** Returns {@code type}, or skips the test if it has no library for this platform. */
+  public static IndexType available(IndexType type) {
+    return type == IndexType.LEVELDB ? levelDb() : type;
+  }
 }

@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine.index;
 
+import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +15,7 @@ import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +38,8 @@ public final class IndexFixture {
   public static final KeyRange ALL = KeyRange.closedOpen(new byte[0], new byte[] {-1});
 
   private static final byte[] VALUE = "x".repeat(100).getBytes(US_ASCII);
+
+  private static final int LEVEL_0_COMPACTION_TRIGGER = 4;
 
   private IndexFixture() {}
 
@@ -75,7 +79,7 @@ public final class IndexFixture {
     Epoch epoch = Epoch.raise(directory);
     files.prepare(epoch);
     return NativeIndex.open(
-        IndexAssumptions.levelDb(), directory, epoch, settings(directory, writeBufferBytes), false);
+        files.type(), directory, epoch, settings(directory, writeBufferBytes), false);
   }
 
   /** Opens an index that was prepared in {@code epoch}. */
@@ -87,6 +91,36 @@ public final class IndexFixture {
   private static DatabaseSettings settings(Path directory, long writeBufferBytes) {
     return new DatabaseSettings(
         writeBufferBytes, 1 << 20, 100, 4096, true, directory.resolve("levee.native"));
+  }
+
+  /** Waits until {@link #isIdle}. The library's own threads cannot be stepped. */
+  public static void awaitIdle(Path directory) {
+    if (!isIdle(directory)) {
+      eventually().alias("the index is idle").until(() -> isIdle(directory));
+    }
+  }
+
+  /**
+   * Returns whether the files of a small, open index show no flush or compaction, running or due.
+   */
+  public static boolean isIdle(Path directory) {
+    try {
+      // The logs first: a flush may make a compaction due before it deletes its log.
+      SortedMap<Long, Path> logs = NumberedFiles.in(directory, NumberedFiles.LOG);
+      if (logs.headMap(logs.lastKey()).values().stream()
+          .anyMatch(log -> log.toFile().length() > 0)) {
+        return false;
+      }
+      Manifest manifest = Manifest.read(directory);
+      long newest = manifest.tables().isEmpty() ? 0 : manifest.tables().lastKey();
+      long inLevel0 =
+          manifest.tables().keySet().stream().filter(table -> manifest.level(table) == 0).count();
+      return !manifest.isTorn()
+          && inLevel0 < LEVEL_0_COMPACTION_TRIGGER
+          && NumberedFiles.in(directory, NumberedFiles.TABLE).tailMap(newest + 1).isEmpty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The key with that number. */

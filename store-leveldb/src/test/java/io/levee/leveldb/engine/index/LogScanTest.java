@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +104,7 @@ final class LogScanTest {
   }
 
   @Test
+  @Tag("slow")
   void everyBitThatFlipsInALogIsSeen() throws IOException {
     byte[] bytes = Files.readAllBytes(log);
     int lastRecord = bytes.length - bytes.length / RECORDS;
@@ -118,6 +120,7 @@ final class LogScanTest {
   }
 
   @Test
+  @Tag("slow")
   void whereverALogIsCutItsTailIsTornAndNothingElse() throws IOException {
     byte[] bytes = Files.readAllBytes(log);
     int record = bytes.length / RECORDS;

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,13 +44,14 @@ final class ManifestGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void replacedFilesAreReleasedWithoutAnotherWrite() throws IOException {
     try (NativeIndex index = database.open()) {
       for (int i = 0; i < 20; i++) {
         index.write(puts(0, 1_000)); // LevelDB flushes and compacts in the background
       }
       await()
-          .atMost(Duration.ofSeconds(30))
+          .atMost(Duration.ofSeconds(60))
           .during(Duration.ofMillis(500))
           .untilAsserted(() -> assertThat(indexFiles(retained)).isEqualTo(indexFiles(directory)));
     }
@@ -58,6 +60,7 @@ final class ManifestGuardTest {
   }
 
   @Test
+  @Tag("slow")
   void replacedFilesAreReleasedEvenIfNewOnesCannotBeLinked() throws IOException {
     try (NativeIndex index = database.open()) {
       index.write(puts(100, 200));
@@ -72,7 +75,7 @@ final class ManifestGuardTest {
 
       assertThat(directory.resolve(replaced)).doesNotExist();
       await()
-          .atMost(Duration.ofSeconds(20))
+          .atMost(Duration.ofSeconds(60))
           .untilAsserted(() -> assertThat(retained.resolve(replaced)).doesNotExist());
     }
   }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each case in a process of its own: a library is loaded once. */
+@Tag("slow")
 final class NativeLibraryTest {
 
   private static final Path SYSTEM_TEMPORARY =
@@ -37,7 +39,6 @@ final class NativeLibraryTest {
 
   @BeforeEach
   void nameDirectories() {
-    IndexAssumptions.levelDb();
     unpacked = temporary.resolve("levee.native");
   }
 
@@ -121,6 +122,7 @@ final class NativeLibraryTest {
   @ParameterizedTest
   @EnumSource(IndexType.class)
   void anotherUsersStoreIsNotUsedAndNothingIsLeft(IndexType type) throws IOException {
+    IndexAssumptions.available(type);
     Path tmp = Files.createDirectory(temporary.resolve("tmp"));
     age(Files.createDirectory(tmp.resolve("levee-native-1")));
     unpacked = giveAway(Files.createDirectory(temporary.resolve("store"))).resolve("levee.native");
@@ -193,6 +195,7 @@ final class NativeLibraryTest {
   }
 
   private ForkedJvm start(String... jvmArgs) throws IOException {
+    IndexAssumptions.levelDb();
     return ForkedJvm.start(List.of(jvmArgs), Loader.class, unpacked.toString(), "leveldb");
   }
 

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ final class ReadOnlyIndexTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void agreesWithLevelDbAndASortedMap(boolean snappy) {
     TestDatabase database = new TestDatabase(directory, snappy);
     assertThatCode(() -> compareHistories(database)).as("seed %d", seed).doesNotThrowAnyException();
@@ -51,6 +53,7 @@ final class ReadOnlyIndexTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("slow")
   void agreesWithRocksDbAndASortedMap(boolean snappy) {
     assertThatCode(() -> compareHistories(new TestDatabase(directory, snappy, IndexType.ROCKSDB)))
         .as("seed %d", seed)

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -129,6 +130,7 @@ final class Format1ValuesTest {
   }
 
   @Test
+  @Tag("slow")
   void aLargeBacklogMovesInSeveralCheckpoints() throws IOException {
     for (int file = 0; file < 5; file++) {
       append(file, 8 * file, 8 * file + 7, 1 << 20);
