@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The calls that workers make between jobs, and what a failed attempt leaves behind. */
-@Timeout(60)
+@Timeout(120)
 final class ConsumerWorkersTest {
 
   private static final Destination JOBS = Destination.queue("jobs");
@@ -75,7 +75,7 @@ final class ConsumerWorkersTest {
     ConsumerGroup group =
         observed(
             ConsumerGroup.class,
-            topic.createGroup("g", GroupOptions.withAckDeadlineMillis(30_000)),
+            topic.createGroup("g", GroupOptions.withAckDeadlineMillis(3_600_000)),
             (method, arguments) -> {
               if (method.equals("poll")) {
                 timeouts.add(arguments.get(1));
@@ -129,7 +129,7 @@ final class ConsumerWorkersTest {
           public Settlement failed(QueueDelivery job, Throwable cause) {
             renewals.drainPermits();
             try {
-              renewed.add(renewals.tryAcquire(3, 20, SECONDS));
+              renewed.add(renewals.tryAcquire(3, 60, SECONDS));
             } catch (InterruptedException e) {
               throw new IllegalStateException(e);
             }

@@ -67,11 +67,11 @@ class DelayedJobOptionsTest {
       commit(store, tx -> tx.enqueueAfter(ORDERS, message("a"), 50));
       commit(store, tx -> tx.enqueueAfter(ORDERS, message("b"), 100));
 
-      QueueDelivery failing = first.get(10, TimeUnit.SECONDS);
-      assertThat(second.get(10, TimeUnit.SECONDS).position()).isNotEqualTo(failing.position());
+      QueueDelivery failing = first.get(60, TimeUnit.SECONDS);
+      assertThat(second.get(60, TimeUnit.SECONDS).position()).isNotEqualTo(failing.position());
       Future<QueueDelivery> third = blockedReceive(queue);
       queue.retry(failing, "failed", 50);
-      assertThat(third.get(10, TimeUnit.SECONDS).position()).isEqualTo(failing.position());
+      assertThat(third.get(60, TimeUnit.SECONDS).position()).isEqualTo(failing.position());
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,6 +103,7 @@ class UnreadableBlockTest {
   }
 
   @Test
+  @Tag("slow")
   void pagesPassOverTheBlockOnRequestWhereverItIs() throws IOException {
     StoreOptions options =
         StoreOptions.DEFAULT.withDiskReserveBytes(0).withSkipDamagedMessages(true);

@@ -22,10 +22,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What died in a session that gave nothing back is given back in the next one. */
+@Tag("slow")
 class EarlierDeadSpaceTest {
 
   private static final Destination QUEUE = Destination.queue("orders");

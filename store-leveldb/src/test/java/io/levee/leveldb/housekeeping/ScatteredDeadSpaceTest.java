@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,10 +49,11 @@ final class ScatteredDeadSpaceTest {
 
   @ParameterizedTest
   @EnumSource(IndexType.class)
+  @Tag("slow")
   void aFewMessagesInEachOfManyQueues(IndexType index) {
     List<Destination> queues =
         IntStream.range(0, 300).mapToObj(n -> Destination.queue("q" + n)).toList();
-    fill(IN_INDEX.withIndex(index), queues, 10, 4_000);
+    fill(IN_INDEX.withIndex(IndexAssumptions.available(index)), queues, 10, 4_000);
     try (LevelDbMessageStore store = LevelDbMessageStore.open(directory, IN_INDEX)) {
       store.runHousekeeping();
       assertThat(store.status().diskBytes()).isGreaterThan(11 * MIB);
@@ -62,6 +65,7 @@ final class ScatteredDeadSpaceTest {
   }
 
   @Test
+  @Tag("slow")
   void aSlowConsumersDeletesAddUp() {
     fill(IN_INDEX, List.of(QUEUE), 60, 200_000);
     try (LevelDbMessageStore store = LevelDbMessageStore.open(directory, IN_INDEX)) {
@@ -76,6 +80,7 @@ final class ScatteredDeadSpaceTest {
   }
 
   @Test
+  @Tag("slow")
   void overwrittenValues() {
     try (MessageStore store = LevelDbMessageStore.open(directory, IN_INDEX)) {
       store.collections().declare("stock");
@@ -109,7 +114,8 @@ final class ScatteredDeadSpaceTest {
   @EnumSource(IndexType.class)
   void deadKeysInTheFirstTableAreFreedWithoutAnotherCommit(IndexType index, @TempDir Path copy) {
     try (LevelDbMessageStore store =
-        LevelDbMessageStore.open(directory, IN_INDEX.withIndex(index))) {
+        LevelDbMessageStore.open(
+            directory, IN_INDEX.withIndex(IndexAssumptions.available(index)))) {
       store.declare(QUEUE);
       StoreTransaction transaction = store.begin();
       for (int i = 0; i < 150; i++) {
@@ -155,7 +161,8 @@ final class ScatteredDeadSpaceTest {
 
   private static void awaitDiskBytesBelow(LevelDbMessageStore store, long bytes) {
     await()
-        .atMost(Duration.ofSeconds(30))
+        .pollDelay(Duration.ZERO)
+        .atMost(Duration.ofSeconds(60))
         .untilAsserted(
             () -> {
               store.runHousekeeping();

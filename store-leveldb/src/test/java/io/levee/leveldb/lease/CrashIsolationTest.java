@@ -37,6 +37,7 @@ class CrashIsolationTest {
   private final ManualClock clock = new ManualClock(Instant.ofEpochMilli(1_000_000));
   private final MemoryDisk disk = new MemoryDisk();
   private final AtomicInteger started = new AtomicInteger();
+  private final AtomicInteger limitChecks = new AtomicInteger();
   private CompletableFuture<Void> unblocked = new CompletableFuture<>();
   private MessageStore store = open();
 
@@ -124,7 +125,8 @@ class CrashIsolationTest {
     startBlocked();
     consumeOthers();
     clock.advance(limit.minusMillis(1));
-    eventually().during(Duration.ofMillis(250)).until(() -> count(OTHERS) == 1);
+    awaitWaitingJob();
+    assertThat(count(OTHERS)).isOne();
     clock.advance(Duration.ofMillis(1));
     eventually().until(() -> count(OTHERS) == 0);
   }
@@ -136,7 +138,8 @@ class CrashIsolationTest {
     QueueConsumer.start(store, queue(OTHERS), 1, blocking());
     eventually().until(() -> started.get() == 1);
     QueueConsumer.start(store, queue(JOBS), 1, blocking());
-    eventually().during(Duration.ofMillis(250)).until(() -> started.get() == 1);
+    awaitWaitingJob();
+    assertThat(started).hasValue(1);
 
     clock.advance(Duration.ofMinutes(1));
 
@@ -173,6 +176,22 @@ class CrashIsolationTest {
     }
 
     assertThat(attempt).hasValue(2);
+  }
+
+  /** Waits until a job has compared the current time with its limit, and has gone on waiting. */
+  private void awaitWaitingJob() {
+    int before = limitChecks.get();
+    eventually().until(() -> limitChecks.get() >= before + 3);
+  }
+
+  private Instant readClock() {
+    Instant now = clock.instant();
+    String isolation = CrashIsolation.class.getName();
+    if (StackWalker.getInstance()
+        .walk(calls -> calls.anyMatch(call -> call.getClassName().equals(isolation)))) {
+      limitChecks.incrementAndGet();
+    }
+    return now;
   }
 
   private void sendSuspect() {
@@ -231,7 +250,8 @@ class CrashIsolationTest {
 
   private MessageStore open() {
     MessageStore opened =
-        LevelDbMessageStore.open(MemoryEngine.open(disk), StoreOptions.DEFAULT.withClock(clock));
+        LevelDbMessageStore.open(
+            MemoryEngine.open(disk), StoreOptions.DEFAULT.withClock(this::readClock));
     opened.declare(JOBS);
     opened.declare(OTHERS);
     return opened;

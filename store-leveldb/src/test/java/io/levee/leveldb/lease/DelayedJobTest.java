@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the contracts of delayed jobs leave open: cost, erasing, and a full disk. */
@@ -63,6 +64,7 @@ class DelayedJobTest {
 
   /** More than one call's pages, and more than the dispatch index gives slots to. */
   @Test
+  @Tag("slow")
   void manyWaitingRetriesHideNoJobAndEachReturnsOnce() {
     int retries = 12_000;
     try (MessageStore store = open(options)) {

@@ -140,6 +140,7 @@ class WorkQueueTest {
   }
 
   @Test
+  @Tag("slow")
   void aBlockedTopicWorkerSleepsUntilAWriteFails() {
     FaultyEngine engine = new FaultyEngine(MemoryEngine.open(new MemoryDisk()));
     try (MessageStore store = LevelDbMessageStore.open(engine, OPTIONS)) {

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.key.Keys;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
@@ -35,6 +38,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,10 +48,7 @@ class StoreMetricsTest {
   private static final Destination ORDERS = Destination.queue("orders");
   private static final Destination BILLS = Destination.queue("bills");
   private static final StoreOptions BY_HAND =
-      StoreOptions.DEFAULT
-          .withDiskReserveBytes(0)
-          .withWriteBufferBytes(1 << 20)
-          .withHousekeepingIntervalMillis(0);
+      StoreOptions.DEFAULT.withDiskReserveBytes(0).withHousekeepingIntervalMillis(0);
 
   /** Dead values wait for a compaction only in tables; a checkpoint frees those in the log. */
   private static final StoreOptions IN_TABLES = BY_HAND.withLogValueBytes(1 << 20);
@@ -196,13 +197,16 @@ class StoreMetricsTest {
   }
 
   @Test
+  @Tag("slow")
   void deadSpaceIsToldUntilItIsCompacted() {
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(parent.resolve("store"), IN_TABLES)) {
+    Engine engine = LevelDbEngine.open(parent.resolve("store"), IN_TABLES.engineOptions()).engine();
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(engine, IN_TABLES)) {
       store.declare(ORDERS);
       store.declare(BILLS);
       store.runHousekeeping(); // looks for what died in earlier sessions
       fill(store, ORDERS);
       fill(store, BILLS);
+      engine.compact(Keys.ALL); // sizes count only what is in tables
       assertThat(store.diskUse(1).deadBytes()).isZero();
 
       acknowledgeAll(store, ORDERS);
@@ -230,11 +234,14 @@ class StoreMetricsTest {
   }
 
   @Test
+  @Tag("slow")
   void aRemovedCollectionIsDeadSpaceUntilItIsCompacted() {
-    try (LevelDbMessageStore store = LevelDbMessageStore.open(parent.resolve("store"), IN_TABLES)) {
+    Engine engine = LevelDbEngine.open(parent.resolve("store"), IN_TABLES.engineOptions()).engine();
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(engine, IN_TABLES)) {
       store.collections().declare("effects");
       store.runHousekeeping(); // looks for what died in earlier sessions
       fillCollection(store, "effects");
+      engine.compact(Keys.ALL); // sizes count only what is in tables
       assertThat(store.diskUse(1).deadBytes()).isZero();
 
       store.collections().remove("effects");

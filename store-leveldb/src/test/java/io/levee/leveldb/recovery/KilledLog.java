@@ -4,6 +4,7 @@ import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
+import io.levee.store.ItemRequest;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
 import io.levee.store.topic.ConsumerGroup;
@@ -52,6 +53,12 @@ final class KilledLog {
     new Thread(() -> delay(topic)).start();
     Thread reader = new Thread(() -> read(store));
     reader.start();
+    // The test expects effects of the reader and the group, however late their threads start.
+    for (String effects : List.of(READ, WORKED)) {
+      while (store.collections().browse(effects, ItemRequest.first(1)).items().isEmpty()) {
+        Thread.sleep(5);
+      }
+    }
     say("working");
     reader.join();
   }

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,9 +35,20 @@ class StoreKillTest {
   private final Set<String> acknowledged = new HashSet<>();
 
   @Test
+  @Tag("smoke")
+  void confirmedCommitsSurviveOneKill() throws IOException {
+    killAndCheck(1);
+  }
+
+  @Test
+  @Tag("slow")
   void acknowledgedSendsSurviveAndAcknowledgedAcksStayGone() throws IOException {
+    killAndCheck(KILLS);
+  }
+
+  private void killAndCheck(int kills) throws IOException {
     Random random = new Random(Seeds.next());
-    for (int round = 0; round < KILLS; round++) {
+    for (int round = 0; round < kills; round++) {
       killInTheMiddle(round * NUMBERS_PER_ROUND, 50 + random.nextInt(400));
 
       assertThat(faults()).isEmpty();
@@ -56,6 +68,7 @@ class StoreKillTest {
     String first = Long.toString(firstNumber);
     try (ForkedJvm process = ForkedJvm.start(KilledStore.class, directory.toString(), first)) {
       process.awaitLine("working");
+      process.awaitLine("acked ");
       for (int i = 0; i < answers; i++) {
         process.awaitLine("stored ");
       }

@@ -68,6 +68,7 @@ class TopicKillTest {
   private void killInTheMiddle(int answers) throws IOException {
     try (ForkedJvm process = ForkedJvm.start(KilledLog.class, directory.toString())) {
       process.awaitLine("working");
+      process.awaitLine("delayed ");
       for (int i = 0; i < answers; i++) {
         note(process.awaitLine("appended "));
       }

@@ -32,12 +32,14 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Repairs random stores with random damage. {@code -Dlevee.repair.stores=N} makes a longer run, and
  * {@code -Dlevee.seed=N} chooses the seed of the first store.
  */
+@Tag("slow")
 class RandomRepairTest {
 
   private static final long FIRST_SEED = Long.getLong(Seeds.SEED, 1);

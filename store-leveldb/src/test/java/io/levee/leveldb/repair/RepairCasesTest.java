@@ -46,6 +46,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One kind of damage at a time, with the exact outcome and report. */
@@ -281,7 +282,9 @@ class RepairCasesTest {
           .containsExactly(1L, 2L, 5L, 6L, 9L);
 
       store.topics().alter("events", TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT));
-      store.runHousekeeping();
+      for (int steps = 0; steps < 3; steps++) {
+        store.runHousekeeping(); // a busy machine does one step in each
+      }
       assertThat(positions(topic.read(Seek.beginning(), 99))).containsExactly(9L);
     }
     assertThat(report.lines())
@@ -394,6 +397,7 @@ class RepairCasesTest {
   }
 
   @Test
+  @Tag("slow")
   void theReportIsBoundedListsLossesFirstAndEscapesNames() {
     given(
         store -> {

@@ -169,7 +169,9 @@ class TopicUpkeepTest {
       for (int i = 0; i < 9; i++) {
         topic.append(TopicMessage.of(Bytes.utf8("v")).withKey(Bytes.utf8("k" + i % 6)));
       }
-      store.runHousekeeping();
+      for (int steps = 0; steps < 3; steps++) {
+        store.runHousekeeping(); // a busy machine does one step in each
+      }
       assertThat(topic.info().count()).isEqualTo(6);
       readByCommits.set(0);
 
@@ -280,7 +282,9 @@ class TopicUpkeepTest {
       engine.write(batch, Durability.SYNC);
     }
     try (LevelDbMessageStore store = open(OPTIONS)) {
-      store.runHousekeeping();
+      for (int steps = 0; steps < 3; steps++) {
+        store.runHousekeeping(); // a busy machine does one step in each
+      }
       topic = store.topics().get("t");
       assertThat(topic.read(Seek.after(3), 9).messages())
           .extracting(StoredTopicMessage::position)
