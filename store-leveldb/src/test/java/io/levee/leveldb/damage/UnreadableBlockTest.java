@@ -51,7 +51,7 @@ class UnreadableBlockTest {
       QUEUES.forEach(queue -> fill(store, queue));
     }
     assertThat(check()).isEmpty();
-    table = largestTable();
+    table = largestTable().toRealPath();
     whole = Files.readAllBytes(table);
   }
 

@@ -136,7 +136,8 @@ final class CrashRecoveryTest {
     try (Engine engine = opened.engine()) {
       assertThat(TestStore.numbers(engine)).isEqualTo(range(1, 10));
     }
-    assertThat(opened.report().ignoredMarker()).contains(store.resolve(TAIL) + " is damaged");
+    assertThat(opened.report().ignoredMarker())
+        .contains(store.toRealPath().resolve(TAIL) + " is damaged");
   }
 
   /** After a power cut the tail may be as old as its segment. */

@@ -101,7 +101,7 @@ final class EpochTest {
         List<String> before = filesOfTheNewOwner(pausedIn);
         signal("CONT", paused);
         assertThat(paused.awaitLine("refused "))
-            .startsWith("TAKEN_OVER: another process has opened " + store);
+            .startsWith("TAKEN_OVER: another process has opened " + store.toRealPath());
         assertThat(paused.exitCode()).isZero();
         assertThat(filesOfTheNewOwner(pausedIn)).isEqualTo(before);
 
@@ -229,6 +229,7 @@ final class EpochTest {
   }
 
   @Test
+  @Tag("slow")
   void aFormerOwnerThatIsClosedAtTheSameMomentIsInNobodysWay() throws IOException {
     Files.createDirectories(store);
     for (int round = 0; round < 200; round++) {

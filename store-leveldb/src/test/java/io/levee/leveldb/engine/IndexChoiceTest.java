@@ -77,7 +77,7 @@ final class IndexChoiceTest {
   @Tag("slow")
   @EnabledOnOs(OS.LINUX)
   void withoutLevelDbANewStoreUsesRocksDbAndAnOldOneIsConverted() throws Exception {
-    Path old = create("old", levelDb());
+    Path old = create("old", levelDb()).toRealPath();
     Map<String, ByteBuffer> before = StoreFiles.read(old);
     Path fresh = temporary.resolve("fresh");
     Path tmp = Files.createDirectory(temporary.resolve("tmp"));
@@ -106,7 +106,7 @@ final class IndexChoiceTest {
   @Tag("slow")
   void withoutTheModuleARocksDbStoreIsReadAndConvertedButNotOpened() throws Exception {
     levelDb();
-    Path store = create("store", ROCKSDB);
+    Path store = create("store", ROCKSDB).toRealPath();
     Path fresh = temporary.resolve("fresh");
 
     try (ForkedJvm jvm =

@@ -8,6 +8,7 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.SalvageSample.Outcome;
+import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
 import io.levee.store.ProgressListener;
@@ -275,12 +276,17 @@ class SalvageTest {
     assertThat(outcome.back()).noneMatch(key -> key.startsWith("q"));
   }
 
+  /** Only LevelDB keeps the sequence numbers that show which table a compaction has replaced. */
   @Test
   void aCompactedTableBringsNothingBackWithoutTheManifest() throws IOException {
     Path directory = work.resolve("store");
     Map<String, ByteBuffer> before = new HashMap<>();
     SalvageSample sample =
-        sample(
+        SalvageSample.of(
+            directory,
+            TestStore.options()
+                .withWriteBufferBytes(128 << 10)
+                .withIndex(IndexAssumptions.levelDb()),
             true,
             store -> {
               IntStream.range(0, 50).forEach(n -> store.put(key("q", n), SMALL));

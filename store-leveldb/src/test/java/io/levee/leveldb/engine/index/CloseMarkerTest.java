@@ -263,7 +263,7 @@ final class CloseMarkerTest {
   }
 
   private IndexFiles reopen() throws IOException {
-    IndexFiles files = IndexFiles.validate(store);
+    IndexFiles files = IndexFiles.validateWithOptionalLog(store);
     open(store).close();
     assertThat(IndexFiles.markClosed(store)).isTrue();
     return files;

@@ -75,7 +75,7 @@ public final class IndexFixture {
   }
 
   static Index open(Path directory, long writeBufferBytes) throws IOException {
-    IndexFiles files = IndexFiles.validate(directory);
+    IndexFiles files = IndexFiles.validateWithOptionalLog(directory);
     Epoch epoch = Epoch.raise(directory);
     files.prepare(epoch);
     return NativeIndex.open(
