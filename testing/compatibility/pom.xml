@@ -44,6 +44,18 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
+      <artifactId>levee-monitor</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- For "mvn test", which ends before this library is shaded into levee-monitor. -->
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
       <artifactId>levee-narayana</artifactId>
       <scope>test</scope>
     </dependency>

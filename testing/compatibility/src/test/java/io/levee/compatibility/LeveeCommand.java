@@ -14,6 +14,11 @@ public final class LeveeCommand {
 
   /** Returns the standard output, and throws if the exit status is not 0. */
   public static String run(Object... arguments) throws IOException {
+    return runExpecting(0, arguments);
+  }
+
+  /** Returns the standard output, and throws if the exit status is not {@code expected}. */
+  public static String runExpecting(int expected, Object... arguments) throws IOException {
     List<String> words = Stream.of(arguments).map(Object::toString).toList();
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
@@ -23,7 +28,7 @@ public final class LeveeCommand {
             .setOut(new PrintWriter(out))
             .setErr(new PrintWriter(err))
             .execute(words.toArray(String[]::new));
-    if (status != 0) {
+    if (status != expected) {
       throw new IOException(
           "levee %s exited with %d: %s%s".formatted(String.join(" ", words), status, err, out));
     }

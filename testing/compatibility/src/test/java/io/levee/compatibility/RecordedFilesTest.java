@@ -14,7 +14,15 @@ class RecordedFilesTest {
     List<String> actual = new ArrayList<>();
     for (String folder :
         List.of(
-            "api", "backups", "clusters", "directories", "exports", "fixtures", "jars", "pins")) {
+            "api",
+            "backups",
+            "broker-clusters",
+            "clusters",
+            "directories",
+            "exports",
+            "fixtures",
+            "jars",
+            "pins")) {
       Archives.read(Resources.path(folder))
           .forEach(
               (name, bytes) -> actual.add(Resources.sha256(bytes) + "  " + folder + "/" + name));

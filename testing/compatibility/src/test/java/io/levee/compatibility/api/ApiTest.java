@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +19,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ApiTest {
+  private static Path current;
+
   @TempDir Path directory;
+
+  @BeforeAll
+  static void writeTheStubsOfThisBuild(@TempDir Path shared) throws Exception {
+    current = shared.resolve("current.jar");
+    ApiStubs.write(ApiStubs.classPath(), current);
+  }
 
   static List<Path> baselines() throws IOException {
     return Resources.list("api");
@@ -37,8 +47,6 @@ class ApiTest {
   @ParameterizedTest
   @MethodSource("baselines")
   void theApiIsCompatible(Path baseline) throws Exception {
-    Path current = directory.resolve("current.jar");
-    ApiStubs.write(ApiStubs.classPath(), current);
     assertThat(ApiComparison.breaks(baseline, current))
         .as("Keep the old signatures, and give new interface methods a default")
         .isEmpty();
@@ -63,6 +71,7 @@ class ApiTest {
           interface A { Class<Long> m(); } | interface A { Class<Byte> m(); } | GENERICS_CHANGED
           interface A { void m(); } | interface A { void m() throws Exception; } | NOW_THROWS
           """)
+  @Tag("slow")
   void aBreakIsReported(String before, String after, String change) throws Exception {
     assertThat(ApiComparison.breaks(stubs(before), stubs(after)))
         .anyMatch(line -> line.contains(change));
@@ -81,6 +90,7 @@ class ApiTest {
           interface A {} | interface A { default void m() {} static void s() {} }
           interface A { void m(); } | interface A { default void m() {} }
           """)
+  @Tag("slow")
   void additionsAndHiddenChangesPass(String before, String after) throws Exception {
     assertThat(ApiComparison.breaks(stubs(before), stubs(after))).isEmpty();
   }

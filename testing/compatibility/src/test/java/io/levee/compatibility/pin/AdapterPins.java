@@ -1,8 +1,10 @@
 package io.levee.compatibility.pin;
 
+import io.levee.activemq.LeveeFileLocker;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
+import io.levee.testkit.process.Ports;
 import java.beans.Introspector;
 import java.beans.PropertyDescriptor;
 import java.nio.file.Path;
@@ -28,7 +30,11 @@ final class AdapterPins {
   static List<String> beanProperties() throws Exception {
     List<String> pins = new ArrayList<>();
     for (Object bean :
-        List.of(new LeveePersistenceAdapter(), new TopicLogPlugin(), new TopicLogPolicy())) {
+        List.of(
+            new LeveePersistenceAdapter(),
+            new LeveeFileLocker(),
+            new TopicLogPlugin(),
+            new TopicLogPolicy())) {
       for (PropertyDescriptor property :
           Introspector.getBeanInfo(bean.getClass()).getPropertyDescriptors()) {
         if (property.getWriteMethod() != null) {
@@ -64,11 +70,8 @@ final class AdapterPins {
   }
 
   static List<String> replicationJmx(Path scratch) throws Exception {
-    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
-    adapter.setNodeId("a");
-    adapter.setPeers(Loopback.peers("a").get(0).toString());
     MBeanServer server = MBeanServerFactory.newMBeanServer();
-    BrokerService broker = start(adapter, scratch, server);
+    BrokerService broker = start(onlyNode(), scratch, server);
     try {
       return members(server, find(server, "Replication"), scratch);
     } finally {
@@ -76,8 +79,18 @@ final class AdapterPins {
     }
   }
 
-  private static BrokerService start(
-      LeveePersistenceAdapter adapter, Path directory, MBeanServer server) throws Exception {
+  /** Returns the adapter of a cluster with one node. */
+  static LeveePersistenceAdapter onlyNode() {
+    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
+    adapter.setNodeId("a");
+    adapter.setPeers("a=127.0.0.1:" + Ports.free());
+    // Otherwise a pause of the JVM deposes the leader. The first election does not wait this long.
+    adapter.setElectionTimeoutMillis(60_000);
+    return adapter;
+  }
+
+  static BrokerService start(LeveePersistenceAdapter adapter, Path directory, MBeanServer server)
+      throws Exception {
     adapter.setDirectory(directory.toFile());
     adapter.setDiskReserve("0");
     BrokerService broker = new BrokerService();

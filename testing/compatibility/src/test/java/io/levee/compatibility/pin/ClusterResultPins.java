@@ -5,11 +5,13 @@ import io.levee.leveldb.cluster.Replica;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Observes the JSON of {@code levee cluster}, on a node that gains and loses a second one. */
 final class ClusterResultPins {
@@ -18,7 +20,8 @@ final class ClusterResultPins {
   private ClusterResultPins() {}
 
   static List<String> results(Path scratch) throws IOException, InterruptedException {
-    List<Peer> peers = Loopback.peers("a", "b");
+    List<Peer> peers =
+        Stream.of("a", "b").map(id -> new Peer(id, "127.0.0.1", Ports.free())).toList();
     String first = "--peers=" + peers.get(0);
     List<String> pins = new ArrayList<>();
     try (Replica a = start(scratch, "a", peers.subList(0, 1))) {

@@ -2,12 +2,10 @@ package io.levee.compatibility.pin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.levee.cli.Main;
 import io.levee.compatibility.LeveeCommand;
 import io.levee.compatibility.Resources;
 import io.levee.compatibility.fixture.Fixture;
 import io.levee.perf.result.Run;
-import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,17 +24,20 @@ final class JsonPins {
   static List<String> outputs(Path scratch) throws Exception {
     Path store = scratch.resolve("data");
     new Fixture("format-1", "library", "closed").copyTo(store);
-    List<String> pins = new ArrayList<>();
-    for (String pin : fields("stats", levee("stats", "--json", store.toString()))) {
-      // These maps list only what is present, which depends on the data and the storage format.
-      pins.add(pin.replaceFirst("\\.(disk|deadLettersByOrigin)\\..*: ", ".$1.*: "));
-    }
-    pins.addAll(fields("xa list", levee("xa", "list", "--json", store.toString())));
+    List<String> pins = new ArrayList<>(stats("stats", store));
+    pins.addAll(result("xa list", "xa", "list", store));
 
     Path run = scratch.resolve("run.json");
     Run.read(Resources.path("scripts/perf-run.json")).write(run);
     pins.addAll(fields("perf run", Files.readString(run)));
     return pins;
+  }
+
+  static List<String> stats(String source, Path store) throws IOException {
+    // These maps list only what is present, which depends on the data and the storage format.
+    return result(source, "stats", store).stream()
+        .map(pin -> pin.replaceFirst("\\.(disk|deadLettersByOrigin)\\..*: ", ".$1.*: "))
+        .toList();
   }
 
   /** Runs a command with {@code --json}, and returns the fields of its result. */
@@ -74,20 +75,6 @@ final class JsonPins {
     } else {
       node.properties()
           .forEach(field -> collect(path + "." + field.getKey(), field.getValue(), leaves));
-    }
-  }
-
-  /** Runs the command and returns its standard output; a migration may log to standard error. */
-  private static String levee(String... arguments) throws IOException {
-    Path log = Files.createTempFile("levee", ".log");
-    try {
-      return Launcher.java(List.of("-XX:TieredStopAtLevel=1"), Main.class)
-          .arguments(arguments)
-          .errorsTo(log)
-          .run();
-    } finally {
-      System.err.print(Files.readString(log));
-      Files.delete(log);
     }
   }
 }

@@ -7,11 +7,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class PinTest {
+  private static FutureTask<Set<String>> prometheus;
+
+  /** The endpoint first samples the destinations after 5 s. The other tests run meanwhile. */
+  @BeforeAll
+  static void startScraping(@TempDir Path scratch) {
+    prometheus = new FutureTask<>(() -> Surface.PROMETHEUS.observe(scratch));
+    new Thread(prometheus, "prometheus-pins").start();
+  }
+
   @ParameterizedTest
   @EnumSource
   void everyPinStillHolds(Surface surface, @TempDir Path scratch) throws Exception {
@@ -27,7 +38,7 @@ class PinTest {
     }
     assertThat(pins).isNotEmpty();
 
-    pins.removeAll(surface.observe(scratch));
+    pins.removeAll(surface == Surface.PROMETHEUS ? prometheus.get() : surface.observe(scratch));
     assertThat(pins)
         .as(
             "Lines of %s that no longer hold. Keep the old name beside the new one",

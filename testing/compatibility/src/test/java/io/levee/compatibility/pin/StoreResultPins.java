@@ -1,14 +1,29 @@
 package io.levee.compatibility.pin;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.levee.compatibility.Archives;
+import io.levee.compatibility.LeveeCommand;
+import io.levee.compatibility.Resources;
 import io.levee.compatibility.fixture.Fixture;
+import io.levee.engine.Batch;
+import io.levee.engine.Durability;
+import io.levee.engine.Engine;
+import io.levee.leveldb.key.Keys;
+import io.levee.store.LostMessage;
+import io.levee.store.RepairReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 
-/** Observes the JSON of the commands that work on a stopped store, and the records of an export. */
+/**
+ * Observes the JSON of the commands that work on a stopped store or a backup, and the records of an
+ * export.
+ */
 final class StoreResultPins {
   private final List<String> pins = new ArrayList<>();
   private final Path scratch;
@@ -26,6 +41,8 @@ final class StoreResultPins {
     observer.transfer(broker);
     observer.maintain(broker);
     observer.edit(library, broker);
+    observer.rarerStates();
+    observer.repairWithLosses();
     return observer.pins;
   }
 
@@ -51,15 +68,72 @@ final class StoreResultPins {
     observe("xa show", "xa", "show", broker, "7:6669727374:01");
   }
 
-  private void transfer(Path store) throws IOException {
+  /** Fields that appear only with delayed jobs, parts, migration notes or an older encoding. */
+  private void rarerStates() throws IOException {
+    export(unpack("directories/delays-1").resolve("store"));
+    export(unpack("directories/migration-notes-1"));
+
+    Path parts = unpack("directories/broker-state-2");
+    observe("xa list with parts", "xa", "list", parts);
+    observe("xa show with parts", "xa", "show", parts, "7:696e207061727473:01");
+
+    Path jobs = scratch.resolve("openwire-6");
+    LeveeCommand.run("import", unpack("exports/e8ec430").resolve("openwire-6.jsonl"), jobs);
+    export(jobs);
+  }
+
+  private void repairWithLosses() throws IOException {
+    Path damaged = scratch.resolve("damaged");
+    Path repaired = scratch.resolve("damaged-repaired");
+    Fixture fixture = new Fixture("format-2", "library", "closed");
+    fixture.copyTo(damaged);
+    try (Engine engine = fixture.openEngine(damaged)) {
+      Batch loss = new Batch();
+      loss.delete(Keys.entry(2, 0, 4));
+      engine.write(loss, Durability.SYNC);
+    }
+    String result = LeveeCommand.runExpecting(1, "repair", damaged, "--to", repaired, "--json");
+    List<String> fields = new ArrayList<>(JsonPins.fields("repair with losses", result));
+    for (String line : Files.readAllLines(repaired.resolve(RepairReport.LOST_FILE))) {
+      fields.addAll(JsonPins.fields(RepairReport.LOST_FILE, line));
+    }
+    // This damage yields neither a range nor a message id.
+    LostMessage range =
+        new LostMessage(
+            RepairReport.Kind.DESTINATION,
+            Optional.of("orders"),
+            OptionalInt.of(0),
+            OptionalLong.of(1),
+            OptionalLong.of(2),
+            Optional.empty(),
+            Optional.of("id"),
+            false,
+            "reason");
+    String json = new ObjectMapper().writeValueAsString(range.fields());
+    fields.addAll(JsonPins.fields(RepairReport.LOST_FILE, json));
+    // A later repair may know more.
+    fields.stream().filter(pin -> !pin.endsWith(": NULL")).forEach(pins::add);
+  }
+
+  private Path unpack(String archive) throws IOException {
+    Path copy = scratch.resolve(archive);
+    Archives.unpack(Resources.path(archive + ".zip"), copy);
+    return copy;
+  }
+
+  private Path export(Path store) throws IOException {
     Path export = scratch.resolve(store.getFileName() + ".jsonl");
-    Path imported = scratch.resolve(store.getFileName() + "-imported");
     observe("export", "export", store, export, "--in-doubt=rollback");
     for (String line : Files.readAllLines(export)) {
       String type = new ObjectMapper().readTree(line).path("type").asText();
       pins.addAll(JsonPins.fields("export record " + type, line));
     }
-    observe("import", "import", export, imported);
+    return export;
+  }
+
+  private void transfer(Path store) throws IOException {
+    Path imported = scratch.resolve(store.getFileName() + "-imported");
+    observe("import", "import", export(store), imported);
     observe("import --undo", "import", "--undo", imported);
   }
 
@@ -68,9 +142,25 @@ final class StoreResultPins {
     Path restored = scratch.resolve("restored");
     observe("backup", "backup", store, backup);
     observe("backup --verify", "backup", "--verify", backup);
+    inspectBackup(backup);
     observe("restore", "restore", backup, restored);
     observe("convert", "convert", restored, "--to=rocksdb");
     observe("repair", "repair", store, "--to", scratch.resolve("repaired"));
+  }
+
+  /** A running store has the same fields. */
+  private void inspectBackup(Path backup) throws IOException {
+    pins.addAll(JsonPins.stats("stats of a backup", backup));
+    observe("check of a backup", "check", backup);
+    observe("browse of a backup", "browse", backup, "queue://tail");
+    observe("xa list of a backup", "xa", "list", backup);
+    observe("xa show of a backup", "xa", "show", backup, "7:6669727374:01");
+    observe(
+        "export of a backup",
+        "export",
+        backup,
+        scratch.resolve("backup.jsonl"),
+        "--in-doubt=rollback");
   }
 
   private void edit(Path library, Path broker) throws IOException {

@@ -17,6 +17,9 @@ enum Surface {
   JMX,
   REPLICATION_JMX,
   METERS,
+  PROMETHEUS,
+  HTTP_ROUTES,
+  CHART_VALUES,
   ERROR_CODES,
   SHELL;
 
@@ -38,6 +41,9 @@ enum Surface {
           case JMX -> AdapterPins.jmx(scratch);
           case REPLICATION_JMX -> AdapterPins.replicationJmx(scratch);
           case METERS -> LibraryPins.meters(scratch);
+          case PROMETHEUS -> MonitorPins.metrics(scratch);
+          case HTTP_ROUTES -> MonitorPins.routes(scratch);
+          case CHART_VALUES -> ChartPins.values();
           case ERROR_CODES -> LibraryPins.errorCodes();
           case SHELL -> ShellPins.answers(scratch);
         });

@@ -6,6 +6,7 @@ import io.levee.store.cluster.Peer;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -102,6 +103,12 @@ final class MixedCluster implements AutoCloseable {
           String log = log(leader);
           return log.startsWith(prefix + format, log.lastIndexOf(prefix));
         });
+  }
+
+  /** Returns the jar or directory from which {@code node} last loaded the adapter. */
+  Path codeSource(BrokerProcess node) throws IOException {
+    return Path.of(URI.create(Files.readString(home(node.id()).resolve(WithScheduler.CODE_SOURCE))))
+        .toRealPath();
   }
 
   private static String log(BrokerProcess node) {

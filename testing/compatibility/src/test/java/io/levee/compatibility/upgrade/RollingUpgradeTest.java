@@ -1,143 +1,15 @@
 package io.levee.compatibility.upgrade;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.levee.compatibility.LeveeCommand;
 import io.levee.compatibility.Resources;
-import io.levee.faults.cluster.BrokerCluster;
-import io.levee.faults.cluster.BrokerProcess;
-import io.levee.faults.cluster.load.Load;
-import io.levee.ratis.log.ReplicationFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three broker processes of a baseline are upgraded one at a time, while their clients work. */
-@Tag("slow")
-@Timeout(600)
-final class RollingUpgradeTest {
-
-  private final Release current = Release.current();
-
-  /** After a failure it keeps the logs of the nodes. */
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path directory;
-
-  private Release old;
-  private MixedCluster cluster;
-  private BrokerCluster brokers;
-  private Load load;
-  private DeferredWork deferred;
-
+/** Upgrades each baseline from 1.0.0 on. */
+final class RollingUpgradeTest extends RollingUpgrade {
   static List<Path> baselines() throws IOException {
-    return Resources.list("jars");
-  }
-
-  @ParameterizedTest
-  @MethodSource("baselines")
-  void nothingIsLostDoubledOrReordered(Path jars) throws Exception {
-    old = Release.recorded(jars, directory.resolve("launcher"));
-    try (MixedCluster started = new MixedCluster(directory)) {
-      cluster = started;
-      brokers = cluster.brokers();
-      for (BrokerProcess node : brokers.nodes()) {
-        cluster.start(node, old);
-      }
-      brokers.awaitActive();
-      try (Load clients = new Load(brokers);
-          DeferredWork work = new DeferredWork(brokers.failoverUrl())) {
-        load = clients;
-        deferred = work;
-        load.start(1);
-        deferred.prepare("throughout");
-        upgrade();
-        deferred.commit("throughout");
-        deferred.assertEachArrivedOnceAndInOrder();
-        load.finish();
-        brokers.verify();
-      }
-    }
-  }
-
-  private void upgrade() throws Exception {
-    brokers.awaitCaughtUp();
-    BrokerProcess last = brokers.awaitActive();
-    BrokerProcess first = brokers.others(last).get(0);
-    BrokerProcess second = brokers.others(last).get(1);
-
-    first.stop();
-    startFromSnapshot(first, current, last);
-    assertOnlyNewNodes(first);
-    assertThisBuildAdministers();
-    cluster.restart(second, current);
-
-    // The baseline writes no replay fence, and its successor must confirm the commit anyway.
-    assertThat(ReplayedBranch.run(last, false)).isEmpty();
-    handOver(first, "old to new");
-    assertThat(ReplayedBranch.run(first, true)).containsExactly("prepare");
-    cluster.awaitFormat(first, ReplicationFormat.OLDEST);
-
-    // A rollback: the baseline must accept the files that this build has left.
-    second.stop();
-    old.levee("check", second.directory().toString());
-    startFromSnapshot(second, old, first);
-    assertThat(old.levee("cluster", "status", "--peers", cluster.peers(), "--timeout", "60"))
-        .contains("Healthy");
-    assertThat(old.levee("cluster", "verify", "--peers", cluster.peers())).contains("equal");
-    handOver(second, "new to old");
-
-    cluster.restart(last, current);
-    handOver(last, "old to new again");
-    assertOnlyNewNodes(first, last);
-    assertThisBuildAdministers();
-    cluster.awaitFormat(last, ReplicationFormat.OLDEST);
-
-    cluster.restart(second, current);
-    cluster.awaitFormat(last, ReplicationFormat.CURRENT);
-    load.awaitProgress();
-  }
-
-  /** Keeps a stopped follower down until only a copy of the store can bring it back. */
-  private void startFromSnapshot(BrokerProcess node, Release release, BrokerProcess leader)
-      throws Exception {
-    load.awaitProgress(); // commits whatever the node may have received last
-    long missed = cluster.commitIndex();
-    deferred.fillLog();
-    cluster.awaitPurged(leader, missed);
-    cluster.start(node, release);
-    brokers.awaitCaughtUp();
-    assertThat(brokers.awaitActive()).as("the leader during the copy").isSameAs(leader);
-  }
-
-  private void handOver(BrokerProcess successor, String name) throws Exception {
-    deferred.prepare(name);
-    deferred.schedule(name);
-    load.throttle(false);
-    cluster.transferTo(successor);
-    load.awaitProgress();
-    load.throttle(true);
-    deferred.commit(name);
-  }
-
-  /** Guards against a class path that runs the wrong release. */
-  private void assertOnlyNewNodes(BrokerProcess... expected) {
-    assertThat(brokers.status().orElseThrow().nodes())
-        .filteredOn(
-            node -> ReplicationFormat.of(node.status().orElseThrow()) == ReplicationFormat.CURRENT)
-        .extracting(node -> node.peer().id())
-        .containsExactlyInAnyOrderElementsOf(
-            List.of(expected).stream().map(BrokerProcess::id).toList());
-  }
-
-  private void assertThisBuildAdministers() throws IOException {
-    assertThat(LeveeCommand.run("cluster", "status", "--peers", cluster.peers(), "--timeout", 60))
-        .contains("Healthy");
-    assertThat(LeveeCommand.run("cluster", "verify", "--peers", cluster.peers())).contains("equal");
+    return Resources.list("jars").stream()
+        .filter(jars -> !Format1RollingUpgradeTest.baselines().contains(jars))
+        .toList();
   }
 }

@@ -1,0 +1,155 @@
+package io.levee.compatibility.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.compatibility.LeveeCommand;
+import io.levee.compatibility.Resources;
+import io.levee.faults.cluster.BrokerCluster;
+import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.load.Load;
+import io.levee.ratis.log.ReplicationFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Three broker processes of a baseline are upgraded one at a time, while their clients work. Each
+ * subclass has a method {@code baselines}, and can run in a JVM of its own.
+ */
+@Tag("slow")
+@Timeout(600)
+abstract class RollingUpgrade {
+
+  private final Release current = Release.current();
+
+  /** After a failure it keeps the logs of the nodes. */
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  private Release old;
+  private int oldFormat;
+  private MixedCluster cluster;
+  private BrokerCluster brokers;
+  private Load load;
+  private DeferredWork deferred;
+
+  @ParameterizedTest
+  @MethodSource("baselines")
+  void nothingIsLostDoubledOrReordered(Path jars) throws Exception {
+    old = Release.recorded(jars, directory.resolve("launcher"));
+    try (MixedCluster started = new MixedCluster(directory)) {
+      cluster = started;
+      brokers = cluster.brokers();
+      for (BrokerProcess node : brokers.nodes()) {
+        cluster.start(node, old);
+      }
+      brokers.awaitActive();
+      try (Load clients = new Load(brokers);
+          DeferredWork work = new DeferredWork(brokers.failoverUrl())) {
+        load = clients;
+        deferred = work;
+        load.start(1);
+        deferred.prepare("throughout");
+        upgrade();
+        deferred.commit("throughout");
+        deferred.assertEachArrivedOnceAndInOrder();
+        load.finish();
+        brokers.verify();
+      }
+    }
+  }
+
+  private void upgrade() throws Exception {
+    brokers.awaitCaughtUp();
+    BrokerProcess last = brokers.awaitActive();
+    oldFormat = formatOf(last);
+    BrokerProcess first = brokers.others(last).get(0);
+    BrokerProcess second = brokers.others(last).get(1);
+
+    first.stop();
+    startFromSnapshot(first, current, last);
+    assertOnlyNewNodes(first);
+    assertThisBuildAdministers();
+    cluster.restart(second, current);
+
+    // The successor must confirm the commit, also after format 1, which has no replay fence.
+    assertThat(ReplayedBranch.run(last, false)).isEmpty();
+    handOver(first, "old to new");
+    assertThat(ReplayedBranch.run(first, true)).containsExactly("prepare");
+    cluster.awaitFormat(first, oldFormat);
+
+    // A rollback: the baseline must accept the files that this build has left.
+    second.stop();
+    old.levee("check", second.directory().toString());
+    startFromSnapshot(second, old, first);
+    assertThat(old.levee("cluster", "status", "--peers", cluster.peers(), "--timeout", "60"))
+        .contains("Healthy");
+    assertThat(old.levee("cluster", "verify", "--peers", cluster.peers())).contains("equal");
+    handOver(second, "new to old");
+
+    cluster.restart(last, current);
+    handOver(last, "old to new again");
+    assertOnlyNewNodes(first, last);
+    assertThisBuildAdministers();
+    cluster.awaitFormat(last, oldFormat);
+
+    cluster.restart(second, current);
+    cluster.awaitFormat(last, ReplicationFormat.CURRENT);
+    load.awaitProgress();
+  }
+
+  /** Keeps a stopped follower down until only a copy of the store can bring it back. */
+  private void startFromSnapshot(BrokerProcess node, Release release, BrokerProcess leader)
+      throws Exception {
+    load.awaitProgress(); // commits whatever the node may have received last
+    long missed = cluster.commitIndex();
+    deferred.fillLog();
+    cluster.awaitPurged(leader, missed);
+    cluster.start(node, release);
+    brokers.awaitCaughtUp();
+    assertThat(brokers.awaitActive()).as("the leader during the copy").isSameAs(leader);
+  }
+
+  private void handOver(BrokerProcess successor, String name) throws Exception {
+    deferred.prepare(name);
+    deferred.schedule(name);
+    load.throttle(false);
+    cluster.transferTo(successor);
+    load.awaitProgress();
+    load.throttle(true);
+    deferred.commit(name);
+  }
+
+  /** Guards against a class path that runs the wrong release. */
+  private void assertOnlyNewNodes(BrokerProcess... expected) throws IOException {
+    for (BrokerProcess node : brokers.nodes()) {
+      boolean isNew = List.of(expected).contains(node);
+      assertThat(cluster.codeSource(node).startsWith(Resources.path("jars").toRealPath()))
+          .as("whether %s runs recorded jars", node)
+          .isEqualTo(!isNew);
+      assertThat(formatOf(node))
+          .as("the format of %s", node)
+          .isEqualTo(isNew ? ReplicationFormat.CURRENT : oldFormat);
+    }
+  }
+
+  private int formatOf(BrokerProcess node) {
+    return brokers.status().orElseThrow().nodes().stream()
+        .filter(each -> each.peer().id().equals(node.id()))
+        .map(each -> ReplicationFormat.of(each.status().orElseThrow()))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private void assertThisBuildAdministers() throws IOException {
+    assertThat(LeveeCommand.run("cluster", "status", "--peers", cluster.peers(), "--timeout", 60))
+        .contains("Healthy");
+    assertThat(LeveeCommand.run("cluster", "verify", "--peers", cluster.peers())).contains("equal");
+  }
+}
