@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Narayana ends what is in doubt in a store. Each transaction sends a message to the store of
  * {@link XaCase} and one to another store, which lies in a directory.
  */
+@Tag("slow")
 class NarayanaRecoveryTest extends XaCase {
 
   @TempDir static Path log;
@@ -87,7 +88,6 @@ class NarayanaRecoveryTest extends XaCase {
   }
 
   @Test
-  @Tag("slow")
   void whatADeadProcessHadNotDecidedIsRolledBack() throws Exception {
     letASenderDie(Moment.UNDECIDED);
     MessageStore first = openAt("first");
@@ -107,7 +107,6 @@ class NarayanaRecoveryTest extends XaCase {
   }
 
   @Test
-  @Tag("slow")
   void aStoreThatHadCommittedWhenTheProcessDiedIsKnownByItsName() throws Exception {
     letASenderDie(Moment.FIRST_COMMITTED);
     MessageStore first = openAt("first");

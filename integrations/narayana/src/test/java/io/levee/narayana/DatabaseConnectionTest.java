@@ -34,6 +34,7 @@ import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.postgresql.jdbc.PgConnection;
 
 /** A connection cannot outlive or escape its branch. {@link TestDatabase} chooses the database. */
 @Timeout(120)
+@Tag("slow")
 final class DatabaseConnectionTest {
 
   private static final Destination QUEUE = Destination.queue("q");
@@ -82,7 +84,8 @@ final class DatabaseConnectionTest {
     try {
       assertRolledBack(
           () -> {
-            Connection connection = writeBoth();
+            Connection connection =
+                NarayanaTimers.startTimeoutAfter(DatabaseConnectionTest::writeBoth);
             assertThatThrownBy(() -> TestDatabase.execute(connection, TestDatabase.endlessInsert()))
                 .isInstanceOf(SQLException.class);
             assertRefused(() -> TestDatabase.execute(connection, INSERT));

@@ -25,6 +25,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ final class DriverFailureTest {
   }
 
   @Test
+  @Tag("slow")
   void recoveryCommitsAfterItsOwnConnectionFailsToo(@TempDir Path log) throws Exception {
     StubDatabase other = new StubDatabase();
     try (Narayana narayana =
@@ -68,7 +70,7 @@ final class DriverFailureTest {
             narayana.connection(other.source);
             narayana.connection(database.source);
           });
-      RecoveryManager.manager().scan();
+      NarayanaTimers.runFullScan();
       assertThat(database.prepared).hasSize(1);
 
       database.beforeSecondPhase = () -> {};
@@ -155,6 +157,7 @@ final class DriverFailureTest {
   }
 
   @Test
+  @Tag("slow")
   void fetchThatIgnoresTheCancelIsAborted() throws Exception {
     DatabaseBranch branch = start();
     ResultSet rows = branch.connection().createStatement().executeQuery("select");

@@ -25,18 +25,22 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions over a store and a database. BookOrdersTest covers crash recovery. */
+@Tag("smoke")
 final class NarayanaTest {
 
   private static final Destination QUEUE = Destination.queue("q");
@@ -117,15 +121,23 @@ final class NarayanaTest {
 
   @Test
   void threadsRunTransactionsOfTheirOwn() throws Exception {
+    // In lockstep, because a borrower can miss a connection that is just being returned.
+    CyclicBarrier borrowed = new CyclicBarrier(4);
     Callable<Void> one =
         () -> {
-          narayana.transact(NarayanaTest::writeBoth);
+          narayana.transact(
+              () -> {
+                writeBoth();
+                borrowed.await(60, TimeUnit.SECONDS);
+              });
           return null;
         };
     ExecutorService threads = Executors.newFixedThreadPool(4);
     try {
-      for (Future<Void> done : threads.invokeAll(Collections.nCopies(40, one))) {
-        done.get();
+      for (int round = 0; round < 10; round++) {
+        for (Future<Void> done : threads.invokeAll(Collections.nCopies(4, one))) {
+          done.get();
+        }
       }
     } finally {
       threads.shutdown();

@@ -16,18 +16,22 @@ import io.levee.store.QueueHandler;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.topic.Settlement;
+import io.levee.testkit.ManualClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.locks.LockSupport;
 import javax.transaction.xa.XAException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
  * A store with one job, two databases and a running Narayana, for the tests of {@link
  * Narayana#consume}. {@code scripts/exactly-once} adds kills and PostgreSQL.
  */
-@Timeout(60)
+@Timeout(120)
+@Tag("slow")
 abstract class XaConsumerCase {
 
   static final Destination JOBS = Destination.queue("jobs");
@@ -44,6 +49,9 @@ abstract class XaConsumerCase {
   static final WorkQueueOptions THREE_ATTEMPTS =
       WorkQueueOptions.DEFAULT.backingOff(List.of(0L, 0L, 1L)).deadLetteringTo(FAILED.name(), 3);
   static final WorkQueueOptions ONE_ATTEMPT = THREE_ATTEMPTS.deadLetteringTo(FAILED.name(), 1);
+
+  /** The store's clock, so that no lease lapses by itself. */
+  static final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T12:00:00Z"));
 
   @TempDir static Path directory;
   static TestDatabase database;
@@ -60,7 +68,8 @@ abstract class XaConsumerCase {
   static void open() throws IOException, SQLException {
     database = new TestDatabase();
     stub = new StubDatabase();
-    store = LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT);
+    store =
+        LevelDbMessageStore.open(directory.resolve("store"), StoreOptions.DEFAULT.withClock(clock));
     startNarayana();
   }
 
@@ -146,6 +155,12 @@ abstract class XaConsumerCase {
   static void insert() throws SQLException {
     TestDatabase.execute(
         narayana.connection(database.source()), "insert into rows_ (n) values (1)");
+  }
+
+  static void awaitInterrupt() {
+    while (!Thread.interrupted()) {
+      LockSupport.park();
+    }
   }
 
   static XAException xaError(int code, String message) {

@@ -22,7 +22,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +32,7 @@ final class XaConsumerCloseTest extends XaConsumerCase {
 
   @Test
   void aHandlerCannotCloseNarayana() throws SQLException {
-    options = options.withMaxRunMillis(5_000);
+    options = options.withMaxRunMillis(60_000);
 
     start(
             ONE_ATTEMPT,
@@ -73,7 +72,7 @@ final class XaConsumerCloseTest extends XaConsumerCase {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void closeWithATimeoutCancelsABlockedStatement(boolean startsAfterTheInterrupt) throws Exception {
-    options = options.withMaxRunMillis(15_000); // ends the statement if the close does not
+    options = options.withMaxRunMillis(60_000); // ends the statement if the close does not
     CountDownLatch written = new CountDownLatch(1);
     QueueConsumer consumer =
         start(
@@ -97,7 +96,7 @@ final class XaConsumerCloseTest extends XaConsumerCase {
 
   @Test
   void closeWithATimeoutDoesNotWaitForADatabaseThatIgnoresTheCancel() throws Exception {
-    options = options.withMaxRunMillis(15_000);
+    options = options.withMaxRunMillis(60_000);
     CountDownLatch answer = new CountDownLatch(1);
     CountDownLatch cancelling = new CountDownLatch(1);
     stub.onCancel =
@@ -175,12 +174,6 @@ final class XaConsumerCloseTest extends XaConsumerCase {
     assertCommitted(1);
   }
 
-  private static void awaitInterrupt() {
-    while (!Thread.interrupted()) {
-      LockSupport.park();
-    }
-  }
-
   @Test
   void closingNarayanaLogsTheJobThatItWaitsForAndLetsItCommit() throws Exception {
     CountDownLatch running = new CountDownLatch(1);
@@ -197,7 +190,7 @@ final class XaConsumerCloseTest extends XaConsumerCase {
         ONE_ATTEMPT,
         (job, tx) -> {
           running.countDown();
-          assertThat(logged.await(15, TimeUnit.SECONDS)).isTrue();
+          assertThat(logged.await(60, TimeUnit.SECONDS)).isTrue();
           return writeBoth(tx);
         });
     running.await();

@@ -2,7 +2,6 @@ package io.levee.narayana;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.arjuna.ats.arjuna.recovery.RecoveryManager;
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueHandler;
 import io.levee.store.topic.Settlement;
@@ -92,7 +91,7 @@ final class XaConsumerOutageTest extends XaConsumerCase {
     start(THREE_ATTEMPTS, this::writeAll).drain();
     stub.beforeSecondPhase = () -> {};
 
-    RecoveryManager.manager().scan();
+    NarayanaTimers.runFullScan();
 
     assertThat(stub.outcomes).containsExactly("commit");
     assertThat(attempts).containsExactly(1);

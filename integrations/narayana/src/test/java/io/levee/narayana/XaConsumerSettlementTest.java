@@ -16,6 +16,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Settlement;
 import jakarta.transaction.RollbackException;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
@@ -169,14 +170,16 @@ final class XaConsumerSettlementTest extends XaConsumerCase {
     start(
             ONE_ATTEMPT,
             (job, tx) -> {
-              writeBoth(tx);
-              try (var query = narayana.connection(stub.source).createStatement();
+              Connection connection =
+                  NarayanaTimers.startTimeoutAfter(
+                      () -> {
+                        awaitInterrupt(); // first, or it could end the wait for a connection
+                        writeBoth(tx);
+                        return narayana.connection(stub.source);
+                      });
+              try (var query = connection.createStatement();
                   var rows = query.executeQuery("endless")) {
-                try {
-                  rows.next();
-                } catch (RuntimeException interrupted) {
-                  rows.next();
-                }
+                rows.next();
               }
               return Settlement.ACKNOWLEDGE;
             })

@@ -21,6 +21,7 @@ import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.Transaction;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
+import java.time.Duration;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
@@ -58,7 +59,8 @@ final class XaConsumerUnknownOutcomeTest extends XaConsumerCase {
         .drain();
 
     assertThat(endings.poll()).isSameAs(refusal);
-    assertThat(queue.receive(600)).isEmpty();
+    clock.advance(Duration.ofMillis(600));
+    assertThat(queue.receive(0)).isEmpty();
     assertThat(count(JOBS)).isOne();
   }
 
@@ -136,11 +138,11 @@ final class XaConsumerUnknownOutcomeTest extends XaConsumerCase {
   }
 
   /** Lets another receiver take the message over, and makes it available again. */
-  private static void loseLease(QueueDelivery job) throws InterruptedException {
+  private static void loseLease(QueueDelivery job) {
     WorkQueue queue = store.workQueue(JOBS, THREE_ATTEMPTS);
     while (queue.extend(job, 0)) {
+      clock.advance(Duration.ofMillis(1));
       queue.receive(0).ifPresent(taken -> queue.release(taken, 0));
-      Thread.sleep(1);
     }
   }
 

@@ -28,10 +28,12 @@ import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sessions that the application enlists itself, as with a Narayana of its own. */
+@Tag("slow")
 final class XaSessionUnderNarayanaTest {
 
   private static final Destination QUEUE = Destination.queue("q");
