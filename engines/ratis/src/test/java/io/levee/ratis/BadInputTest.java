@@ -20,11 +20,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Mistakes with node c, which is stopped, while a and b run. The last cases bring it back. */
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class BadInputTest {
 
   private static TestCluster cluster;
@@ -218,8 +221,11 @@ class BadInputTest {
     return refusal(Code.CLUSTER_CONFIGURATION, directory, () -> start(directory, id, peers));
   }
 
+  /** A refusal needs the peers' replies, and the election timeout limits the wait for them. */
   private static void start(Path directory, String id, List<Peer> peers) {
-    Replica.start(directory, ReplicaOptions.of(id, ClusterOptions.of(peers)), StoreOptions.DEFAULT)
-        .close();
+    Duration timeout = peers.size() > 1 ? Duration.ofMinutes(1) : Duration.ofMillis(100);
+    ReplicaOptions options =
+        ReplicaOptions.of(id, ClusterOptions.of(peers)).withElectionTimeout(timeout);
+    Replica.start(directory, options, StoreOptions.DEFAULT).close();
   }
 }

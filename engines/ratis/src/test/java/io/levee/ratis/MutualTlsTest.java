@@ -21,6 +21,8 @@ import io.levee.store.cluster.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.Duration;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -29,6 +31,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes with TLS. The cluster is seeded, so the snapshots go through TLS too. */
 @Timeout(300)
+@Tag("slow")
 class MutualTlsTest {
 
   private static TestCluster cluster;
@@ -99,6 +103,8 @@ class MutualTlsTest {
   void aNodeWithoutTheRightCertificateIsRefused() throws IOException {
     String id = cluster.others(cluster.awaitLeader().id()).get(0);
     cluster.stop(id);
+    // A refusal needs the peers' replies, and the election timeout limits the wait for them.
+    cluster.withReplicaOptions(own -> own.withElectionTimeout(Duration.ofMinutes(1)));
     try {
       assertThat(refusedStart(id, plaintext)).contains("uses TLS, but this side does not");
       assertThat(refusedStart(id, plaintext.withTls(foreign))).contains("is not trusted");
@@ -106,7 +112,7 @@ class MutualTlsTest {
           .contains("rejected this side's certificate");
       assertThat(refusedStart(id, plaintext.withTls(adminTls))).contains("serverAuth");
     } finally {
-      cluster.start(id);
+      cluster.withReplicaOptions(UnaryOperator.identity()).start(id);
     }
     cluster.assertEqualStores();
   }

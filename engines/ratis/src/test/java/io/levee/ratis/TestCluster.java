@@ -16,11 +16,8 @@ import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
 import io.levee.store.cluster.TlsOptions;
 import io.levee.store.cluster.Verification;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,8 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -44,10 +39,6 @@ public final class TestCluster implements AutoCloseable {
 
   /** The limit for anything that must happen eventually. */
   public static final Duration LIMIT = Duration.ofMinutes(2);
-
-  // Below the ephemeral range, so that no outgoing connection takes a stopped node's port.
-  private static final AtomicInteger nextPort =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(10_000, 30_000));
 
   /** The node that leads, with its open store. */
   public record Leader(String id, Leadership leadership) {
@@ -72,17 +63,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Returns {@code id} on a free port of 127.0.0.1. */
   public static Peer freePeer(String id) {
-    IOException last = null;
-    for (int attempt = 0; attempt < 100; attempt++) {
-      int port = nextPort.incrementAndGet();
-      try (ServerSocket socket = new ServerSocket()) {
-        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        return new Peer(id, "127.0.0.1", port);
-      } catch (IOException inUse) {
-        last = inUse;
-      }
-    }
-    throw new UncheckedIOException(last);
+    return new Peer(id, "127.0.0.1", Ports.free());
   }
 
   /** Extends the peer list. This does not change the membership of a running cluster. */

@@ -34,10 +34,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test gets a copy of a node whose store has lost its unsynced writes, as in a power cut. */
+@Tag("slow")
 final class DetachTest {
 
   private static final List<String> ALL = List.of("applied", "small", "split", "last");

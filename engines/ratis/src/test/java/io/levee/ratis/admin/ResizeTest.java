@@ -12,10 +12,12 @@ import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.Verification;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes of the number of members. */
+@Tag("slow")
 final class ResizeTest {
 
   @Test

@@ -150,7 +150,9 @@ class DamageDetectionTest {
   }
 
   private RaftLogScan scan(byte[] bytes, OptionalLong last) throws IOException {
-    Path file = Files.write(directory.resolve("segment"), bytes);
+    Path file = directory.resolve("segment");
+    Files.deleteIfExists(file); // ext4 flushes a file that is truncated and rewritten
+    Files.write(file, bytes);
     return RaftLogScan.of(List.of(new RaftFiles.Segment(file, FIRST, last, bytes.length)));
   }
 

@@ -9,15 +9,16 @@ import io.levee.leveldb.cluster.Replica;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaOptions;
 import io.levee.store.cluster.ReplicaRole;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.levee.testkit.process.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class AwaitLeadershipTest {
 
   private static final Duration WAIT = Duration.ofMinutes(2);
@@ -25,10 +26,8 @@ final class AwaitLeadershipTest {
   @Test
   void theCallbackRunsAfterTheElectionAndItsFailureLeavesTheStoreClosed(@TempDir Path directory)
       throws Exception {
-    ReplicaOptions options;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      options = ReplicaOptions.of("a", ClusterOptions.of("a=localhost:" + free.getLocalPort()));
-    }
+    ReplicaOptions options =
+        ReplicaOptions.of("a", ClusterOptions.of("a=localhost:" + Ports.free()));
     try (Replica replica = Replica.start(directory, options, StoreOptions.DEFAULT)) {
       Runnable failing =
           () -> {

@@ -88,8 +88,12 @@ final class DelayedJobsTest {
 
   @Test
   void aJobAndABackoffEndOnTimeUnderTheNextLeader() {
+    cluster.awaitHealthy();
+    cluster
+        .peers()
+        .forEach(peer -> new NodeInternals(cluster.node(peer.id())).awaitCurrentFormat());
     TestCluster.Leader first = cluster.awaitLeader();
-    await().atMost(LIMIT).until(() -> first.store().replicationFormat().orElseThrow() == 3);
+    assertThat(first.store().replicationFormat()).hasValue(3);
     Queues.send(first.store(), "work", "retried");
     failOnce(first.store(), 1_000);
     delay(first.store(), 2_000);
@@ -180,8 +184,9 @@ final class DelayedJobsTest {
     cluster.awaitHealthy();
     List.of("c", "b", "a").forEach(cluster::stop);
     for (String id : List.of("a", "b")) {
+      // The node may have stopped before it first wrote this file.
       Files.writeString(
-          new NodeFiles(cluster.directory(id)).file("levee.formats"),
+          new NodeFiles(cluster.directory(id)).file("levee.state").resolveSibling("levee.formats"),
           "%s 3\n%s 3\n%s %d\n"
               .formatted(cluster.peer("a"), cluster.peer("b"), cluster.peer("c"), format));
       cluster.start(id);

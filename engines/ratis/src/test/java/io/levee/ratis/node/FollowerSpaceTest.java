@@ -2,6 +2,7 @@ package io.levee.ratis.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.levee.leveldb.StoreOptions;
@@ -37,22 +38,31 @@ class FollowerSpaceTest {
         ServerSocket unknown = new ServerSocket(0, 9, loopback)) {
       Peer b = new Peer("b", "127.0.0.1", known.getLocalPort());
       Peer c = new Peer("c", "127.0.0.1", unknown.getLocalPort());
-      List<Peer> members = List.of(TestCluster.freePeer("a"), b, c);
+      List<Peer> members = List.of(TestCluster.freePeer("asking"), b, c);
       ReplicaOptions options =
-          ReplicaOptions.of("a", ClusterOptions.of(members))
+          ReplicaOptions.of("asking", ClusterOptions.of(members))
               .withElectionTimeout(Duration.ofMinutes(1));
       MemberFormats formats = new MemberFormats(options.self());
       formats.update(members, Map.of(b, ReplicationFormat.CURRENT));
       NodeContext node =
           new NodeContext(null, options, StoreOptions.DEFAULT, TransportSecurity.forNode(options));
 
+      // The call to a silent member ends only after more than an election timeout.
       assertTimeoutPreemptively(
-          Duration.ofSeconds(15), () -> new FollowerSpace(node, formats).learnFormats(members));
+          options.electionTimeout(), () -> new FollowerSpace(node, formats).learnFormats(members));
 
       unknown.setSoTimeout((int) TestCluster.LIMIT.toMillis());
-      unknown.accept().close();
-      known.setSoTimeout(500);
+      try (unknown) {
+        unknown.accept().close();
+      }
+      await().atMost(TestCluster.LIMIT).until(FollowerSpaceTest::surveyHasEnded);
+      known.setSoTimeout(1);
       assertThatThrownBy(known::accept).isInstanceOf(SocketTimeoutException.class);
     }
+  }
+
+  private static boolean surveyHasEnded() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .noneMatch(thread -> thread.getName().equals("levee-follower-space asking"));
   }
 }

@@ -8,13 +8,12 @@ import io.levee.leveldb.cluster.Replica;
 import io.levee.store.StoreException;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ReplicaOptions;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,14 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ForeignFilesTest {
 
   @TempDir Path work;
-  private ReplicaOptions options;
-
-  @BeforeEach
-  void choosePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      options = ReplicaOptions.of("a", ClusterOptions.of("a=localhost:" + free.getLocalPort()));
-    }
-  }
+  private final ReplicaOptions options =
+      ReplicaOptions.of("a", ClusterOptions.of("a=localhost:" + Ports.free()));
 
   @ParameterizedTest
   @ValueSource(strings = {"incoming", "installed", "raft"})
@@ -53,6 +46,7 @@ class ForeignFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void theStoreOfAnotherClusterIsRefused() throws Exception {
     for (String name : new String[] {"one", "other"}) {
       try (Replica replica = start(work.resolve(name))) {

@@ -48,18 +48,18 @@ class ForgettingTest {
     Path synced = files("b").save("store", root.resolve("b store"));
     cluster.start("b");
     cluster.awaitHealthy();
-    Path killed = files("c").save("raft", root.resolve("c raft"));
+    Path killed = files("c").saveRunningRaft(root.resolve("c raft"));
     cluster.stop("c");
     files("c").restore("raft", killed);
     MessageStore store = cluster.transferTo("a").store();
     send(store, "orders", ALL[1]);
     send(store, "orders", ALL[2]);
     cluster.awaitCaughtUp();
-    killed = files("b").save("raft", root.resolve("b raft"));
+    killed = files("b").saveRunningRaft(root.resolve("b raft"));
     cluster.stop("b");
     files("b").restore("raft", killed);
     files("b").restore("store", synced);
-    killed = files("a").save("raft", root.resolve("a raft"));
+    killed = files("a").saveRunningRaft(root.resolve("a raft"));
     cluster.stop("a");
     files("a").restore("raft", killed);
     for (String id : List.of("a", "b", "c")) {

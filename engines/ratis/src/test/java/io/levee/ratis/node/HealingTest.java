@@ -196,7 +196,7 @@ class HealingTest {
     Files.delete(files.file("raft-meta"));
     cluster.start(victim);
     cluster.awaitHealthy();
-    Path killed = files.save("raft", scratch.resolve("raft"));
+    Path killed = files.saveRunningRaft(scratch.resolve("raft"));
     cluster.stop(victim);
     files.restore("raft", killed);
 

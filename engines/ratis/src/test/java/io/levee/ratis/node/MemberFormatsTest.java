@@ -3,7 +3,6 @@ package io.levee.ratis.node;
 import static io.levee.ratis.log.ReplicationFormat.CURRENT;
 import static io.levee.ratis.log.ReplicationFormat.OLDEST;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.ratis.TestCluster;
 import io.levee.store.cluster.Peer;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
 class MemberFormatsTest {
 
   private static final Peer A = new Peer("a", "localhost", 1);
@@ -53,13 +51,13 @@ class MemberFormatsTest {
   }
 
   @Test
+  @Tag("slow")
   void aNewLeaderKnowsTheFormatOfItsFailedPredecessor(@TempDir Path root) {
     try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
       String leader = cluster.awaitLeader().id();
       cluster.awaitCaughtUp();
       for (String id : cluster.others(leader)) {
-        NodeInternals follower = new NodeInternals(cluster.node(id));
-        await().atMost(TestCluster.LIMIT).until(() -> follower.format() == CURRENT);
+        new NodeInternals(cluster.node(id)).awaitCurrentFormat();
       }
 
       cluster.stop(leader);

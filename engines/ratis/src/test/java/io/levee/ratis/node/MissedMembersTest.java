@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("slow")
 class MissedMembersTest {
   @Test
   void anotherMemberListIsAcceptedOnlyFromAnOlderRelease(@TempDir Path root) throws IOException {
@@ -72,6 +71,7 @@ class MissedMembersTest {
   }
 
   @Test
+  @Tag("slow")
   void theFormatOfAMemberThatIsDownSurvivesARestartButNoRollback(@TempDir Path root)
       throws IOException {
     try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
@@ -104,6 +104,7 @@ class MissedMembersTest {
   }
 
   @Test
+  @Tag("slow")
   void aNodeVotesForAMemberThatWasAddedWhileItWasDown(@TempDir Path root) {
     try (TestCluster cluster = new TestCluster(root, "a", "b", "c").startAll()) {
       ClusterOptions oldPeerList = cluster.options();

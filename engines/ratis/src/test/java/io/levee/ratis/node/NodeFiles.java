@@ -1,15 +1,23 @@
 package io.levee.ratis.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.awaitility.Awaitility.await;
 
+import io.levee.ratis.TestCluster;
 import io.levee.ratis.directory.FileTrees;
+import io.levee.store.Bytes;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -68,18 +76,58 @@ record NodeFiles(Path root) {
   }
 
   private static int offset(Path file, String text) throws IOException {
-    return Files.readString(file, ISO_8859_1).indexOf(text);
+    try {
+      return Files.readString(file, ISO_8859_1).indexOf(text);
+    } catch (NoSuchFileException deletedByTheNode) {
+      return -1;
+    }
   }
 
-  /** Copies {@code part}. The copy of an idle node's files is what a kill would leave. */
+  /** Copies {@code part} of a stopped node. */
   Path save(String part, Path target) throws IOException {
     Path source = root.resolve(part);
-    for (Path file : walk(source.toFile()).toList()) {
-      if (!file.getFileName().toString().matches("(?i).*(lock|\\.new)")) {
-        Files.copy(file, target.resolve(source.relativize(file)));
-      }
+    for (Path file : filesToCopy(source)) {
+      Files.copy(file, target.resolve(source.relativize(file)));
     }
     return target;
+  }
+
+  /**
+   * Copies the Raft files of a running node as a kill would leave them. Two equal reads in a row
+   * show that the files had these contents at the same time.
+   */
+  Path saveRunningRaft(Path target) throws IOException {
+    Path source = root.resolve("raft");
+    AtomicReference<Map<Path, Bytes>> previous = new AtomicReference<>();
+    Map<Path, Bytes> stable =
+        await()
+            .atMost(TestCluster.LIMIT)
+            .pollInterval(Duration.ofMillis(1))
+            .dontCatchUncaughtExceptions()
+            .ignoreException(NoSuchFileException.class)
+            .until(() -> contents(source), now -> now.equals(previous.getAndSet(now)));
+    for (Map.Entry<Path, Bytes> file : stable.entrySet()) {
+      Path copy = target.resolve(source.relativize(file.getKey()));
+      Files.createDirectories(copy.getParent());
+      Files.write(copy, file.getValue().toArray());
+    }
+    return target;
+  }
+
+  private static Map<Path, Bytes> contents(Path directory) throws IOException {
+    Map<Path, Bytes> contents = new HashMap<>();
+    for (Path file : filesToCopy(directory)) {
+      if (!Files.isDirectory(file)) {
+        contents.put(file, Bytes.wrap(Files.readAllBytes(file)));
+      }
+    }
+    return contents;
+  }
+
+  private static List<Path> filesToCopy(Path directory) {
+    return walk(directory.toFile())
+        .filter(file -> !file.getFileName().toString().matches("(?i).*(lock|\\.new)"))
+        .toList();
   }
 
   void restore(String part, Path saved) throws IOException {

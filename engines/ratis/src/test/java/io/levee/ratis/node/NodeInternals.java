@@ -9,6 +9,7 @@ import io.levee.leveldb.cluster.Replica;
 import io.levee.ratis.TestCluster;
 import io.levee.ratis.control.ControlException;
 import io.levee.ratis.log.Command;
+import io.levee.ratis.log.ReplicationFormat;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -27,8 +28,13 @@ final class NodeInternals {
     return member.raft();
   }
 
-  int format() {
+  private int format() {
     return member.followerSpace().format(member.raft());
+  }
+
+  /** Waits until this node's background survey has learned the format of every member. */
+  void awaitCurrentFormat() {
+    await().atMost(TestCluster.LIMIT).until(() -> format() == ReplicationFormat.CURRENT);
   }
 
   Engine engine() {
@@ -66,7 +72,8 @@ final class NodeInternals {
                           stalled.release();
                           resume.acquireUninterruptibly();
                         },
-                        (key, value) -> false));
+                        (key, value) -> false),
+            task -> new Thread(task).start());
     stalled.acquire();
     try {
       return work.get();

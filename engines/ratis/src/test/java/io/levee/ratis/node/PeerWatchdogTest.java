@@ -9,6 +9,7 @@ import io.levee.ratis.TestCluster.Leader;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,9 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class PeerWatchdogTest {
 
+  private static final String UNRESOLVED = "Node a cannot resolve the address of member c";
+  private static final String MOVED = "has moved from [127.0.0.1] to [127.0.0.2]";
+
   @Test
   void theLeaderReplacesDeadConnectionsAndFollowsAHostName(@TempDir Path directory)
-      throws IOException {
+      throws Exception {
     List<String> options =
         List.of(
             "-XX:TieredStopAtLevel=1",
@@ -40,11 +44,16 @@ final class PeerWatchdogTest {
             "-Dsun.net.inetaddr.negative.ttl=0",
             "-Dorg.slf4j.simpleLogger.log." + PeerWatchdog.class.getName() + "=info");
 
-    String log = Launcher.java(options, Scenario.class).arguments(directory.toString()).run();
+    Path log = directory.resolve("log");
+    try (ChildProcess scenario =
+        Launcher.java(options, Scenario.class)
+            .arguments(directory.toString())
+            .outputTo(log)
+            .start()) {
+      assertThat(scenario.waitFor()).as("%s", Files.readString(log)).isZero();
+    }
 
-    assertThat(log)
-        .containsOnlyOnce("Node a cannot resolve the address of member c")
-        .contains("has moved from [127.0.0.1] to [127.0.0.2]");
+    assertThat(log).content().containsOnlyOnce(UNRESOLVED).contains(MOVED);
   }
 
   /** At first, the name of node c leads to a relay, which can keep dead connections open. */
@@ -83,8 +92,10 @@ final class PeerWatchdogTest {
         relay.loseRepliesWhile(() -> true);
         writeHosts(directory, "");
         commitWithoutC(cluster, leader);
-        Thread.sleep(2000);
+        awaitLogged(directory, UNRESOLVED);
+        Thread.sleep(1000); // further lookups fail, and must not repeat the warning
         writeHosts(directory, LossyRelay.TARGET + " node-c");
+        awaitLogged(directory, MOVED);
         awaitC(cluster, leader, Duration.ofSeconds(20));
       }
     }
@@ -99,6 +110,13 @@ final class PeerWatchdogTest {
           .atMost(limit)
           .dontCatchUncaughtExceptions()
           .until(() -> cluster.node(leader.id()).status().followerLag().get("c") == 0);
+    }
+
+    private static void awaitLogged(Path directory, String text) {
+      await()
+          .atMost(TestCluster.LIMIT)
+          .dontCatchUncaughtExceptions()
+          .until(() -> Files.readString(directory.resolve("log")).contains(text));
     }
 
     private static void writeHosts(Path directory, String line) throws IOException {

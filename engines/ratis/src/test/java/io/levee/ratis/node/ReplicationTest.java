@@ -8,6 +8,7 @@ import static io.levee.ratis.TestCluster.LIMIT;
 import static io.levee.testkit.contract.StoreContractCase.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.IndexType;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -30,6 +31,7 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
+import io.levee.testkit.process.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +44,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +53,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** One cluster for all cases. Node a seeds it from a single store, and node c uses RocksDB. */
 @Timeout(300)
+@Tag("slow")
 class ReplicationTest {
 
   private static final long RETENTION_BYTES = 1 << 20;
@@ -64,7 +68,12 @@ class ReplicationTest {
     StoreOptions rocksDb = StoreOptions.DEFAULT.withIndex(IndexType.ROCKSDB);
     cluster =
         new TestCluster(directory, "a", "b", "c")
-            .withReplicaOptions(options -> options.withLogRetentionBytes(RETENTION_BYTES))
+            // Some cases stall the leader, which must not step down for that.
+            .withReplicaOptions(
+                options ->
+                    options
+                        .withLogRetentionBytes(RETENTION_BYTES)
+                        .withStallTimeout(Duration.ofMinutes(1)))
             .withStoreOptions(id -> id.equals("c") ? rocksDb : StoreOptions.DEFAULT);
     try (MessageStore single = LevelDbMessageStore.open(storeOf("a"), StoreOptions.DEFAULT)) {
       send(single, "seed", "one", "two");
@@ -178,6 +187,7 @@ class ReplicationTest {
   @CsvSource({"a, c, ROCKSDB", "c, b, LEVELDB"})
   void aNodeBehindThePurgedLogInstallsASnapshot(String source, String behind, IndexType index)
       throws IOException {
+    assumeTrue(index != IndexType.LEVELDB || Platform.hasLevelDb(), Platform.NEEDS_LEVELDB);
     String queue = "missed-by-" + behind;
     outrun(source, behind, queue);
 

@@ -31,10 +31,12 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls a gRPC server that has no service: UNIMPLEMENTED shows that the handshake succeeded. */
+@Tag("slow")
 class HandshakeTest {
 
   private static final MethodDescriptor<Empty, Empty> METHOD =
@@ -115,9 +117,9 @@ class HandshakeTest {
   }
 
   @Test
-  void aNodeThatIsDownIsNoHandshakeProblem() throws IOException {
+  void aNodeThatIsDownIsNoHandshakeProblem() throws Exception {
     serve(null);
-    server.shutdownNow();
+    server.shutdownNow().awaitTermination();
     assertThat(TransportSecurity.handshakeProblem(call(admin))).isEmpty();
     assertThat(TransportSecurity.handshakeProblem(call(null))).isEmpty();
   }
@@ -126,7 +128,9 @@ class HandshakeTest {
   void aNodeThatDropsConnectionsIsNoHandshakeProblem() throws IOException {
     CompletableFuture<Void> dropping;
     try (ServerSocket socket = new ServerSocket(peer.port(), 9, InetAddress.getLoopbackAddress())) {
-      dropping = CompletableFuture.runAsync(() -> dropConnections(socket));
+      dropping =
+          CompletableFuture.runAsync(
+              () -> dropConnections(socket), task -> new Thread(task).start());
       assertThat(TransportSecurity.handshakeProblem(call(admin))).isEmpty();
       assertThat(TransportSecurity.handshakeProblem(call(null))).isEmpty();
     }

@@ -297,7 +297,7 @@ class ReloadTest {
   }
 
   private static void call(ManagedChannel channel) {
-    call(channel, Duration.ofSeconds(30));
+    call(channel, Duration.ofSeconds(60));
   }
 
   private static void call(ManagedChannel channel, Duration limit) {

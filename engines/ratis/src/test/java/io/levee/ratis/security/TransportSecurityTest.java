@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The checks at startup. They open no connection and resolve no name. */
+@Tag("slow")
 class TransportSecurityTest {
 
   private static final ClusterOptions LOCAL = ClusterOptions.of("a=127.0.0.1:61700");
