@@ -18,8 +18,8 @@
     <levee.module.name>io.levee.activemq</levee.module.name>
     <!-- Half a minute to four minutes each; the profile slow-tests runs them too. -->
     <levee.slow.tests>**/*CursorOnLeveeTest.java,**/FailoverXaTransactionOnLeveeTest.java,**/*SchedulerOnLeveeTest.java,**/JobManagementOnLeveeTest.java,**/JmsXaConsumerOnLeveeTest.java,**/VmConcurrentDispatchOnLeveeTest.java,**/*TopicTransactionOnLeveeTest.java,**/DurableSubscriptionOnLeveeTest.java,**/MessagePriorityOnLeveeTest.java</levee.slow.tests>
-    <!-- ActiveMQ's JUnit 3 and 4 suites cannot carry the tag "slow". The profile ci runs these. -->
-    <levee.ci.tests>**/*RecoveryOnLeveeTest.java,**/QueueTransactionOnLeveeTest.java,**/XaCompletionOnLeveeTest.java,**/JobTransactionOnLeveeTest.java,**/JobManagementByJmxOnLeveeTest.java,**/JobSchedulerShutdownOnLeveeTest.java,**/PListOnLeveeTest.java,**/StoreSizeStatisticsOnLeveeTest.java</levee.ci.tests>
+    <!-- ActiveMQ's JUnit 3 and 4 suites cannot carry the tag "slow". The profiles below run them. -->
+    <levee.activemq.tests.phase>none</levee.activemq.tests.phase>
     <levee.newer.tests>none</levee.newer.tests>
     <!-- How many of ActiveMQ's classes run at a time. -->
     <levee.test.forks>3</levee.test.forks>
@@ -282,7 +282,6 @@
           <argLine>-ea -XX:TieredStopAtLevel=1 ${levee.test.jvmArgs}</argLine>
           <excludes>
             <exclude>${levee.slow.tests}</exclude>
-            <exclude>${levee.ci.tests}</exclude>
             <exclude>${levee.newer.tests}</exclude>
           </excludes>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -298,7 +297,7 @@
             <id>default-test</id>
             <configuration>
               <excludeJUnit5Engines>junit-vintage</excludeJUnit5Engines>
-              <forkCount>3</forkCount>
+              <forkCount>${levee.test.jvms}</forkCount>
               <!-- Repeatable, and it starts with the long classes in the root package. -->
               <runOrder>alphabetical</runOrder>
             </configuration>
@@ -306,6 +305,7 @@
           <!-- ActiveMQ's JUnit 3 and 4 classes leave threads and statics behind: each gets its own JVM. -->
           <execution>
             <id>activemq-tests</id>
+            <phase>${levee.activemq.tests.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
@@ -325,7 +325,8 @@
     <profile>
       <id>ci</id>
       <properties>
-        <levee.ci.tests>none</levee.ci.tests>
+        <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
+        <levee.test.jvms>3</levee.test.jvms>
         <!-- These classes spend most of their time in receive timeouts and schedules. -->
         <levee.test.forks>4</levee.test.forks>
       </properties>
@@ -334,7 +335,8 @@
       <id>slow-tests</id>
       <properties>
         <levee.slow.tests>none</levee.slow.tests>
-        <levee.ci.tests>none</levee.ci.tests>
+        <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
+        <levee.test.jvms>3</levee.test.jvms>
         <levee.test.excludedTags />
         <!-- The cursor tests listen on the same fixed port. -->
         <levee.test.forks>1</levee.test.forks>
@@ -344,7 +346,8 @@
     <profile>
       <id>activemq-6.1</id>
       <properties>
-        <levee.ci.tests>none</levee.ci.tests>
+        <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
+        <levee.test.jvms>3</levee.test.jvms>
         <levee.test.excludedTags />
         <levee.test.forks>2</levee.test.forks>
         <!-- They are about what only newer versions have. -->
@@ -389,7 +392,8 @@
       <properties>
         <activemq.6.2.version>6.2.10</activemq.6.2.version>
         <activemq.6.2.testing.version>6.2.8</activemq.6.2.testing.version>
-        <levee.ci.tests>none</levee.ci.tests>
+        <levee.activemq.tests.phase>test</levee.activemq.tests.phase>
+        <levee.test.jvms>3</levee.test.jvms>
         <levee.test.excludedTags />
         <levee.test.forks>2</levee.test.forks>
         <!-- It needs the newest version on the class path. -->

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on KahaDB or Levee, and failover clients whose connections a test can cut. */
+@Tag("slow")
 public abstract class FailoverCase {
 
   public enum Store {

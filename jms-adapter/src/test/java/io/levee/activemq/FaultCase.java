@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on a store that something is wrong with, and what its log says of it. */
+@Tag("slow")
 public abstract class FaultCase {
 
   public static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import org.junit.jupiter.api.Tag;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ final class LeveeFileLockerTest {
 
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a file that can be locked but not synced")
+  @Tag("slow")
   void aFailedSyncFailsTheStartAndReleasesTheLock() throws Exception {
     Path lock = directory.resolve("lock");
     Launcher.of("mkfifo", lock.toString()).run();

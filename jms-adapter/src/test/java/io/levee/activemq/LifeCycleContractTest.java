@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import org.junit.jupiter.api.Tag;
 import static io.levee.activemq.StartedAdapter.id;
 import static io.levee.activemq.StartedAdapter.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -69,6 +70,7 @@ final class LifeCycleContractTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutADirectoryTheStoreLiesInTheDataDirectoryOfTheBroker() throws Exception {
     BrokerService broker = broker("plain");
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
@@ -80,6 +82,7 @@ final class LifeCycleContractTest {
   }
 
   @Test
+  @Tag("slow")
   void theDirectoryMayBeSetAfterTheAdapterWasGivenToTheBroker() throws Exception {
     BrokerService broker = broker("late");
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
@@ -235,6 +238,7 @@ final class LifeCycleContractTest {
   }
 
   @Test
+  @Tag("slow")
   void theBrokerIsGivenItsSchedulerAndItsTemporaryStoreWheneverItAsks() throws Exception {
     BrokerService broker = broker("all");
     broker.setSchedulerSupport(true);
@@ -252,6 +256,7 @@ final class LifeCycleContractTest {
   }
 
   @Test
+  @Tag("slow")
   void whatOverflowsMemoryIsCountedApartAlsoWhereProducersAndConsumersAre() throws Exception {
     BrokerService broker = broker("split");
     broker.setSplitSystemUsageForProducersConsumers(true);
@@ -265,6 +270,7 @@ final class LifeCycleContractTest {
   }
 
   @Test
+  @Tag("slow")
   void aScheduledMessageIsKnownWhenItsClientSendsItAgain() throws Exception {
     BrokerService broker = broker("repeated");
     broker.setSchedulerSupport(true);
@@ -286,6 +292,7 @@ final class LifeCycleContractTest {
   }
 
   @Test
+  @Tag("slow")
   void scheduledJobsAreFiredFromWhenTheBrokerHasStarted() throws Exception {
     List<Boolean> firing = new ArrayList<>();
     BrokerService broker = broker("scheduling");
@@ -315,6 +322,7 @@ final class LifeCycleContractTest {
   }
 
   @Test
+  @Tag("slow")
   void theAdapterIsSeenOverJmxWhileItRuns() throws Exception {
     BrokerService broker = broker("seen");
     broker.setUseJmx(true);

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.engine.directory.NumberedFiles;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator sees of the store of a running broker. */
+@Tag("slow")
 class MonitoringTest {
 
   private final BrokerService broker = new BrokerService();

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * compiled with the libraries of the oldest one; so nothing newer is used, and nothing that it asks
  * for is missing. What comes out is what is shipped.
  */
+@Tag("slow")
 final class OldestActiveMqTest {
 
   private static final String MODULE = System.getProperty("basedir", "");

@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import jakarta.jms.Connection;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What the tests of replays start from: a broker that keeps {@code news} and all below it, one
  * connection over TCP, and the words that the tests are written in.
  */
+@Tag("slow")
 public abstract class ReplayCase {
 
   public static final String TOPIC = "news";

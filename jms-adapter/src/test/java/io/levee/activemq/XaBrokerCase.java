@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What the tests of distributed transactions over TCP start from: a broker, one connection of a
  * transaction manager, and the words that the tests are written in.
  */
+@Tag("slow")
 public abstract class XaBrokerCase {
 
   public static final String QUEUE = "orders";

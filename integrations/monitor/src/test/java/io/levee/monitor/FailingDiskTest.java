@@ -1,5 +1,6 @@
 package io.levee.monitor;
 
+import org.junit.jupiter.api.Tag;
 import static io.levee.monitor.Brokers.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -118,6 +119,7 @@ final class FailingDiskTest {
   }
 
   @Test
+  @Tag("slow")
   void hangingWriteMakesTheBrokerUnreadyButLeavesItLive() {
     writes = new CompletableFuture<>();
     CompletableFuture<Void> commit =
@@ -133,6 +135,7 @@ final class FailingDiskTest {
   }
 
   @Test
+  @Tag("slow")
   void answersWhileTheStoresOwnMetricsHang() {
     freeSpaceQueries = new CompletableFuture<>();
 

@@ -1,5 +1,6 @@
 package io.levee.monitor;
 
+import org.junit.jupiter.api.Tag;
 import static io.levee.monitor.Brokers.adapter;
 import static io.levee.monitor.Brokers.await;
 import static io.levee.monitor.Brokers.send;
@@ -45,6 +46,7 @@ final class SingleBrokerTest {
   }
 
   @Test
+  @Tag("slow")
   void standbyIsReadyAndBecomesActiveWhenItTakesOver() throws Exception {
     BrokerService first = broker(adapter(directory, http));
     first.start();
@@ -68,6 +70,7 @@ final class SingleBrokerTest {
   }
 
   @Test
+  @Tag("slow")
   void largestBacklogsGetSeriesAndTheirNamesStayText() throws Exception {
     LeveePersistenceAdapter adapter = adapter(directory, http);
     adapter.setMonitorMaxDestinations(3);
@@ -100,6 +103,7 @@ final class SingleBrokerTest {
   }
 
   @Test
+  @Tag("slow")
   void failureOutlastsTheBrokersStopAndIsCountedAfterItsRestart() throws Exception {
     String text = "damage-me".repeat(50);
     BrokerService first = broker(adapter(directory, http));
@@ -128,6 +132,7 @@ final class SingleBrokerTest {
   }
 
   @Test
+  @Tag("slow")
   void portInUseFailsTheStartBeforeTheStoreIsTouched() throws Exception {
     try (ServerSocket other = new ServerSocket(http.port(), 1, InetAddress.getLoopbackAddress())) {
       BrokerService broker = broker(adapter(directory, new Http(other.getLocalPort())));

@@ -16,7 +16,6 @@ import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.RedeliveryPolicy;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,7 +116,6 @@ final class ClientStateTest extends FailoverCase {
 
   /** Narayana sends no rollback if the end fails inside its commit. */
   @Test
-  @Tag("slow")
   void aConsumerThatNoLongerAcknowledgesCommitsNothingAndIsClosed() throws Exception {
     client = new XaClient(this, url());
     MessageConsumer orders = client.session.createConsumer(A);

@@ -34,12 +34,10 @@ import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.command.XATransactionId;
 import org.apache.activemq.transport.failover.FailoverTransport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Long-lived XA sessions move orders from A to B while their connections are cut at random. */
-@Tag("slow")
 final class RandomReconnectsTest extends FailoverCase {
 
   private static final int CUTS = Integer.getInteger("levee.cuts", 25);

@@ -16,14 +16,12 @@ import java.io.IOException;
 import java.util.List;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rule for XA branches holds over repeated failovers of one connection. */
-@Tag("slow")
 final class ReplayedBranchesTest extends FailoverCase {
 
   private enum Failover {

@@ -38,7 +38,6 @@ import org.apache.activemq.command.TransactionInfo;
 import org.apache.activemq.transport.ResponseCorrelator;
 import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportFilter;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,7 +45,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** After a reconnect, a transaction commits unless it lost something. */
-@Tag("slow")
 final class ReplayedTransactionsTest extends FailoverCase {
 
   private enum Content {

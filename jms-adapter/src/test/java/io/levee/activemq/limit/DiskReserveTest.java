@@ -27,14 +27,12 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.usage.SystemUsage;
 import org.apache.activemq.util.IOHelper;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A disk with less free than the reserve: producers wait or are refused, as the broker is set up;
  * everything else goes on.
  */
-@Tag("slow")
 final class DiskReserveTest extends FaultCase {
 
   /** A disk in memory, where there is one: nobody else writes to it meanwhile. */

@@ -1,5 +1,6 @@
 package io.levee.activemq.limit;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Dead space does not keep a broker at its {@code storeUsage} limit, however small that is. */
 @Timeout(120)
+@Tag("slow")
 final class StoreUsagePressureTest {
 
   private static final Queue FIRST = new ActiveMQQueue("first");

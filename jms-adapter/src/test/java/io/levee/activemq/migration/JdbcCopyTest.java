@@ -50,13 +50,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code copyFrom} and {@code retireCopyFrom} with a JDBC store in a real PostgreSQL. */
-@Tag("slow")
 final class JdbcCopyTest extends MigrationCase {
 
   private static final ActiveMQTopic PRICES = new ActiveMQTopic("prices");

@@ -1,5 +1,6 @@
 package io.levee.activemq.migration;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,6 +36,7 @@ final class JdbcFailureTextTest {
   }
 
   @Test
+  @Tag("slow")
   void aServerThatNeverAnswersIsGivenUp() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       PGSimpleDataSource source = new PGSimpleDataSource();

@@ -57,7 +57,6 @@ import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
 import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker that had KahaDB goes on with Levee where it was. */
@@ -299,7 +298,6 @@ final class StoreCopyTest extends FaultCase {
 
   /** KahaDB keeps to the version of OpenWire with which it began, and the broker to that. */
   @Test
-  @Tag("slow")
   void whatAnOldBrokerHasScheduledIsReadAlsoWithoutItsStore() throws Exception {
     oldOpenWire = true;
     BrokerService former = startFormer(kahaDb());
@@ -491,7 +489,6 @@ final class StoreCopyTest extends FaultCase {
   }
 
   @Test
-  @Tag("slow")
   void aCopyThatIsKilledBeginsAnew() throws Exception {
     KahaDBPersistenceAdapter former = kahaDb();
     former.start();

@@ -1,5 +1,6 @@
 package io.levee.activemq.repair;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -124,6 +125,7 @@ final class JmsNameResolverTest {
   }
 
   @Test
+  @Tag("slow")
   void theBrokerServesARepairedStoreUnderTheOldNames() throws Exception {
     withBroker("damaged", "app", JmsNameResolverTest::fill);
     destroyNames();
@@ -156,6 +158,7 @@ final class JmsNameResolverTest {
   }
 
   @Test
+  @Tag("slow")
   void checkAndRepairGiveTheIdsThatTheSenderSaw() throws Exception {
     List<String> ids = new ArrayList<>();
     withBroker(

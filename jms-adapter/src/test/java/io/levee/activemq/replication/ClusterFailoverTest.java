@@ -1,5 +1,6 @@
 package io.levee.activemq.replication;
 
+import org.junit.jupiter.api.Tag;
 import static io.levee.activemq.replication.Clients.connect;
 import static io.levee.activemq.replication.Clients.drain;
 import static io.levee.activemq.replication.Clients.receive;
@@ -65,6 +66,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Three brokers in one JVM, and stock {@code failover:} clients over TCP. */
 @Timeout(300)
+@Tag("slow")
 final class ClusterFailoverTest {
 
   private static final MBeanServer JMX = ManagementFactory.getPlatformMBeanServer();

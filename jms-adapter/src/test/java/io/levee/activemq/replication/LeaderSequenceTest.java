@@ -1,5 +1,6 @@
 package io.levee.activemq.replication;
 
+import org.junit.jupiter.api.Tag;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The broker's sequence numbers rise across a change of leader. */
 @Timeout(300)
+@Tag("slow")
 final class LeaderSequenceTest {
 
   @TempDir private Path root;

@@ -1,5 +1,6 @@
 package io.levee.activemq.replication;
 
+import org.junit.jupiter.api.Tag;
 import static io.levee.activemq.replication.Clients.connect;
 import static io.levee.activemq.replication.Clients.drain;
 import static io.levee.activemq.replication.TestNode.PATIENCE;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The settings, start and stop of a replicated broker, on a cluster of one node. */
 @Timeout(300)
+@Tag("slow")
 final class ReplicatedBrokerTest {
 
   private interface Setting {

@@ -1,5 +1,6 @@
 package io.levee.activemq.replication;
 
+import org.junit.jupiter.api.Tag;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker in a JVM of its own, whose class path lacks the replication module and Ratis. */
+@Tag("slow")
 final class WithoutRatisTest {
 
   @Test

@@ -1,5 +1,6 @@
 package io.levee.activemq.scheduler;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A stopping broker fails to create a queue, and only logs that a job's message was not sent. */
+@Tag("slow")
 final class ScheduledStopTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("not.yet.created");

@@ -1,5 +1,6 @@
 package io.levee.activemq.temporary;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -60,6 +61,7 @@ final class TemporaryListsTest {
   }
 
   @Test
+  @Tag("slow")
   void aListThatIsNearlyDrainedGivesItsDiskSpaceBack() throws IOException {
     PList list = lists.getPList("queue");
     List<Object> locators = fill(list);

@@ -1,5 +1,6 @@
 package io.levee.conformance;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.conformance.TestOutcome.Kind;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ComparisonTest {
 
   private static final ListedClass TEST = new ListedClass("a.B", false, false, false, Map.of());

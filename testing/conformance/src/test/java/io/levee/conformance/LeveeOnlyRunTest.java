@@ -1,5 +1,6 @@
 package io.levee.conformance;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program on a fresh clone, where only the document has KahaDB's results. */
+@Tag("slow")
 class LeveeOnlyRunTest {
 
   private static final String FIRST = "JMSConsumerTest";

@@ -14,21 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** The classes of ActiveMQ that notice most, as they were published, on Levee. */
+@Tag("slow")
 class ShortSetTest {
 
   private static final int SIDE_BY_SIDE = 3; // they wait more than they work
 
-  private static final String FASTEST = "broker.QueueMbeanRestartTest";
-
-  @Test
-  void theFastestClassPassesOnLevee() throws Exception {
-    List<ListedClass> fastest =
-        ClassList.load().classes().stream().filter(test -> test.name().equals(FASTEST)).toList();
-    verify(runOnLevee(fastest).get(FASTEST));
-  }
-
   @TestFactory
-  @Tag("slow")
   Stream<DynamicTest> whatActiveMqExpectsOfItsOwnStore() throws Exception {
     List<ListedClass> quick =
         ClassList.load().classes().stream().filter(ListedClass::quick).toList();

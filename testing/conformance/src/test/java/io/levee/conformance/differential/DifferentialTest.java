@@ -1,5 +1,6 @@
 package io.levee.conformance.differential;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The short form of {@code scripts/differential}. */
+@Tag("slow")
 class DifferentialTest {
 
   /** Chosen to cover every dimension. A change to the generator may need other seeds. */

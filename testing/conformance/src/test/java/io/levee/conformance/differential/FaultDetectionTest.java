@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The comparison accepts a correct store and reports a faulty one. */
+@Tag("slow")
 class FaultDetectionTest {
 
   /** Without the cursor cache, so that consumers read what the store has. */
@@ -41,7 +42,6 @@ class FaultDetectionTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("slow")
   void kahaDbEqualsItself() throws Exception {
     Result result = new Runner(directory, kahaDbWith(Fault.NONE)).compare(SCENARIO);
 
@@ -50,7 +50,6 @@ class FaultDetectionTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-  @Tag("slow")
   void aFaultIsReportedWithSeedStepsAndCommand(Fault fault) throws Exception {
     for (Scenario scenario : SCENARIOS) {
       Result result = new Runner(directory, kahaDbWith(fault)).compare(scenario);
