@@ -37,7 +37,7 @@ final class Endpoint implements MonitorServer {
     try {
       // Loads their classes now, so that a request does not read a jar from a disk that hangs.
       Stream.of("/ready", "/metrics").forEach(this::page);
-      listener = new HttpListener(address, this::page, problems);
+      listener = new HttpListener(address, this::page, problems, System::nanoTime);
     } catch (IOException | RuntimeException e) {
       closeSamplers();
       throw e;

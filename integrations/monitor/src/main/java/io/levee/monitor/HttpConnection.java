@@ -8,6 +8,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,23 +37,25 @@ final class HttpConnection {
   private final SelectionKey key;
   private final SocketChannel socket;
   private final Function<String, Response> pages;
+  private final LongSupplier nanoTime;
   private final ByteBuffer input = ByteBuffer.allocate(MAX_REQUEST_BYTES);
   private ByteBuffer head;
   private ByteBuffer body;
   private Step step;
   private long deadlineNanos;
 
-  HttpConnection(SelectionKey key, Function<String, Response> pages) {
+  HttpConnection(SelectionKey key, Function<String, Response> pages, LongSupplier nanoTime) {
     this.key = key;
     this.socket = (SocketChannel) key.channel();
     this.pages = pages;
+    this.nanoTime = nanoTime;
     begin(Step.READING, SelectionKey.OP_READ, REQUEST_TIME);
   }
 
   private void begin(Step next, int interest, Duration time) {
     step = next;
     key.interestOps(interest);
-    deadlineNanos = System.nanoTime() + time.toNanos();
+    deadlineNanos = nanoTime.getAsLong() + time.toNanos();
   }
 
   boolean isWriting() {
@@ -70,7 +73,7 @@ final class HttpConnection {
 
   /** Refuses a request that is overdue. Returns false if the connection is to be closed. */
   boolean checkDeadline() throws IOException {
-    if (System.nanoTime() - deadlineNanos < 0) {
+    if (nanoTime.getAsLong() - deadlineNanos < 0) {
       return true;
     }
     // After a pause of the JVM, the request may have been waiting in the socket.

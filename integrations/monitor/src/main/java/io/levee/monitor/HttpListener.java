@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Serves GET requests on one thread, with bounded memory and sockets. At the limit a new connection
@@ -40,6 +41,7 @@ final class HttpListener implements AutoCloseable {
   private final ServerSocketChannel server;
   private final Selector selector;
   private final Function<String, Response> pages;
+  private final LongSupplier nanoTime;
   private final Consumer<Throwable> problems;
   private final Set<HttpConnection> connections = new LinkedHashSet<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -50,14 +52,19 @@ final class HttpListener implements AutoCloseable {
    *
    * @param pages returns the response for a path, without blocking
    * @param problems hears of failures other than those of a client, without blocking
+   * @param nanoTime the clock of the connections' deadlines
    */
   HttpListener(
-      InetSocketAddress address, Function<String, Response> pages, Consumer<Throwable> problems)
+      InetSocketAddress address,
+      Function<String, Response> pages,
+      Consumer<Throwable> problems,
+      LongSupplier nanoTime)
       throws IOException {
     if (address.isUnresolved()) {
       throw new UnknownHostException("The host is unknown");
     }
     this.pages = pages;
+    this.nanoTime = nanoTime;
     this.problems = problems;
     server = ServerSocketChannel.open();
     try {
@@ -125,7 +132,7 @@ final class HttpListener implements AutoCloseable {
     }
     try {
       SelectionKey key = socket.configureBlocking(false).register(selector, 0);
-      HttpConnection connection = new HttpConnection(key, pages);
+      HttpConnection connection = new HttpConnection(key, pages, nanoTime);
       key.attach(connection);
       connections.add(connection);
     } catch (IOException | OutOfMemoryError e) {

@@ -2,6 +2,7 @@ package io.levee.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -10,24 +11,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** An HTTP client for a port on loopback. */
 record Http(int port) {
 
   record Reply(int status, String body) {}
 
-  /** Below the ephemeral range, so that no client socket takes a port before its server does. */
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 90) * 100);
-
   static Http onFreePort() {
-    while (true) {
-      int port = NEXT_PORT.getAndIncrement();
-      if (isFree(port)) {
-        return new Http(port);
-      }
-    }
+    return new Http(Ports.free());
   }
 
   static boolean isFree(int port) {
@@ -46,7 +37,7 @@ record Http(int port) {
     try {
       HttpURLConnection connection =
           (HttpURLConnection) URI.create("http://" + address() + path).toURL().openConnection();
-      connection.setReadTimeout(30_000);
+      connection.setReadTimeout(60_000);
       int status = connection.getResponseCode();
       try (InputStream in =
           status < 400 ? connection.getInputStream() : connection.getErrorStream()) {

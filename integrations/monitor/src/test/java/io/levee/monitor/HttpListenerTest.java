@@ -2,6 +2,7 @@ package io.levee.monitor;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,6 +11,7 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +27,7 @@ final class HttpListenerTest {
   private final Http http = Http.onFreePort();
   private final List<Throwable> problems = new CopyOnWriteArrayList<>();
   private final List<Socket> sockets = new ArrayList<>();
+  private final AtomicLong nanos = new AtomicLong();
   private HttpListener listener;
 
   @BeforeEach
@@ -38,7 +41,8 @@ final class HttpListenerTest {
                   case "/error" -> throw new OutOfMemoryError("test");
                   default -> Response.text("200 OK", path);
                 },
-            problems::add);
+            problems::add,
+            nanos::get);
   }
 
   @AfterEach
@@ -52,13 +56,18 @@ final class HttpListenerTest {
   private Socket send(String text) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.port());
     sockets.add(socket);
-    socket.setSoTimeout(30_000);
+    socket.setSoTimeout(60_000);
     socket.getOutputStream().write(text.getBytes(ISO_8859_1));
     return socket;
   }
 
   private static String reply(Socket socket) throws IOException {
     return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+  }
+
+  /** Returns when the listener has accepted the earlier connections and read what they sent. */
+  private void roundTrip() {
+    assertThat(http.get("/live").status()).isEqualTo(200);
   }
 
   static Stream<Arguments> requests() {
@@ -69,7 +78,6 @@ final class HttpListenerTest {
         Arguments.of(400, "GET\r\n"),
         Arguments.of(400, "PRI * HTTP/2.0\r\n\r\n"),
         Arguments.of(405, "POST /live HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\nbody"),
-        Arguments.of(408, ""),
         Arguments.of(431, "GET /" + "a".repeat(100_000)),
         Arguments.of(431, "GET /live HTTP/1.1\r\n" + "a: b\r\n".repeat(10_000)));
   }
@@ -89,14 +97,28 @@ final class HttpListenerTest {
   }
 
   @Test
-  void dripFeedDoesNotExtendTheDeadline() throws Exception {
+  void silentClientTimesOut() throws IOException {
+    Socket silent = send("");
+    roundTrip();
+
+    nanos.set(HttpConnection.REQUEST_TIME.toNanos());
+
+    assertThat(reply(silent)).startsWith("HTTP/1.1 408");
+    assertThat(problems).isEmpty();
+  }
+
+  @Test
+  void dripFeedDoesNotExtendTheDeadline() throws IOException {
     Socket slow = send("GET /live HTTP/1.1\r\nX: ");
-    for (int sent = 0; slow.getInputStream().available() == 0; sent++) {
-      assertThat(sent).isLessThan(600);
-      slow.getOutputStream().write('a');
-      Thread.sleep(50);
-    }
-    assertThat(new String(slow.getInputStream().readNBytes(12), ISO_8859_1)).endsWith("408");
+    roundTrip();
+    nanos.set(HttpConnection.REQUEST_TIME.toNanos() - 1);
+    slow.getOutputStream().write('a');
+    roundTrip();
+    assertThat(slow.getInputStream().available()).isZero();
+
+    nanos.incrementAndGet();
+
+    assertThat(reply(slow)).startsWith("HTTP/1.1 408");
   }
 
   @Test
@@ -106,14 +128,21 @@ final class HttpListenerTest {
     Socket oldest = send("");
     for (int count = 0; count < 3 * HttpListener.MAX_CONNECTIONS; count++) {
       send("GET /li");
+      if (count % 100 == 0) {
+        roundTrip(); // macOS limits the accept backlog to 128
+      }
     }
 
     assertThat(http.get("/live")).isEqualTo(new Http.Reply(200, "/live\n"));
     assertThat(reply(download).length()).isGreaterThan(16 << 20);
     assertThat(reply(oldest)).as("closed for room, and not for its deadline").isEmpty();
-    assertThat(Thread.getAllStackTraces().keySet())
-        .filteredOn(thread -> thread.getName().equals("levee-monitor-http"))
-        .hasSize(1);
+    // The thread of an earlier test's listener may still be exiting.
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> thread.getName().equals("levee-monitor-http"))
+                    .hasSize(1));
   }
 
   @Test

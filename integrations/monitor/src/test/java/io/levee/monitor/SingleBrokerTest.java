@@ -1,6 +1,5 @@
 package io.levee.monitor;
 
-import org.junit.jupiter.api.Tag;
 import static io.levee.monitor.Brokers.adapter;
 import static io.levee.monitor.Brokers.await;
 import static io.levee.monitor.Brokers.send;
@@ -18,8 +17,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ final class SingleBrokerTest {
             () -> catchThrowable(() -> session.createConsumer(session.createQueue("orders"))));
     await().until(failing::isStopped);
     consumer.join();
+    await().until(((ActiveMQConnection) connection)::isTransportFailed); // or the close fails
     connection.close();
 
     assertThat(http.probes()).containsOnly(503);
