@@ -134,22 +134,14 @@ final class BrokerKillTest {
     }
   }
 
-  private static List<String> drain(MessageConsumer consumer) throws JMSException {
-    List<String> texts = new ArrayList<>();
-    for (TextMessage message; (message = (TextMessage) consumer.receive(2000)) != null; ) {
-      texts.add(message.getText());
-    }
-    return texts;
-  }
-
-  private List<List<String>> drainQueues(Destination... queues) throws Exception {
+  private List<List<String>> drainQueues(ActiveMQQueue... queues) throws Exception {
     List<List<String>> drained = new ArrayList<>();
     try (BrokerProcess broker = BrokerProcess.start(directory);
         Connection connection = broker.connections().createConnection()) {
       connection.start();
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-      for (Destination queue : queues) {
-        drained.add(drain(session.createConsumer(queue)));
+      for (ActiveMQQueue queue : queues) {
+        drained.add(QueueDrain.upToMarker(session, queue, session.createConsumer(queue)));
       }
     }
     return drained;
@@ -220,7 +212,7 @@ final class BrokerKillTest {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       MessageConsumer subscriber = session.createDurableSubscriber(TOPIC, "subscription");
       connection.start();
-      assertThat(drain(subscriber)).containsSubsequence(sent);
+      assertThat(QueueDrain.upToMarker(session, TOPIC, subscriber)).containsSubsequence(sent);
     }
   }
 

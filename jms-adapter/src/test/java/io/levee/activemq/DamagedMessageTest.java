@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
@@ -169,7 +170,7 @@ final class DamagedMessageTest {
     try {
       Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
       MessageConsumer consumer = session.createConsumer(QUEUE);
-      for (Message message; (message = consumer.receive(30_000)) != null; ) {
+      for (Message message; (message = consumer.receive(60_000)) != null; ) {
         received.add(message.getIntProperty("number"));
         message.acknowledge();
       }
@@ -186,6 +187,7 @@ final class DamagedMessageTest {
     try {
       received = receiveUntilTheBrokerIsGone(connection);
       await().atMost(Duration.ofSeconds(60)).until(broker::isStopped);
+      await().until(((ActiveMQConnection) connection)::isTransportFailed); // or the close fails
     } finally {
       connection.close();
       broker.stop();
@@ -249,8 +251,7 @@ final class DamagedMessageTest {
     List<Integer> received = new ArrayList<>();
     try (Connection connection = connect(broker)) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-      MessageConsumer consumer = session.createConsumer(QUEUE);
-      for (Message message; (message = consumer.receive(3_000)) != null; ) {
+      for (Message message : QueueDrain.messages(broker, session, QUEUE)) {
         received.add(message.getIntProperty("number"));
       }
     }

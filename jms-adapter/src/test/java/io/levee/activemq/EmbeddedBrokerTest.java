@@ -43,7 +43,7 @@ final class EmbeddedBrokerTest extends FaultCase {
           TextMessage message = session.createTextMessage("scheduled");
           message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
           session.createProducer(QUEUE).send(message);
-          assertThat(session.createConsumer(QUEUE).receive(30_000).getBody(String.class))
+          assertThat(session.createConsumer(QUEUE).receive(60_000).getBody(String.class))
               .isEqualTo("scheduled");
         });
   }

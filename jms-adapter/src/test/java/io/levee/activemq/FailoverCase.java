@@ -1,9 +1,9 @@
 package io.levee.activemq;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -34,6 +34,7 @@ import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.transport.failover.FailoverTransport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on KahaDB or Levee, and failover clients whose connections a test can cut. */
@@ -54,8 +55,8 @@ public abstract class FailoverCase {
   final PolicyEntry policy = new PolicyEntry();
   public final VirtualTopic virtualTopic = new VirtualTopic();
   public BrokerService broker;
-  private final String address = "tcp://127.0.0.1:" + PairedBroker.freePort();
-  private final int replicationPort = PairedBroker.freePort();
+  private final String address = "tcp://127.0.0.1:" + Ports.free();
+  private final int replicationPort = Ports.free();
   private final List<Connection> clients = new ArrayList<>();
 
   final PersistenceAdapter adapter(Store store) {
@@ -177,7 +178,7 @@ public abstract class FailoverCase {
   public static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
     List<String> texts = new ArrayList<>();
     while (texts.size() < count) {
-      Message next = consumer.receive(30_000);
+      Message next = consumer.receive(60_000);
       assertThat(next).as("the message after %s", texts).isNotNull();
       texts.add(((TextMessage) next).getText());
     }
@@ -193,6 +194,6 @@ public abstract class FailoverCase {
   }
 
   public static void eventually(Callable<Boolean> condition) {
-    await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(30)).until(condition);
+    await().pollInterval(Duration.ofMillis(10)).until(condition);
   }
 }

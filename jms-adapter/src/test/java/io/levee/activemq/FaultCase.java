@@ -1,26 +1,22 @@
 package io.levee.activemq;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
-import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on a store that something is wrong with, and what its log says of it. */
@@ -29,16 +25,13 @@ public abstract class FaultCase {
 
   public static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
 
-  private static final long IDLE_MILLIS = 1_500;
-  private static final long POLL_MILLIS = 50;
-
   /** Work on a session. */
   public interface Work {
     void on(Session session) throws Exception;
   }
 
   @TempDir public Path directory;
-  private final int port = PairedBroker.freePort();
+  private final int port = Ports.free();
   private Path place;
   public final Logged log = Logged.fromNowOn();
   public LeveePersistenceAdapter adapter = newAdapter();
@@ -130,41 +123,13 @@ public abstract class FaultCase {
   }
 
   public final List<String> drain() throws Exception {
-    List<String> texts = new ArrayList<>();
-    inSession(
-        session -> {
-          MessageConsumer consumer = session.createConsumer(QUEUE);
-          for (Message next; (next = consumer.receive(IDLE_MILLIS)) != null; ) {
-            texts.add(((TextMessage) next).getText());
-          }
-        });
-    return texts;
+    return drain(broker, QUEUE);
   }
 
-  /**
-   * Like {@link #drain}, but returns as soon as the queue and its store are both empty. Use it when
-   * no message can arrive late, for example from the scheduler or a blocked producer.
-   */
-  public final List<String> drainStored() throws Exception {
+  /** Consumes a queue of the broker that listens on {@link #address}. */
+  public final List<String> drain(BrokerService running, ActiveMQQueue queue) throws Exception {
     List<String> texts = new ArrayList<>();
-    inSession(
-        session -> {
-          MessageConsumer consumer = session.createConsumer(QUEUE);
-          long idleMillis = 0;
-          while (idleMillis == 0 || (idleMillis < IDLE_MILLIS && !isQueueEmpty())) {
-            Message next = consumer.receive(POLL_MILLIS);
-            idleMillis = next == null ? idleMillis + POLL_MILLIS : 0;
-            if (next != null) {
-              texts.add(((TextMessage) next).getText());
-            }
-          }
-        });
+    inSession(session -> texts.addAll(QueueDrain.texts(running, session, queue)));
     return texts;
-  }
-
-  private boolean isQueueEmpty() throws IOException {
-    Destination queue = broker.getRegionBroker().getDestinationMap().get(QUEUE);
-    return queue.getDestinationStatistics().getMessages().getCount() == 0
-        && queue.getMessageStore().getMessageCount() == 0;
   }
 }

@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import org.junit.jupiter.api.Tag;
 import static io.levee.activemq.StartedAdapter.id;
 import static io.levee.activemq.StartedAdapter.sendAll;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,6 +34,7 @@ import org.apache.activemq.store.SharedFileLocker;
 import org.apache.activemq.usage.SystemUsage;
 import org.apache.activemq.util.ServiceStopper;
 import org.apache.activemq.util.ServiceSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -186,6 +186,7 @@ final class LifeCycleContractTest {
     slave.setLocker(locker); // it is asked for its place when that is known
     slave.setDirectory(directory.toFile());
     CompletableFuture<Void> takenOver = CompletableFuture.runAsync(() -> startUnchecked(slave));
+    await().until(locker::isStarted);
     await().during(Duration.ofMillis(300)).until(() -> !takenOver.isDone());
     master.close();
     await().until(takenOver::isDone);

@@ -12,7 +12,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,11 +59,12 @@ final class MasterSlaveTest {
     return connection;
   }
 
+  /** Gives up a silent broker soon. Only a client that reconnects can afford that. */
   private static String both(PairedBroker one, PairedBroker other) {
+    String options =
+        "?wireFormat.maxInactivityDuration=2000&wireFormat.maxInactivityDurationInitalDelay=2000";
     return "failover:("
-        + one.address()
-        + ","
-        + other.address()
+        + String.join(",", one.address() + options, other.address() + options)
         + ")?randomize=false&initialReconnectDelay=50&maxReconnectDelay=500";
   }
 
@@ -110,13 +110,7 @@ final class MasterSlaveTest {
     try (Connection connection = connect(address)) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       MessageConsumer consumer = session.createConsumer(QUEUE);
-      for (int count = 0; count < wanted; count++) {
-        TextMessage message = (TextMessage) consumer.receive(3_000);
-        if (message == null) {
-          return;
-        }
-        taken.add(message.getText());
-      }
+      taken.addAll(FailoverCase.receive(consumer, wanted));
     }
   }
 
@@ -129,7 +123,10 @@ final class MasterSlaveTest {
 
   /** All that was confirmed, and nothing twice; then the store is looked through. */
   private void assertNothingIsLostOrDoubled(PairedBroker master) throws Exception {
-    take(master.address(), Integer.MAX_VALUE);
+    try (Connection connection = connect(master.address())) {
+      Session session = connection.createSession();
+      taken.addAll(QueueDrain.upToMarker(session, QUEUE, session.createConsumer(QUEUE)));
+    }
     assertThat(taken)
         .doesNotHaveDuplicates()
         .containsAll(confirmed)
@@ -176,8 +173,7 @@ final class MasterSlaveTest {
         slave.awaitLog("is now in slave mode waiting a lock to be acquired");
         List<Thread> senders = startSenders(both(master, slave));
         // One that knows only the first: it is in the middle of a send when that wakes up.
-        senders.add(
-            sender("faithful ", master.address().replaceAll("Duration=\\d+", "Duration=0")));
+        senders.add(sender("faithful ", master.address()));
         awaitConfirmed(200);
         take(master.address(), TAKEN_BEFORE);
         master.pause();

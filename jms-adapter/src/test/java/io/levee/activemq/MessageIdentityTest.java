@@ -93,7 +93,7 @@ final class MessageIdentityTest extends FailoverCase {
     client = connect();
     session = client.createSession(Session.AUTO_ACKNOWLEDGE);
     session.createProducer(A).send(session.createTextMessage("once"));
-    Message received = session.createConsumer(A).receive(30_000);
+    Message received = session.createConsumer(A).receive(60_000);
     eventually(() -> stored(A) == 0);
 
     ((ActiveMQConnection) client).syncSendPacket((ActiveMQMessage) received);

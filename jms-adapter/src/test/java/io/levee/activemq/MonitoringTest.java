@@ -1,6 +1,5 @@
 package io.levee.activemq;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.engine.directory.NumberedFiles;
@@ -31,6 +30,7 @@ import org.apache.activemq.broker.scheduler.JobScheduler;
 import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

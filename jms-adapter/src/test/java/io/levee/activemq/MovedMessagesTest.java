@@ -28,7 +28,7 @@ final class MovedMessagesTest extends FaultCase {
       assertThat(broker.getPersistenceAdapter().getDestinations()).contains(QUEUE, ASIDE);
       stop();
       start();
-      assertThat(drainStored()).as("round %d", round).containsExactly("first", "second");
+      assertThat(drain()).as("round %d", round).containsExactly("first", "second");
     }
   }
 }

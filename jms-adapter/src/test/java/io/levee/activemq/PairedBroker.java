@@ -2,11 +2,9 @@ package io.levee.activemq;
 
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Ports;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.activemq.broker.BrokerService;
@@ -29,27 +27,16 @@ public final class PairedBroker implements AutoCloseable {
 
   /** Starts a process whose broker wants to be the master. */
   static PairedBroker start(Path directory) throws IOException {
-    int port = freePort();
+    int port = Ports.free();
     List<String> logged = List.of("-Dlog4j2.configurationFile=classpath:log4j2-console.properties");
     return new PairedBroker(
         ForkedJvm.start(logged, PairedBroker.class, directory.toString(), Integer.toString(port)),
         port);
   }
 
-  /** A port that was free a moment ago. */
-  public static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Where it takes connections while it is the master; a broker that is silent is given up. */
+  /** Where it takes connections while it is the master. */
   String address() {
-    return "tcp://127.0.0.1:"
-        + port
-        + "?wireFormat.maxInactivityDuration=2000&wireFormat.maxInactivityDurationInitalDelay=2000";
+    return "tcp://127.0.0.1:" + port + "?wireFormat.maxInactivityDuration=0";
   }
 
   void awaitMaster() throws IOException {

@@ -51,7 +51,7 @@ final class RepairAtStartTest extends FaultCase {
 
     assertThat(store().resolve("levee.damaged.4")).isDirectory();
     start();
-    assertThat(drainStored()).containsExactly("one", "two", "three");
+    assertThat(drain()).containsExactly("one", "two", "three");
   }
 
   @Test
@@ -64,7 +64,7 @@ final class RepairAtStartTest extends FaultCase {
 
     start();
 
-    assertThat(drainStored()).containsExactly("one", "two", "three");
+    assertThat(drain()).containsExactly("one", "two", "three");
     assertThat(store().resolve("levee.damaged.1")).isDirectory();
   }
 

@@ -1,8 +1,8 @@
 package io.levee.activemq;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -18,10 +18,10 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.command.XATransactionId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -36,7 +36,7 @@ public abstract class ReplayCase {
 
   private static final long PATIENCE_MILLIS = 60_000;
 
-  private int port;
+  private final int port = Ports.free();
 
   @TempDir Path directory;
   public LeveePersistenceAdapter adapter;
@@ -56,11 +56,10 @@ public abstract class ReplayCase {
     plugin = new TopicLogPlugin();
     plugin.setPolicies(List.of(policy(TOPIC + ".>")));
     broker.setPlugins(new BrokerPlugin[] {plugin});
-    TransportConnector connector = broker.addConnector("tcp://127.0.0.1:" + port);
+    broker.addConnector("tcp://127.0.0.1:" + port);
     configure(broker);
     broker.start();
     broker.waitUntilStarted();
-    port = connector.getConnectUri().getPort(); // clients come back to it after a restart
     connection = connect("");
     session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
   }

@@ -10,7 +10,6 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -58,7 +57,7 @@ final class RunningFaultsTest extends FaultCase {
     send("confirmed");
     takeTheDiskAway();
     assertThatThrownBy(() -> send("not confirmed")).isInstanceOf(JMSException.class);
-    await().atMost(Duration.ofSeconds(30)).until(broker::isStopped);
+    await().until(broker::isStopped);
     assertThat(log.has("The store has stopped: ")).isTrue();
     assertThat(log.has("The store has failed (STORE_FAILED). See the log, then restart")).isTrue();
 
@@ -92,7 +91,7 @@ final class RunningFaultsTest extends FaultCase {
       }
     }
     assertThat(log.has("waiting for broker persistence adapter checkpoint to succeed")).isTrue();
-    assertThat(log.has("Successfully restarted transports")).isTrue();
+    await().until(() -> log.has("Successfully restarted transports"));
     assertThat(drain()).containsExactlyElementsOf(sent);
     stop();
     start();

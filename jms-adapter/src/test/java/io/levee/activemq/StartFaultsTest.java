@@ -52,7 +52,7 @@ final class StartFaultsTest extends FaultCase {
 
   private void assertNothingIsLost() throws Exception {
     start();
-    assertThat(drainStored()).containsExactly("stored");
+    assertThat(drain()).containsExactly("stored");
   }
 
   @Test
@@ -238,7 +238,7 @@ final class StartFaultsTest extends FaultCase {
       program.sendLine("");
       starting.join();
     }
-    assertThat(drainStored()).containsExactly("stored");
+    assertThat(drain()).containsExactly("stored");
   }
 
   private void startUnchecked() {

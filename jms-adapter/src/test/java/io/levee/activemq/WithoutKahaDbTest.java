@@ -55,8 +55,10 @@ final class WithoutKahaDbTest {
     BrokerService broker = start(Path.of(args[0]));
     try (Connection connection = connect()) {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+      broker.getJobSchedulerStore().getJobScheduler("JMS").stopDispatching();
       schedule(session);
       overflow(session);
+      session.createProducer(null).close(); // a round trip after the asynchronous sends
       System.out.println("overflowed: " + broker.getSystemUsage().getTempUsage().getUsage());
       System.out.println("quick: " + drain(session));
     }
@@ -104,7 +106,7 @@ final class WithoutKahaDbTest {
 
   private static void schedule(Session session) throws JMSException {
     TextMessage reminder = session.createTextMessage("reminder");
-    reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 15_000);
+    reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
     session.createProducer(LATER).send(reminder);
   }
 
@@ -120,7 +122,7 @@ final class WithoutKahaDbTest {
   private static String drain(Session session) throws JMSException {
     MessageConsumer consumer = session.createConsumer(QUICK);
     int expected = 0;
-    for (TextMessage next; (next = (TextMessage) consumer.receive(5_000)) != null; expected++) {
+    for (TextMessage next; (next = (TextMessage) consumer.receive(60_000)) != null; expected++) {
       if (!next.getText().strip().equals("" + expected)) {
         return next.getText().strip() + " instead of " + expected;
       }

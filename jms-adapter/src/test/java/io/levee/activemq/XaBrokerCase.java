@@ -1,9 +1,9 @@
 package io.levee.activemq;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -14,7 +14,6 @@ import jakarta.jms.TextMessage;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import javax.management.ObjectName;
 import javax.management.openmbean.CompositeData;
@@ -25,10 +24,12 @@ import javax.transaction.xa.Xid;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.XATransactionId;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -41,7 +42,7 @@ public abstract class XaBrokerCase {
   public static final String QUEUE = "orders";
 
   @TempDir public Path directory;
-  public String address = "tcp://127.0.0.1:0";
+  private final String address = "tcp://127.0.0.1:" + Ports.free();
   public BrokerService broker;
   public LeveePersistenceAdapter adapter;
   public boolean storeAndDispatch = true;
@@ -128,17 +129,9 @@ public abstract class XaBrokerCase {
 
   /** Takes everything from the queue that can be taken. */
   public List<String> drain() throws Exception {
-    List<String> texts = new ArrayList<>();
-    try (Connection direct = new ActiveMQConnectionFactory(uri()).createConnection();
-        Session plain = started(direct).createSession(false, Session.AUTO_ACKNOWLEDGE);
-        MessageConsumer consumer = plain.createConsumer(plain.createQueue(QUEUE))) {
-      TextMessage next = (TextMessage) consumer.receive(500);
-      while (next != null) {
-        texts.add(next.getText());
-        next = (TextMessage) consumer.receive(500);
-      }
+    try (Connection direct = started(new ActiveMQConnectionFactory(uri()).createConnection())) {
+      return QueueDrain.texts(broker, direct.createSession(), new ActiveMQQueue(QUEUE));
     }
-    return texts;
   }
 
   public static Connection started(Connection connection) throws JMSException {
@@ -190,7 +183,7 @@ public abstract class XaBrokerCase {
   public void prepareTake(int number, String text) throws Exception {
     resource.start(xid(number), XAResource.TMNOFLAGS);
     try (MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE))) {
-      assertThat(((TextMessage) consumer.receive(10_000)).getText()).isEqualTo(text);
+      assertThat(((TextMessage) consumer.receive(60_000)).getText()).isEqualTo(text);
       resource.end(xid(number), XAResource.TMSUCCESS);
       assertThat(resource.prepare(xid(number))).isEqualTo(XAResource.XA_OK);
     }

@@ -38,7 +38,7 @@ final class BrokerSequenceTest extends FaultCase {
       Session session = client.createSession(Session.SESSION_TRANSACTED);
       send(session, "numbered");
       session.commit();
-      ActiveMQMessage message = (ActiveMQMessage) session.createConsumer(QUEUE).receive(30_000);
+      ActiveMQMessage message = (ActiveMQMessage) session.createConsumer(QUEUE).receive(60_000);
       session.commit();
       return message.getMessageId().getBrokerSequenceId();
     }
@@ -83,7 +83,7 @@ final class BrokerSequenceTest extends FaultCase {
           Awaitility.await()
               .pollInterval(Duration.ofMillis(5))
               .until(consumer::getMessageSize, Integer.valueOf(left)::equals);
-          assertThat(consumer.receive(30_000).getJMSRedelivered()).as("%d left", left).isFalse();
+          assertThat(consumer.receive(60_000).getJMSRedelivered()).as("%d left", left).isFalse();
           session.commit();
         }
       }

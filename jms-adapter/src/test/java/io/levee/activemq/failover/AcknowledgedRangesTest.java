@@ -48,13 +48,12 @@ final class AcknowledgedRangesTest extends XaBrokerCase {
   private static List<String> texts(MessageConsumer consumer, int count) throws JMSException {
     List<String> texts = new ArrayList<>();
     while (texts.size() < count) {
-      texts.add(((TextMessage) consumer.receive(10_000)).getText());
+      texts.add(((TextMessage) consumer.receive(60_000)).getText());
     }
     return texts;
   }
 
   private void restartAtTheSameAddress() throws Exception {
-    address = uri();
     restart("0");
     await().until(() -> handedOut() == ALL.size());
   }

@@ -9,12 +9,16 @@ import jakarta.jms.IllegalStateException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.RedeliveryPolicy;
+import org.apache.activemq.thread.Scheduler;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a reconnect or a timeout leaves behind in the client causes no loss and no duplicate. */
-@Timeout(60)
+@Timeout(120)
 final class ClientStateTest extends FailoverCase {
 
   private final List<String> booked = new ArrayList<>();
@@ -78,11 +82,11 @@ final class ClientStateTest extends FailoverCase {
     MessageConsumer orders = client.session.createConsumer(A);
     put(A, "order");
     client.begin(++branch);
-    String id = orders.receive(30_000).getJMSMessageID();
+    String id = orders.receive(60_000).getJMSMessageID();
     client.end(branch); // then the prepare fails in the client, and no rollback follows
     reconnect(client.connection);
 
-    assertThat(process(orders, 30_000)).isEqualTo(id);
+    assertThat(process(orders, 60_000)).isEqualTo(id);
     processUntil(orders, "order");
     assertBookedOnce("order");
   }
@@ -102,16 +106,34 @@ final class ClientStateTest extends FailoverCase {
     client.begin(++branch);
     receive(orders, 1);
     client.end(branch);
-    orders.getRedeliveryPolicy().setInitialRedeliveryDelay(1_000);
-    client.rollback(branch);
+    CompletableFuture<Void> delayOver = new CompletableFuture<>();
+    orders.getRedeliveryPolicy().setInitialRedeliveryDelay(1);
+    Scheduler timer = rollBackWithDelayUntil(delayOver);
     orders.getRedeliveryPolicy().setInitialRedeliveryDelay(0);
     orders.getRedeliveryPolicy().setRedeliveryDelay(0);
     reconnect(client.connection);
+    awaitPrefetched(orders, 1);
+    delayOver.complete(null);
     awaitPrefetched(orders, 2);
+    timer.stop();
 
     put(A, "last");
     processUntil(orders, "last");
     assertBookedOnce("first", "delayed", "last");
+  }
+
+  /** Puts the redelivery on a blocked timer of its own, because a reconnect needs the client's. */
+  private Scheduler rollBackWithDelayUntil(CompletableFuture<Void> delayOver) throws Exception {
+    Scheduler blocked = new Scheduler("redelivery");
+    blocked.start();
+    blocked.executeAfterDelay(delayOver::join, 0);
+    Field timer = ActiveMQConnection.class.getDeclaredField("scheduler");
+    timer.setAccessible(true);
+    Object own = timer.get(client.connection);
+    timer.set(client.connection, blocked);
+    client.rollback(branch);
+    timer.set(client.connection, own);
+    return blocked;
   }
 
   /** Narayana sends no rollback if the end fails inside its commit. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.BrokerProcess;
-import io.levee.activemq.PairedBroker;
+import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -40,7 +40,7 @@ final class FanOutKillTest {
       new ActiveMQQueue("first,topic://VirtualTopic.orders,last");
 
   private final List<String> confirmed = new CopyOnWriteArrayList<>();
-  private final int port = PairedBroker.freePort();
+  private final int port = Ports.free();
   private volatile boolean stopped;
 
   @TempDir private Path directory;

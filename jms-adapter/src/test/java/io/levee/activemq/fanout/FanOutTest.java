@@ -412,6 +412,7 @@ final class FanOutTest extends PowerCutCase {
     assertThat(receive(QUEUES.get(4), 40)).containsExactlyInAnyOrderElementsOf(texts);
     assertThat(receive(QUEUES.get(0), 40)).isEqualTo(texts);
     until(() -> confirmed.count.get() == (kind.equals("callback") ? 40 : 0));
+    until(() -> enqueued(QUEUES.get(9)) >= 40);
     assertThat(enqueued(QUEUES.get(9))).isEqualTo(40);
   }
 

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.levee.activemq.FaultCase;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
@@ -16,9 +15,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
@@ -82,11 +78,11 @@ final class DiskReserveTest extends FaultCase {
         .isInstanceOf(ResourceAllocationException.class)
         .hasMessageContaining("Persistent store is Full");
     assertThat(log.has("The store in " + store() + " has reached its disk reserve")).isTrue();
-    assertThat(drainStored()).containsExactly("stored");
+    assertThat(drain()).containsExactly("stored");
     stop();
     start();
     send("later");
-    assertThat(drainStored()).containsExactly("later");
+    assertThat(drain()).containsExactly("later");
   }
 
   @Test
@@ -97,7 +93,7 @@ final class DiskReserveTest extends FaultCase {
     assertThatThrownBy(() -> send("refused"))
         .isInstanceOf(JMSException.class)
         .hasMessageContaining("DISK_RESERVE");
-    assertThat(drainStored()).containsExactly("stored");
+    assertThat(drain()).containsExactly("stored");
     // To an empty queue too: it could hand the message out before the store has refused it.
     assertThatThrownBy(() -> send("refused")).isInstanceOf(JMSException.class);
     assertThat(drain()).isEmpty();
@@ -110,30 +106,20 @@ final class DiskReserveTest extends FaultCase {
     try (Connection connection = factory.createConnection();
         Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
       connection.start();
-      assertThat(session.createConsumer(QUEUE).receive(10_000)).isNotNull();
+      assertThat(session.createConsumer(QUEUE).receive(60_000)).isNotNull();
       session.rollback();
     }
-  }
-
-  private String deadLetter() throws Exception {
-    List<String> texts = new ArrayList<>();
-    inSession(
-        session -> {
-          Message letter = session.createConsumer(DEAD_LETTERS).receive(1_500);
-          texts.add(letter == null ? "none" : ((TextMessage) letter).getText());
-        });
-    return texts.get(0);
   }
 
   @Test
   void whatAConsumerGivesUpGoesToTheDeadLettersAlsoOnAFullDisk() throws Exception {
     start();
-    assertThat(deadLetter()).isEqualTo("none");
+    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
     send("stored");
     stop();
     startOnAFullDisk();
     giveUp();
-    assertThat(deadLetter()).isEqualTo("stored");
+    assertThat(drain(broker, DEAD_LETTERS)).containsExactly("stored");
     assertThat(drain()).isEmpty();
   }
 
@@ -146,7 +132,7 @@ final class DiskReserveTest extends FaultCase {
     await().until(() -> log.has("Caught an exception sending to DLQ"));
     stop();
     start();
-    assertThat(deadLetter()).isEqualTo("none");
+    assertThat(drain(broker, DEAD_LETTERS)).isEmpty();
     assertThat(drain()).containsExactly("stored");
   }
 
@@ -162,14 +148,15 @@ final class DiskReserveTest extends FaultCase {
 
     Path other = disk.resolve("other");
     fill(other, 4 * part);
+    await().until(() -> broker.getSystemUsage().getStoreUsage().isFull());
     CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> sendUnchecked("waiting"));
-    await().atMost(Duration.ofSeconds(30)).until(() -> log.has("Persistent store is Full"));
+    await().until(() -> log.has("Persistent store is Full"));
     assertThat(sending).isNotDone();
     assertThat(drain()).containsExactly("before");
     assertThat(sending).isNotDone();
 
     Files.delete(other);
-    await().atMost(Duration.ofSeconds(30)).until(sending::isDone);
+    await().until(sending::isDone);
     sending.join();
     assertThat(log.has("is above its disk reserve again. Producers resume")).isTrue();
     assertThat(drain()).containsExactly("waiting");
@@ -179,10 +166,11 @@ final class DiskReserveTest extends FaultCase {
   private void schedule() throws Exception {
     broker.setSchedulerSupport(true);
     start();
+    broker.getJobSchedulerStore().getJobScheduler("JMS").stopDispatching();
     inSession(
         session -> {
           TextMessage reminder = session.createTextMessage("reminder");
-          reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 3_000);
+          reminder.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1);
           session.createProducer(null).send(QUEUE, reminder);
         });
     stop();
@@ -194,14 +182,15 @@ final class DiskReserveTest extends FaultCase {
     broker.setSchedulerSupport(true);
     startOnAFullDisk(); // where no queue can be made for it
     JobScheduler scheduler = broker.getJobSchedulerStore().getJobScheduler("JMS");
-    long due = scheduler.getNextScheduleTime();
-    await().until(() -> System.currentTimeMillis() > due + 2_000); // it was tried twice by then
+    await().until(() -> log.has(", will retry"));
+    long refused = System.currentTimeMillis();
+    await().until(() -> System.currentTimeMillis() > refused + 1_500); // covers the first retry
     assertThat(scheduler.getAllJobs()).hasSize(1);
     stop();
 
     broker.setSchedulerSupport(true);
     start();
-    await().untilAsserted(() -> assertThat(drainStored()).containsExactly("reminder"));
+    await().untilAsserted(() -> assertThat(drain()).containsExactly("reminder"));
   }
 
   @Test
@@ -211,7 +200,7 @@ final class DiskReserveTest extends FaultCase {
     broker.setSchedulerSupport(true);
     startOnAFullDisk();
     JobScheduler scheduler = broker.getJobSchedulerStore().getJobScheduler("JMS");
-    await().atMost(Duration.ofSeconds(30)).until(() -> scheduler.getAllJobs().isEmpty());
+    await().until(() -> scheduler.getAllJobs().isEmpty());
     assertThat(drain()).containsExactly("stored", "reminder");
   }
 

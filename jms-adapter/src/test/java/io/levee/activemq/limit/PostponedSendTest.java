@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.FailoverCase;
+import io.levee.activemq.Logged;
 import io.levee.activemq.ReplayCase;
 import io.levee.activemq.TransactedClient;
 import io.levee.activemq.TransactedClient.Kind;
@@ -16,11 +17,9 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.region.DestinationInterceptor;
@@ -92,11 +91,6 @@ final class PostponedSendTest extends ReplayCase {
     memory.decreaseUsage(MEMORY_LIMIT);
   }
 
-  private static CompletableFuture<Void> freeSoon(MemoryUsage memory) {
-    return CompletableFuture.runAsync(
-        () -> free(memory), CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS));
-  }
-
   private TransactedClient withWindow(Kind kind) throws JMSException {
     TransactedClient client = new TransactedClient(uri(), kind);
     client.connection.setProducerWindowSize(1);
@@ -144,7 +138,7 @@ final class PostponedSendTest extends ReplayCase {
         MemoryUsage memory = fill(to);
         client.begin();
         post(client, to, "postponed");
-        CompletableFuture<Void> freed = freeSoon(memory);
+        CompletableFuture<Void> freed = FlowControl.freeWhenAwaited(memory);
         client.commit();
         assertThat(broker.getDestination(to).getDestinationStatistics().getEnqueues().getCount())
             .isEqualTo(1);
@@ -162,7 +156,9 @@ final class PostponedSendTest extends ReplayCase {
     try (TransactedClient client = withWindow(Kind.LOCAL)) {
       client.connection.setAlwaysSyncSend(synchronous);
       MessageProducer producer = client.session.createProducer(FULL);
-      CompletableFuture<Void> freed = freeSoon(memory);
+      Logged log = Logged.fromNowOn();
+      CompletableFuture<Void> freed =
+          FlowControl.freeWhen(() -> log.has("Usage Manager Memory Limit"), memory);
       for (String text : numbered(1, 3)) {
         producer.send(client.session.createTextMessage(text));
       }
@@ -235,7 +231,6 @@ final class PostponedSendTest extends ReplayCase {
       broker.getSystemUsage().getStoreUsage().setLimit(1);
       free(memory);
       await()
-          .atMost(Duration.ofSeconds(30))
           .until(
               () ->
                   broker
@@ -262,7 +257,7 @@ final class PostponedSendTest extends ReplayCase {
     try (TransactedClient client = withWindow(Kind.LOCAL)) {
       post(client, new ActiveMQQueue(name), "copied");
       free(first);
-      CompletableFuture<Void> freed = freeSoon(last);
+      CompletableFuture<Void> freed = FlowControl.freeWhenAwaited(last);
       client.commit();
       freed.join();
     }

@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
@@ -61,12 +60,6 @@ final class ProtocolTransactionsTest extends FaultCase {
     memory.increaseUsage(memory.getLimit());
   }
 
-  private CompletableFuture<Void> makeRoomSoon() {
-    return CompletableFuture.runAsync(
-        () -> memory.decreaseUsage(memory.getLimit()),
-        CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS));
-  }
-
   private void assertStored(int inEachQueue) throws Exception {
     assertThat(adapter.createQueueMessageStore(QUEUE).getMessageCount()).isEqualTo(inEachQueue);
     assertThat(adapter.createQueueMessageStore(FULL).getMessageCount()).isEqualTo(inEachQueue);
@@ -98,7 +91,7 @@ final class ProtocolTransactionsTest extends FaultCase {
       sendTo(session, QUEUE, "next");
       session.commit();
     }
-    assertThat(drainStored()).containsExactly("next");
+    assertThat(drain()).containsExactly("next");
   }
 
   @Test
@@ -117,7 +110,7 @@ final class ProtocolTransactionsTest extends FaultCase {
 
   private static void receiveBoth(MessageConsumer consumer, boolean redelivered) throws Exception {
     for (String text : List.of("first", "second")) {
-      Message message = consumer.receive(30_000);
+      Message message = consumer.receive(60_000);
       assertThat(message.getBody(String.class)).isEqualTo(text);
       assertThat(message.getJMSRedelivered()).isEqualTo(redelivered);
     }
@@ -146,7 +139,7 @@ final class ProtocolTransactionsTest extends FaultCase {
       producer.send(session.createTextMessage("last"));
       session.commit();
 
-      assertThat(consumer.receive(30_000).getBody(String.class)).isEqualTo("last");
+      assertThat(consumer.receive(60_000).getBody(String.class)).isEqualTo("last");
     }
   }
 
@@ -156,7 +149,7 @@ final class ProtocolTransactionsTest extends FaultCase {
       Session session = client.createSession(Session.SESSION_TRANSACTED);
       sendTo(session, QUEUE, "accepted");
       sendTo(session, FULL, "postponed");
-      CompletableFuture<Void> freed = makeRoomSoon();
+      CompletableFuture<Void> freed = FlowControl.freeWhenAwaited(memory);
       session.commit();
       assertStored(1);
       freed.join();
@@ -181,7 +174,7 @@ final class ProtocolTransactionsTest extends FaultCase {
     client.sendFrame("COMMIT\ntransaction:" + transaction + "\nreceipt:commit\n\n\0");
     StompFrame reply;
     do {
-      reply = client.receive(30_000);
+      reply = client.receive(60_000);
     } while (!"commit".equals(reply.getHeaders().get("receipt-id")));
     return reply;
   }
@@ -208,7 +201,7 @@ final class ProtocolTransactionsTest extends FaultCase {
       client.send("/queue/orders", "rolled back", "tx", headers(false));
       client.send("/queue/orders", "other", "other", headers(false));
       client.sendFrame(action + "\ntransaction:tx\n" + headers.replace(' ', '\n') + "\n\n\0");
-      assertThat(client.receive(30_000).getAction()).isEqualTo("ERROR");
+      assertThat(client.receive(60_000).getAction()).isEqualTo("ERROR");
 
       StompFrame reply = commit(client, "tx");
 
@@ -219,7 +212,7 @@ final class ProtocolTransactionsTest extends FaultCase {
       client.send("/queue/orders", "again", "tx", headers(false));
       assertThat(commit(client, "tx").getAction()).isEqualTo("RECEIPT");
     }
-    assertThat(drainStored()).containsExactly("other", "again");
+    assertThat(drain()).containsExactly("other", "again");
   }
 
   @SuppressWarnings("NonApiType") // the STOMP client wants this type
@@ -234,11 +227,13 @@ final class ProtocolTransactionsTest extends FaultCase {
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
   void aStompCommitFailsAfterARefusedSend(boolean receipts, boolean full) throws Exception {
-    CompletableFuture<Void> freed = makeRoomSoon();
+    CompletableFuture<Void> freed =
+        full ? FlowControl.freeWhenAwaited(memory) : FlowControl.freeWhen(() -> true, memory);
     if (!full) {
       freed.join();
     }
     StompFrame reply = commitOverStomp(TOO_LARGE, receipts);
+    freed.join();
     assertThat(reply.getAction()).isEqualTo("ERROR");
     assertThat(reply.getHeaders().get("message")).contains("rolled back: MESSAGE_TOO_LARGE");
     assertStored(0);
@@ -247,7 +242,7 @@ final class ProtocolTransactionsTest extends FaultCase {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aStompCommitWaitsForAFullQueue(boolean receipts) throws Exception {
-    CompletableFuture<Void> freed = makeRoomSoon();
+    CompletableFuture<Void> freed = FlowControl.freeWhenAwaited(memory);
     assertThat(commitOverStomp("postponed", receipts).getAction()).isEqualTo("RECEIPT");
     assertStored(1);
     freed.join();

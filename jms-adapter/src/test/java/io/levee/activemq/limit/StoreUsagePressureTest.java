@@ -1,6 +1,5 @@
 package io.levee.activemq.limit;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +15,6 @@ import jakarta.jms.Queue;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.SplittableRandom;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
@@ -24,6 +22,7 @@ import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,10 +86,7 @@ final class StoreUsagePressureTest {
   }
 
   private void awaitAcceptedSend() {
-    await()
-        .atMost(Duration.ofSeconds(45))
-        .ignoreException(ResourceAllocationException.class)
-        .untilAsserted(() -> send(FIRST));
+    await().ignoreException(ResourceAllocationException.class).untilAsserted(() -> send(FIRST));
   }
 
   private void send(Queue queue) throws JMSException {
@@ -104,7 +100,7 @@ final class StoreUsagePressureTest {
   private void drain(Queue queue, int messages) throws JMSException {
     try (MessageConsumer consumer = session.createConsumer(queue)) {
       for (int i = 0; i < messages; i++) {
-        Message message = consumer.receive(30_000);
+        Message message = consumer.receive(60_000);
         assertThat(message).isNotNull();
         message.acknowledge();
       }

@@ -199,6 +199,6 @@ final class TransactionAtomicityFilterTest extends XaBrokerCase {
   }
 
   private static String text(MessageConsumer consumer) throws JMSException {
-    return ((TextMessage) consumer.receive(10_000)).getText();
+    return ((TextMessage) consumer.receive(60_000)).getText();
   }
 }

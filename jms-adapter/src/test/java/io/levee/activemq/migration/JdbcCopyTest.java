@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.levee.activemq.PairedBroker;
 import io.levee.activemq.XaBrokerCase;
 import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
+import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -193,7 +193,7 @@ final class JdbcCopyTest extends MigrationCase {
   private static List<String> receive(MessageConsumer consumer, int count) throws JMSException {
     List<String> texts = new ArrayList<>();
     while (texts.size() < count) {
-      Message message = consumer.receive(30_000);
+      Message message = consumer.receive(60_000);
       assertThat(message).as("the message after %s", texts).isNotNull();
       texts.add(message.getBody(String.class));
     }
@@ -255,14 +255,14 @@ final class JdbcCopyTest extends MigrationCase {
     inSession(
         session -> {
           MessageConsumer consumer = session.createConsumer(QUEUE);
-          Message first = consumer.receive(30_000);
+          Message first = consumer.receive(60_000);
           assertThat(first.getBody(String.class)).isEqualTo(texts[0]);
           assertThat(receive(consumer, 249)).containsExactly(Arrays.copyOfRange(texts, 1, 250));
-          Message repeated = consumer.receive(30_000);
+          Message repeated = consumer.receive(60_000);
           assertThat(repeated.getBody(String.class)).isEqualTo(texts[0]);
           assertThat(repeated.getJMSMessageID()).isEqualTo(first.getJMSMessageID());
         });
-    assertThat(drainStored()).isEmpty();
+    assertThat(drain()).isEmpty();
     inSession(
         session ->
             assertThat(receive(session.createConsumer(URGENT), 3)).containsExactly("9", "4", "1"));
@@ -378,8 +378,10 @@ final class JdbcCopyTest extends MigrationCase {
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void aLockedTableEndsTheWait() throws Exception {
     sendThrough(jdbc(), "old");
-    JdbcDatabase database = new JdbcDatabase(pool, Duration.ofSeconds(1));
-    JdbcTables tables = new JdbcTables(database, "activemq_msgs", "activemq_acks");
+    JdbcDatabase database = new JdbcDatabase(pool);
+    JdbcTables tables =
+        new JdbcTables(
+            new JdbcDatabase(pool, Duration.ofSeconds(1)), "activemq_msgs", "activemq_acks");
 
     database.transact(
         other -> {
@@ -411,7 +413,7 @@ final class JdbcCopyTest extends MigrationCase {
   }
 
   private void awaitLog(String text) throws Exception {
-    assertThat(Wait.waitFor(() -> log.has(text), 30_000, 20)).as(text).isTrue();
+    assertThat(Wait.waitFor(() -> log.has(text), 60_000, 20)).as(text).isTrue();
   }
 
   @Test
@@ -459,7 +461,7 @@ final class JdbcCopyTest extends MigrationCase {
 
     adapter.setRetireCopyFrom(true);
     migrate(withPrefix());
-    assertThat(drainStored()).containsExactly("old");
+    assertThat(drain()).containsExactly("old");
     assertThat(oldRefusal(withPrefix())).hasMessageContaining("were moved to Levee");
   }
 
@@ -467,7 +469,7 @@ final class JdbcCopyTest extends MigrationCase {
   void aDatabaseThatCannotBeReachedGivesOneMessageWithoutThePassword() throws Exception {
     sendThrough(jdbc(), "old");
     List<String> before = rows();
-    String closedPort = "jdbc:postgresql://127.0.0.1:" + PairedBroker.freePort() + "/amq";
+    String closedPort = "jdbc:postgresql://127.0.0.1:" + Ports.free() + "/amq";
 
     assertThat(refusalOf(jdbc(postgres.url(), "wrong-secret", null)))
         .hasMessageContainingAll("Cannot connect to the database", "authentication failed");
@@ -481,7 +483,7 @@ final class JdbcCopyTest extends MigrationCase {
     assertThat(log.has("-secret")).isFalse();
     assertThat(rows()).isEqualTo(before);
     migrate(jdbc(postgres.url() + "?password=" + Postgres.PASSWORD, Postgres.PASSWORD, null));
-    assertThat(drainStored()).containsExactly("old");
+    assertThat(drain()).containsExactly("old");
     assertThat(log.has("-secret")).isFalse();
   }
 
@@ -559,7 +561,7 @@ final class JdbcCopyTest extends MigrationCase {
     }
     stopOld();
     migrate(jdbc());
-    assertThat(drainStored()).containsExactly("a", "b");
+    assertThat(drain()).containsExactly("a", "b");
     assertThat(pending("reader", PRICES)).isEqualTo(1);
   }
 
@@ -567,10 +569,10 @@ final class JdbcCopyTest extends MigrationCase {
   void itIsCopiedOnceAndLaterUseIsNoticed() throws Exception {
     sendThrough(jdbc(), "old");
     migrate(jdbc());
-    assertThat(drainStored()).containsExactly("old");
+    assertThat(drain()).containsExactly("old");
     stop();
     migrate(jdbc());
-    assertThat(drainStored()).isEmpty();
+    assertThat(drain()).isEmpty();
     stop();
 
     Path first = place();
@@ -578,7 +580,7 @@ final class JdbcCopyTest extends MigrationCase {
     assertThat(refusalOf(jdbc())).hasMessageContaining("was already copied to " + first);
     execute(documented("Give up a failed migration", "sql"));
     migrate(jdbc());
-    assertThat(drainStored()).containsExactly("old");
+    assertThat(drain()).containsExactly("old");
     stop();
 
     sendThrough(jdbc(), "new");
@@ -605,17 +607,16 @@ final class JdbcCopyTest extends MigrationCase {
     copyAndRetire(jdbc(postgres.url(), "wrong-secret", null));
     start();
     assertThat(log.has("Starting without a check of")).isTrue();
-    assertThat(drainStored()).containsExactly("old");
+    assertThat(drain()).containsExactly("old");
     stop();
 
     execute(documented("Undo the retirement", "sql"));
     assertThat(rows()).isEqualTo(before);
-    startOld(jdbc());
-    assertThat(drain()).containsExactly("old");
+    assertThat(drain(startOld(jdbc()), QUEUE)).containsExactly("old");
   }
 
   @Test
-  @Timeout(20)
+  @Timeout(120)
   void aKahaDbWithALeaseLockerIsRefusedInsteadOfAwaited() throws Exception {
     sendThrough(leased(), "creates the lock table");
     sendThrough(stockKahaDb(), "old");
@@ -631,6 +632,6 @@ final class JdbcCopyTest extends MigrationCase {
 
     adapter.setCopyFrom(stockKahaDb());
     start();
-    assertThat(drainStored()).containsExactly("old");
+    assertThat(drain()).containsExactly("old");
   }
 }

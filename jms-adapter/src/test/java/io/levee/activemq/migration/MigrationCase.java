@@ -23,10 +23,11 @@ abstract class MigrationCase extends FaultCase {
   /** Applied to every broker on an old store. */
   void configure(BrokerService service) {}
 
-  final void startOld(PersistenceAdapter store) throws Exception {
+  final BrokerService startOld(PersistenceAdapter store) throws Exception {
     BrokerService service = oldBroker(store);
     service.addConnector(address());
     service.start();
+    return service;
   }
 
   /** Has no connector, so it can run beside the Levee broker. */

@@ -1,10 +1,9 @@
 package io.levee.activemq.migration;
 
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -24,15 +23,12 @@ final class Postgres implements AutoCloseable {
 
   private final Path programs;
   private final Path directory;
-  private final int port;
+  private final int port = Ports.free();
   private final Thread stopAtExit = new Thread(this::stop); // the server outlives an aborted run
 
   Postgres(Path directory) throws IOException {
     this.programs = programs().orElseThrow(() -> new IOException("Install the package postgresql"));
     this.directory = directory;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      this.port = free.getLocalPort();
-    }
     Path password = Files.writeString(directory.resolve("password"), PASSWORD);
     if (ROOT) { // PostgreSQL refuses to run as root
       Launcher.of("chown", "-R", "postgres", directory.toString()).run();

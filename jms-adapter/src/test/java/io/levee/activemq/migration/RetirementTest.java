@@ -53,7 +53,7 @@ final class RetirementTest extends MigrationCase {
   private void migrate(PersistenceAdapter store) throws Exception {
     adapter.setCopyFrom(store);
     start();
-    assertThat(drainStored()).containsExactly("old");
+    assertThat(drain()).containsExactly("old");
     stop();
   }
 
@@ -97,12 +97,11 @@ final class RetirementTest extends MigrationCase {
     retire(stockKahaDb());
     adapter.setCopyFrom(stockKahaDb());
     start();
-    assertThat(drainStored()).isEmpty();
+    assertThat(drain()).isEmpty();
     stop();
 
     undoAsDocumented();
-    startOld(stockKahaDb());
-    assertThat(drain()).containsExactly("old");
+    assertThat(drain(startOld(stockKahaDb()), QUEUE)).containsExactly("old");
   }
 
   /** Each state that a kill can leave lacks the last of the same steps. */
@@ -123,8 +122,7 @@ final class RetirementTest extends MigrationCase {
     retire(multi());
 
     undoAsDocumented();
-    startOld(multi());
-    assertThat(drain()).containsExactly("old");
+    assertThat(drain(startOld(multi()), QUEUE)).containsExactly("old");
   }
 
   @Test
@@ -136,7 +134,7 @@ final class RetirementTest extends MigrationCase {
     Files.move(directory.resolve("elsewhere"), directory.resolve("archive"));
     copyAndRetire(kahaDb("elsewhere"));
     start();
-    assertThat(drainStored()).containsExactly("old");
+    assertThat(drain()).containsExactly("old");
   }
 
   @Test
@@ -216,8 +214,7 @@ final class RetirementTest extends MigrationCase {
     undoAsDocumented();
     String undo = documented("Undo the retirement", "sh").replace("data/kahadb", "disk2");
     Launcher.of("sh", "-ec", undo).directory(directory).run();
-    startOld(withOutsideStore());
-    assertThat(drain()).containsExactly("old", "never copied");
+    assertThat(drain(startOld(withOutsideStore()), QUEUE)).containsExactly("old", "never copied");
   }
 
   @Test

@@ -144,14 +144,14 @@ final class StoreCopyTest extends FaultCase {
       connection.start();
       Session session = connection.createSession(false, ActiveMQSession.INDIVIDUAL_ACKNOWLEDGE);
       MessageConsumer consumer = session.createDurableSubscriber(TOPIC, name);
-      Message next = consumer.receive(count == 0 ? 100 : 30_000);
+      Message next = consumer.receive(count == 0 ? 100 : 60_000);
       while (next != null) {
         String text = ((TextMessage) next).getText();
         given.add(text);
         if (List.of(acknowledged).contains(text)) {
           next.acknowledge();
         }
-        next = consumer.receive(given.size() < count ? 30_000 : 100);
+        next = consumer.receive(given.size() < count ? 60_000 : 100);
       }
     }
     return given;
@@ -219,7 +219,7 @@ final class StoreCopyTest extends FaultCase {
     send("a", "b", "c");
     inSession(
         session -> {
-          session.createConsumer(QUEUE).receive(10_000);
+          session.createConsumer(QUEUE).receive(60_000);
           MessageProducer producer = session.createProducer(urgent);
           for (int priority : new int[] {1, 9, 4}) {
             producer.setPriority(priority);
@@ -230,12 +230,12 @@ final class StoreCopyTest extends FaultCase {
 
     startWithACopyOf(kahaDb());
 
-    assertThat(drainStored()).containsExactly("b", "c");
+    assertThat(drain()).containsExactly("b", "c");
     inSession(
         session -> {
           MessageConsumer consumer = session.createConsumer(urgent);
           for (int priority : new int[] {9, 4, 1}) {
-            TextMessage next = (TextMessage) consumer.receive(10_000);
+            TextMessage next = (TextMessage) consumer.receive(60_000);
             assertThat(next.getText()).isEqualTo("priority " + priority);
           }
         });
@@ -265,12 +265,16 @@ final class StoreCopyTest extends FaultCase {
     session.createProducer(LATER).send(message);
   }
 
+  private void scheduleForTheNextBroker(BrokerService former) throws Exception {
+    former.getJobSchedulerStore().getJobScheduler("JMS").stopDispatching();
+    inSession(session -> schedule(session, "soon", ScheduledMessage.AMQ_SCHEDULED_DELAY, 2_000L));
+  }
+
   @Test
   void scheduledMessagesAreDueWhenTheyWere() throws Exception {
     BrokerService former = startFormer(kahaDb());
     inSession(
         session -> {
-          schedule(session, "soon", ScheduledMessage.AMQ_SCHEDULED_DELAY, 8_000L);
           schedule(session, "in an hour", ScheduledMessage.AMQ_SCHEDULED_DELAY, AN_HOUR);
           schedule(session, "in a year", ScheduledMessage.AMQ_SCHEDULED_DELAY, 8_760 * AN_HOUR);
           schedule(session, "at New Year", ScheduledMessage.AMQ_SCHEDULED_CRON, "0 0 1 1 *");
@@ -279,10 +283,11 @@ final class StoreCopyTest extends FaultCase {
           hourly.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_PERIOD, AN_HOUR);
           hourly.setIntProperty(ScheduledMessage.AMQ_SCHEDULED_REPEAT, 9);
           session.createProducer(LATER).send(hourly);
-          TextMessage first = (TextMessage) session.createConsumer(LATER).receive(30_000);
+          TextMessage first = (TextMessage) session.createConsumer(LATER).receive(60_000);
           assertThat(first.getText()).startsWith("hourly");
         });
     await().until(() -> jobs(former).toString().contains("repeat 8"));
+    scheduleForTheNextBroker(former);
     List<String> before = jobs(former);
     stop(former);
 
@@ -291,7 +296,7 @@ final class StoreCopyTest extends FaultCase {
     assertThat(jobs(broker)).hasSizeGreaterThanOrEqualTo(4).isSubsetOf(before);
     inSession(
         session -> {
-          Message soon = session.createConsumer(LATER).receive(30_000);
+          Message soon = session.createConsumer(LATER).receive(60_000);
           assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
         });
   }
@@ -301,15 +306,16 @@ final class StoreCopyTest extends FaultCase {
   void whatAnOldBrokerHasScheduledIsReadAlsoWithoutItsStore() throws Exception {
     oldOpenWire = true;
     BrokerService former = startFormer(kahaDb());
-    inSession(session -> schedule(session, "soon", ScheduledMessage.AMQ_SCHEDULED_DELAY, 10_000L));
+    scheduleForTheNextBroker(former);
     stop(former);
-    startWithACopyOf(kahaDb());
+    adapter.setCopyFrom(kahaDb());
+    start(); // without a scheduler, so the job stays
     stop();
 
     startWithACopyOf(kahaDb());
     inSession(
         session -> {
-          Message soon = session.createConsumer(LATER).receive(30_000);
+          Message soon = session.createConsumer(LATER).receive(60_000);
           assertThat(((TextMessage) soon).getText()).isEqualTo("soon");
         });
   }
@@ -350,14 +356,14 @@ final class StoreCopyTest extends FaultCase {
         session -> {
           send(session, "queued");
           publish(session, "published");
-          schedule(session, "soon", ScheduledMessage.AMQ_SCHEDULED_DELAY, 2_000L);
         });
+    scheduleForTheNextBroker(former);
     stop(former);
 
     startWithACopyOf(oneKahaDbForEachDestination());
 
-    assertThat(drainStored()).containsExactly("queued");
-    inSession(session -> assertThat(session.createConsumer(LATER).receive(30_000)).isNotNull());
+    assertThat(drain()).containsExactly("queued");
+    inSession(session -> assertThat(session.createConsumer(LATER).receive(60_000)).isNotNull());
     assertThat(subscribed("reader", 1)).containsExactly("published");
   }
 
@@ -365,11 +371,11 @@ final class StoreCopyTest extends FaultCase {
   void itIsCopiedOnce() throws Exception {
     sendBefore("before");
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).containsExactly("before");
+    assertThat(drain()).containsExactly("before");
     stop();
 
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).isEmpty();
+    assertThat(drain()).isEmpty();
     assertThat(log.has("was already copied into this store")).isTrue();
   }
 
@@ -412,20 +418,20 @@ final class StoreCopyTest extends FaultCase {
     Files.move(directory.resolve("away"), directory.resolve("kahadb"));
 
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).hasSize(2);
+    assertThat(drain()).hasSize(2);
   }
 
   @Test
   void aDirectoryThatWasMovedWithoutItsTimesIsTheSame() throws Exception {
     sendBefore("before");
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).containsExactly("before");
+    assertThat(drain()).containsExactly("before");
     stop();
     Path journal = directory.resolve("kahadb").resolve("db-1.log");
     Files.setLastModifiedTime(journal, FileTime.from(Instant.now().plusSeconds(60)));
 
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).isEmpty();
+    assertThat(drain()).isEmpty();
   }
 
   @Test
@@ -546,7 +552,7 @@ final class StoreCopyTest extends FaultCase {
         .hasStackTraceContaining("the Levee store has already held messages, subscriptions");
 
     start();
-    assertThat(drainStored()).containsExactly("after");
+    assertThat(drain()).containsExactly("after");
   }
 
   @Test
@@ -566,7 +572,7 @@ final class StoreCopyTest extends FaultCase {
 
     moveTo(directory.resolve("one more"));
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).containsExactly("before", "after a step back");
+    assertThat(drain()).containsExactly("before", "after a step back");
   }
 
   @Test
@@ -594,11 +600,11 @@ final class StoreCopyTest extends FaultCase {
     sendBefore("before");
     broker.setDeleteAllMessagesOnStartup(true);
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).isEmpty();
+    assertThat(drain()).isEmpty();
     stop();
 
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).isEmpty();
+    assertThat(drain()).isEmpty();
   }
 
   @Test
@@ -638,6 +644,6 @@ final class StoreCopyTest extends FaultCase {
     }
     stop(former);
     startWithACopyOf(kahaDb());
-    assertThat(drainStored()).containsExactly("in doubt");
+    assertThat(drain()).containsExactly("in doubt");
   }
 }

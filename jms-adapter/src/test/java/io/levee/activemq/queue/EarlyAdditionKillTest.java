@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.BrokerProcess;
-import io.levee.activemq.PairedBroker;
+import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +39,7 @@ final class EarlyAdditionKillTest {
   private static final int KILLS = 2;
 
   @TempDir private Path directory;
-  private final int port = PairedBroker.freePort();
+  private final int port = Ports.free();
   private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
   private final Set<String> received = ConcurrentHashMap.newKeySet();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
@@ -46,7 +47,7 @@ final class EarlyAdditionKillTest {
   private final List<Thread> clients = new ArrayList<>();
   private volatile boolean sending = true;
   private volatile boolean receiving = true;
-  private BrokerProcess broker;
+  private volatile BrokerProcess broker;
 
   @BeforeEach
   void startBroker() throws Exception {
@@ -90,7 +91,7 @@ final class EarlyAdditionKillTest {
         Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
         receive(session.createConsumer(QUEUE));
       } catch (JMSException expected) {
-        Thread.onSpinWait(); // the next broker is on its way
+        LockSupport.parkNanos(20_000_000); // the next broker is on its way
       }
     }
   }

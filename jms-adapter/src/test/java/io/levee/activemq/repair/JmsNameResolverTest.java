@@ -1,6 +1,5 @@
 package io.levee.activemq.repair;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -43,6 +42,7 @@ import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,7 +121,7 @@ final class JmsNameResolverTest {
   }
 
   private static String receive(MessageConsumer consumer) throws Exception {
-    return ((TextMessage) consumer.receive(30_000)).getText();
+    return ((TextMessage) consumer.receive(60_000)).getText();
   }
 
   @Test

@@ -3,9 +3,9 @@ package io.levee.activemq.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.BrokerProcess;
-import io.levee.activemq.PairedBroker;
 import io.levee.activemq.ReplayCase;
 import io.levee.testkit.Seeds;
+import io.levee.testkit.process.Ports;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
@@ -34,7 +34,7 @@ final class ReplayKillTest {
 
   private static final int KILLS = 3;
 
-  private final int port = PairedBroker.freePort();
+  private final int port = Ports.free();
 
   @TempDir private Path directory;
   private BrokerProcess broker;

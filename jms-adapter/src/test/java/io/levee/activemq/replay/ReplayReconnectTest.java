@@ -10,6 +10,7 @@ import jakarta.jms.Connection;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.List;
+import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Test;
@@ -112,6 +113,7 @@ final class ReplayReconnectTest extends ReplayCase {
       await().untilAsserted(() -> assertThat(places()).containsExactly(2L)); // acks have no reply
       restart();
       assertThat(places()).containsExactly(2L);
+      await().until(((ActiveMQConnection) lost)::isTransportFailed); // or the close fails
     }
     reconnectMillis = 1;
     restart();

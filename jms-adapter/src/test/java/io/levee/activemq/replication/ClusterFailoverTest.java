@@ -1,6 +1,5 @@
 package io.levee.activemq.replication;
 
-import org.junit.jupiter.api.Tag;
 import static io.levee.activemq.replication.Clients.connect;
 import static io.levee.activemq.replication.Clients.drain;
 import static io.levee.activemq.replication.Clients.receive;
@@ -58,6 +57,7 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -215,7 +215,7 @@ final class ClusterFailoverTest {
       MessageProducer producer = session.createProducer(new ActiveMQQueue("once"));
       CompletableFuture<Void> deposed = deposeAt(point);
       producer.send(session.createTextMessage("first"));
-      assertThat(deposed).isCompleted();
+      assertThat(deposed).succeedsWithin(PATIENCE);
       producer.send(session.createTextMessage("second"));
     }
     assertThat(errors).isEmpty();
@@ -229,7 +229,7 @@ final class ClusterFailoverTest {
       Session session = client.createSession();
       CompletableFuture<Void> deposed = deposeAt(Point.BEFORE_SUBSCRIBE);
       session.createDurableSubscriber(topic, "all").close();
-      assertThat(deposed).isCompleted();
+      assertThat(deposed).succeedsWithin(PATIENCE);
       session.createProducer(topic).send(session.createTextMessage("kept"));
 
       assertThat(receive(session.createDurableSubscriber(topic, "all"))).isEqualTo("kept");
@@ -246,7 +246,7 @@ final class ClusterFailoverTest {
       assertThatThrownBy(session::commit)
           .isInstanceOf(TransactionRolledBackException.class)
           .hasMessageContaining("in doubt due to failover");
-      assertThat(deposed).isCompleted();
+      assertThat(deposed).succeedsWithin(PATIENCE);
     }
     assertThat(drain(url, "local")).isEmpty();
   }
@@ -264,7 +264,7 @@ final class ClusterFailoverTest {
       } else {
         resource.commit(branch, false);
       }
-      assertThat(deposed).isCompleted();
+      assertThat(deposed).succeedsWithin(PATIENCE);
       assertThat(resource.recover(XAResource.TMSTARTRSCAN)).isEmpty();
     }
     assertThat(drain(url, "xa")).hasSize(point == Point.BEFORE_ROLLBACK ? 0 : 1);

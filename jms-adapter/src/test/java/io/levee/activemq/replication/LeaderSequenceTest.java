@@ -1,6 +1,5 @@
 package io.levee.activemq.replication;
 
-import org.junit.jupiter.api.Tag;
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.command.MessageId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +36,6 @@ final class LeaderSequenceTest {
       List<TestNode> nodes = List.of(a, b, c);
       for (TestNode node : nodes) {
         node.setPeers(String.join(",", a.peer(), b.peer(), c.peer()));
-        node.configure(adapter -> adapter.setElectionTimeoutMillis(1_500));
         node.start();
       }
       TestNode first = awaitLeader(nodes);

@@ -1,6 +1,5 @@
 package io.levee.activemq.replication;
 
-import org.junit.jupiter.api.Tag;
 import static io.levee.activemq.replication.Clients.connect;
 import static io.levee.activemq.replication.Clients.drain;
 import static io.levee.activemq.replication.TestNode.PATIENCE;
@@ -13,7 +12,6 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.levee.activemq.AdapterInternals;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.activemq.PairedBroker;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.migration.StoreCopy;
 import io.levee.leveldb.LevelDbMessageStore;
@@ -23,6 +21,7 @@ import io.levee.store.Bytes;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.testkit.process.Ports;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
@@ -47,6 +46,7 @@ import org.apache.activemq.store.memory.MemoryPersistenceAdapter;
 import org.apache.activemq.util.DefaultIOExceptionHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,7 +194,7 @@ final class ReplicatedBrokerTest {
 
   @Test
   void aStopEndsTheWaitOfAStandbyAndClosesItsNode() throws Exception {
-    node.setPeers(node.peer() + ",absent=127.0.0.1:" + PairedBroker.freePort());
+    node.setPeers(node.peer() + ",absent=127.0.0.1:" + Ports.free());
     BrokerService standby = broker((broker, adapter) -> adapter.setDatabaseLockedWaitDelay(10));
     LeveePersistenceAdapter adapter = adapter(standby);
     FutureTask<Void> start =

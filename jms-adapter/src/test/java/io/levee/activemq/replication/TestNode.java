@@ -2,10 +2,10 @@ package io.levee.activemq.replication;
 
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
-import io.levee.activemq.PairedBroker;
 import io.levee.activemq.TopicLogPlugin;
 import io.levee.activemq.TopicLogPolicy;
 import io.levee.store.cluster.ReplicaStatus;
+import io.levee.testkit.process.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +23,8 @@ final class TestNode implements AutoCloseable {
   final String id;
   final Path directory;
   private final Path data;
-  private final int raftPort = PairedBroker.freePort();
-  private final int clientPort = PairedBroker.freePort();
+  private final int raftPort = Ports.free();
+  private final int clientPort = Ports.free();
   private volatile Consumer<LeveePersistenceAdapter> settings = adapter -> {};
   private volatile List<BrokerPlugin> plugins = List.of();
   private volatile String peers;

@@ -22,6 +22,7 @@ import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualDestination;
 import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.broker.region.virtual.VirtualTopic;
+import org.apache.activemq.broker.scheduler.JobScheduler;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -187,10 +188,13 @@ final class ScheduledDeliveryTest extends PowerCutCase {
   void aJobForADeletedTemporaryQueueIsDropped() throws Exception {
     startWithQueues();
     Session session = session();
+    JobScheduler scheduler = broker.getJobSchedulerStore().getJobScheduler("JMS");
+    scheduler.stopDispatching();
     TemporaryQueue temporary = session.createTemporaryQueue();
-    schedule(session.createProducer(temporary), session.createTextMessage("reply"), 1_500);
+    schedule(session.createProducer(temporary), session.createTextMessage("reply"), 1);
 
     temporary.delete();
+    scheduler.startDispatching();
 
     until(() -> jobs() == 0);
     assertThat(log.has("no longer exists")).isTrue();
@@ -240,7 +244,7 @@ final class ScheduledDeliveryTest extends PowerCutCase {
 
     MessageConsumer consumer = session.createConsumer(OTHER);
     for (int i = 0; i < 10; i++) {
-      assertThat(consumer.receive(20_000)).as("due job %d", i).isNotNull();
+      assertThat(consumer.receive(60_000)).as("due job %d", i).isNotNull();
     }
     until(() -> jobs() == 30);
     send("ordinary");

@@ -176,6 +176,11 @@ final class ScheduledJobsTest {
     }
   }
 
+  /** The dispatcher's first pass then fires every job before it retries one. */
+  private static void awaitAllDue(JobScheduler scheduler) {
+    await().until(() -> scheduler.getAllJobs(System.currentTimeMillis(), Long.MAX_VALUE).isEmpty());
+  }
+
   private static void hang() {
     try {
       new CountDownLatch(1).await();
@@ -194,6 +199,7 @@ final class ScheduledJobsTest {
       JobScheduler scheduler = jobs.getJobScheduler("JMS");
       scheduler.schedule("poison", payload("p"), 1);
       scheduler.schedule("good", payload("g"), 1);
+      awaitAllDue(scheduler);
       dispatching(
           jobs,
           (id, payload) -> {
@@ -223,6 +229,7 @@ final class ScheduledJobsTest {
       JobScheduler scheduler = started.adapter().createJobSchedulerStore().getJobScheduler("JMS");
       scheduler.schedule("again", payload("p"), "", 1, 1, 2);
       scheduler.schedule("once", payload("p"), 1);
+      awaitAllDue(scheduler);
     }
     long free = directory.toFile().getUsableSpace();
     LeveePersistenceAdapter full = new LeveePersistenceAdapter();

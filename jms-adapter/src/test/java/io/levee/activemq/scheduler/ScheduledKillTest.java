@@ -30,18 +30,21 @@ import org.junit.jupiter.api.io.TempDir;
 final class ScheduledKillTest {
 
   private static final int COUNT = 400;
+  private static final String MARKER = "end";
+  private static final List<String> TEXTS =
+      IntStream.range(0, COUNT).mapToObj(i -> "m" + i).toList();
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("reminders");
 
   private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
 
   @TempDir private Path directory;
 
-  private static void schedule(BrokerProcess broker) throws JMSException {
+  private static void schedule(BrokerProcess broker, List<String> texts) throws JMSException {
     try (Connection connection = broker.connections().createConnection()) {
       Session session = connection.createSession(true, Session.SESSION_TRANSACTED);
       MessageProducer producer = session.createProducer(QUEUE);
-      for (int number = 0; number < COUNT; number++) {
-        TextMessage message = session.createTextMessage("m" + number);
+      for (String text : texts) {
+        TextMessage message = session.createTextMessage(text);
         message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, 1_000);
         producer.send(message);
       }
@@ -49,13 +52,16 @@ final class ScheduledKillTest {
     }
   }
 
-  /** Takes what comes; ends when the broker is gone, or when nothing came for a while. */
+  /** Receives up to the marker, or until the broker is gone. */
   private void receive(BrokerProcess broker) {
     try (Connection connection = broker.connections().createConnection()) {
       connection.start();
       Session session = connection.createSession(false, Session.CLIENT_ACKNOWLEDGE);
       MessageConsumer consumer = session.createConsumer(QUEUE);
-      for (TextMessage next; (next = (TextMessage) consumer.receive(5_000)) != null; ) {
+      for (TextMessage next; (next = (TextMessage) consumer.receive(60_000)) != null; ) {
+        if (next.getText().equals(MARKER)) {
+          return;
+        }
         next.acknowledge();
         acknowledged.add(next.getText());
       }
@@ -68,17 +74,18 @@ final class ScheduledKillTest {
   void eachScheduledMessageComesOnceThoughTheBrokerIsKilledTwiceWhileItSendsThem()
       throws Exception {
     try (BrokerProcess broker = BrokerProcess.start(directory)) {
-      schedule(broker);
+      schedule(broker, TEXTS);
       killAfter(broker, COUNT / 4);
     }
     try (BrokerProcess broker = BrokerProcess.start(directory)) {
       killAfter(broker, COUNT / 2);
     }
     try (BrokerProcess broker = BrokerProcess.start(directory)) {
+      schedule(broker, List.of(MARKER)); // jobs fire in order
       receive(broker);
     }
     List<String> received = new ArrayList<>(acknowledged);
-    Set<String> missing = new HashSet<>(IntStream.range(0, COUNT).mapToObj(i -> "m" + i).toList());
+    Set<String> missing = new HashSet<>(TEXTS);
     received.forEach(missing::remove);
     assertThat(received).doesNotHaveDuplicates();
     assertThat(missing).as("acknowledged when the broker was killed").hasSizeLessThanOrEqualTo(2);

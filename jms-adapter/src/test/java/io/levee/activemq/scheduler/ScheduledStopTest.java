@@ -1,6 +1,5 @@
 package io.levee.activemq.scheduler;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -13,6 +12,7 @@ import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.Service;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +49,7 @@ final class ScheduledStopTest {
 
     BrokerService restarted = start();
     try (Connection connection = connect(restarted)) {
-      Message received = connection.createSession().createConsumer(QUEUE).receive(15_000);
+      Message received = connection.createSession().createConsumer(QUEUE).receive(60_000);
       assertThat(received).isNotNull();
       assertThat(received.getBody(String.class)).isEqualTo("later");
     } finally {

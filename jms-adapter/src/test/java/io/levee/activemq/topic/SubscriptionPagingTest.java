@@ -182,18 +182,18 @@ final class SubscriptionPagingTest extends FaultCase {
   private Future<Void> publishDelayed(int mode) throws InterruptedException {
     FutureTask<Void> send = new FutureTask<>(() -> publish(mode, DELAYED));
     new Thread(send).start();
-    assertThat(stored.await(30, SECONDS)).isTrue();
+    assertThat(stored.await(60, SECONDS)).isTrue();
     return send;
   }
 
   private void finish(Future<Void> delayed) throws Exception {
     dispatch.countDown();
-    delayed.get(30, SECONDS);
+    delayed.get(60, SECONDS);
   }
 
   private static void expect(MessageConsumer consumer, String... texts) throws JMSException {
     for (String text : texts) {
-      TextMessage message = (TextMessage) consumer.receive(10_000);
+      TextMessage message = (TextMessage) consumer.receive(60_000);
       assertThat(message).as(text).isNotNull();
       assertThat(message.getText()).isEqualTo(text);
     }

@@ -72,8 +72,7 @@ final class BranchPartsTest extends FaultCase {
   }
 
   private void assertOutcome(boolean committed) throws Exception {
-    assertThat(drainStored())
-        .isEqualTo(committed ? List.of("text 2", "text 3") : List.of("text 1"));
+    assertThat(drain()).isEqualTo(committed ? List.of("text 2", "text 3") : List.of("text 1"));
     assertThat(handle(adapter).<List<BranchInfo>>ask(open -> open.dtx().list(0, 10).items()))
         .noneMatch(branch -> BranchParts.isPart(branch.id()));
     MessageStore open = handle(adapter).ask(Function.identity());

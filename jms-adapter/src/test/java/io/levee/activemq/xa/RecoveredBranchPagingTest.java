@@ -58,7 +58,7 @@ final class RecoveredBranchPagingTest extends XaBrokerCase {
     resource.start(xid(1), XAResource.TMNOFLAGS);
     MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE));
     for (String text : MANY) {
-      assertThat(((TextMessage) consumer.receive(10_000)).getText()).isEqualTo(text);
+      assertThat(((TextMessage) consumer.receive(60_000)).getText()).isEqualTo(text);
     }
     prepareAndRestart();
     resource.rollback(xid(1));

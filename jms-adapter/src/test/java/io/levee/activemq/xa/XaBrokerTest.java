@@ -46,7 +46,7 @@ final class XaBrokerTest extends XaBrokerCase {
         Session lazy = started(direct).createSession(false, Session.CLIENT_ACKNOWLEDGE);
         MessageConsumer consumer =
             lazy.createConsumer(lazy.createQueue(QUEUE + "?consumer.prefetchSize=1"))) {
-      Message slow = consumer.receive(10_000);
+      Message slow = consumer.receive(60_000);
       put(others.toArray(String[]::new));
       resource.commit(xid(1), false);
 
@@ -112,7 +112,7 @@ final class XaBrokerTest extends XaBrokerCase {
     }
     resource.start(xid(1), XAResource.TMNOFLAGS);
     try (MessageConsumer consumer = session.createConsumer(session.createQueue(QUEUE))) {
-      assertThat(((TextMessage) consumer.receive(10_000)).getText()).isEqualTo("kept");
+      assertThat(((TextMessage) consumer.receive(60_000)).getText()).isEqualTo("kept");
       send(session, "never");
       resource.end(xid(1), XAResource.TMSUCCESS);
       resource.prepare(xid(1));

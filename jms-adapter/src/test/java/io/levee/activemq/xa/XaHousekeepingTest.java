@@ -103,7 +103,7 @@ final class XaHousekeepingTest extends XaBrokerCase {
     resource.start(xid(1), XAResource.TMNOFLAGS);
     try (MessageConsumer consumer = session.createDurableSubscriber(topic, "a")) {
       publish(topic, "first");
-      assertThat(((TextMessage) consumer.receive(10_000)).getText()).isEqualTo("first");
+      assertThat(((TextMessage) consumer.receive(60_000)).getText()).isEqualTo("first");
       resource.end(xid(1), XAResource.TMSUCCESS);
       resource.prepare(xid(1));
     }
