@@ -19,6 +19,7 @@
     <!-- ActiveMQ's test classes run unmodified, so they need the broker of their own release. -->
     <activemq.version>${activemq.testing.version}</activemq.version>
     <levee.module.name>io.levee.conformance</levee.module.name>
+    <levee.test.skip>${levee.test.skipSlow}</levee.test.skip>
   </properties>
 
   <dependencies>
