@@ -45,8 +45,13 @@ final class ManualExamplesTest {
 
   private final JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
   private final StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8);
+  private final List<JavaExample> overviewExamples;
 
   private ExampleRunner runner; // null before the first example
+
+  ManualExamplesTest() throws IOException {
+    overviewExamples = JavaExample.in(PackageOverviews.all());
+  }
 
   static List<JavaExample> examples() throws IOException {
     return JavaExample.in(MarkdownPage.manual()).stream().filter(each -> !each.isBean()).toList();
@@ -56,8 +61,8 @@ final class ManualExamplesTest {
     return JavaExample.in(MarkdownPage.manual()).stream().filter(JavaExample::isBean).toList();
   }
 
-  static List<JavaExample> overviewExamples() throws IOException {
-    return JavaExample.in(PackageOverviews.all());
+  List<JavaExample> overviewExamples() {
+    return overviewExamples;
   }
 
   @ParameterizedTest(name = "{0}")
@@ -127,7 +132,7 @@ final class ManualExamplesTest {
         "micrometer",
         "shell"
       })
-  void apiPackageHasAnExampleInItsOverview(String name) throws IOException {
+  void apiPackageHasAnExampleInItsOverview(String name) {
     assertThat(overviewExamples())
         .anyMatch(example -> example.page().file().getParent().endsWith("io/levee/" + name));
   }
