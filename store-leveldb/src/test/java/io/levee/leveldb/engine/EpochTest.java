@@ -175,7 +175,7 @@ final class EpochTest {
       int enough = 50 * race;
       eventually().until(() -> written.get() > enough);
       Epoch next = Epoch.raise(store);
-      IndexFiles.validate(store).prepare(next);
+      IndexFiles.validateWithOptionalLog(store).prepare(next);
 
       assertTimeoutPreemptively(
           Duration.ofSeconds(60),
@@ -252,7 +252,7 @@ final class EpochTest {
     Epoch next = Epoch.raise(store);
     Path unfinished = store.resolve("999999.sst");
     Files.write(unfinished, new byte[10]);
-    IndexFiles.validate(store).prepare(next);
+    IndexFiles.validateWithOptionalLog(store).prepare(next);
     engine.close();
 
     assertThat(unfinished).doesNotExist();
