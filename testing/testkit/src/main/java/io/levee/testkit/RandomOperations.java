@@ -14,6 +14,7 @@ import io.levee.store.QueueDelivery;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
+import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueue;
 import io.levee.testkit.generator.RandomLogs;
 import io.levee.testkit.generator.RandomPlaces;
@@ -340,7 +341,9 @@ public final class RandomOperations {
     long nowMillis = clock.millis() + 1_000_000;
     text.append("expired ");
     for (Position position : described.expired(nowMillis, 1000)) {
-      text.append(described.read(position).orElseThrow().expiresAtMillis()).append(' ');
+      // Housekeeping may have removed it since. The texts then differ, and are compared again.
+      text.append(described.read(position).map(StoredMessage::expiresAtMillis).orElse(-1L));
+      text.append(' ');
     }
     return text.append('\n').toString();
   }

@@ -203,10 +203,7 @@ public abstract class ConcurrencyContract extends StoreContractCase {
 
   @Test
   void oneOfManyThreadsTakesAMessage() throws Exception {
-    List<Position> positions = new ArrayList<>();
-    for (int i = 0; i < COMMITS; i++) {
-      positions.add(put(ORDERS, "m" + i));
-    }
+    List<Position> positions = putMany(ORDERS, COMMITS);
     AtomicInteger taken = new AtomicInteger();
 
     inThreads(

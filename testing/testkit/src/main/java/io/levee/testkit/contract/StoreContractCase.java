@@ -27,9 +27,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +50,9 @@ public abstract class StoreContractCase {
   public static final Destination BILLS = Destination.queue("bills");
   public static final Destination NEWS = Destination.topic("news");
   public static final Destination DEAD = Destination.deadLetterChannel("dead");
+
+  /** The common pool may have too few threads for tasks that block or must run at once. */
+  public static final Executor NEW_THREAD = StoreContractCase::startDaemon;
 
   public final ManualClock clock = new ManualClock(Instant.parse("2026-03-01T12:00:00Z"));
 
@@ -117,6 +124,15 @@ public abstract class StoreContractCase {
     return Arrays.stream(bodies).map(body -> put(destination, body)).toList();
   }
 
+  /** Stores {@code count} messages in one commit, and returns their positions. */
+  public List<Position> putMany(Destination destination, int count) {
+    Receipt receipt =
+        commit(
+            tx ->
+                IntStream.range(0, count).forEach(i -> tx.enqueue(destination, message("m" + i))));
+    return receipt.outcomes().stream().map(outcome -> outcome.position().orElseThrow()).toList();
+  }
+
   public static Message message(String body) {
     return Message.of(Bytes.utf8("h"), Bytes.utf8(body));
   }
@@ -175,6 +191,25 @@ public abstract class StoreContractCase {
    */
   public static ConditionFactory eventually() {
     return await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5));
+  }
+
+  /** Starts {@code call} on another thread, and returns once it is in a timed wait. */
+  public static <T> CompletableFuture<T> blocked(Supplier<T> call) {
+    return CompletableFuture.supplyAsync(call, StoreContractCase::startAndAwaitBlocked);
+  }
+
+  /** Starts {@code task} on a new thread, and returns that once it is in a timed wait. */
+  public static Thread startAndAwaitBlocked(Runnable task) {
+    Thread thread = startDaemon(task);
+    eventually().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+    return thread;
+  }
+
+  private static Thread startDaemon(Runnable task) {
+    Thread thread = new Thread(task);
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
   }
 
   /** Why {@code call} is refused. */

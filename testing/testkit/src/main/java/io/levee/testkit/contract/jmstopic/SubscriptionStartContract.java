@@ -210,7 +210,8 @@ public abstract class SubscriptionStartContract extends StoreContractCase {
                 there &= store.subscriptions().find(NEWS, ANN).isPresent();
               }
               return there;
-            });
+            },
+            NEW_THREAD);
     try {
       for (int i = 0; i < 200; i++) {
         resubscribe(ANN, i % 2 == 0 ? Start.AT_FIRST : Start.AFTER_LAST);

@@ -59,12 +59,18 @@ public abstract class CompactionContract extends LogContractCase {
   }
 
   private static void awaitAll(Topic topic, String... messages) {
-    eventually().untilAsserted(() -> assertThat(all(topic)).containsExactly(messages));
+    eventually().untilAsserted(() -> assertHolds(topic, messages));
   }
 
   /** Gives compaction time to run first, for messages that it must not remove yet. */
   private static void awaitKept(Topic topic, String... messages) {
-    await().untilAsserted(() -> assertThat(all(topic)).containsExactly(messages));
+    await().untilAsserted(() -> assertHolds(topic, messages));
+  }
+
+  /** A read can miss a compacted message before the topic's counters have changed. */
+  private static void assertHolds(Topic topic, String... messages) {
+    assertThat(all(topic)).containsExactly(messages);
+    assertThat(topic.info().count()).isEqualTo(messages.length);
   }
 
   private static Optional<String> newest(Topic topic, String key) {
@@ -180,7 +186,8 @@ public abstract class CompactionContract extends LogContractCase {
   @Test
   void whatATopicHadBeforeItsCompactionIsCompactedAndStaysWhenItEnds() {
     for (int i = 0; i < 300; i++) {
-      say(events, "tea " + i, "k" + i % 7 + " " + i);
+      events.append(
+          List.of(price("tea " + i), price("k" + i % 7 + " " + i)), CommitDurability.BUFFERED);
     }
     store.topics().alter(EVENTS, TopicOptions.KEEP_ALL.compacting(AFTER_A_SECOND));
     assertThat(newest(events, "k3")).contains("596 297");

@@ -90,13 +90,15 @@ public abstract class DelayedAppendContract extends LogContractCase {
   void aRestartNeitherLosesNorRepeatsThem() {
     delay("due while it was closed", 100);
     delay("due later", 200);
+    store.close();
     pass(150);
     reopenWithEvents();
     assertThat(all(events)).containsExactly("1 due while it was closed");
     reopenWithEvents();
     assertThat(delayed()).containsExactly("due later");
+    assertThat(events.info().last()).isEqualTo(1);
+    store.close(); // or housekeeping may append it before the restart
     pass(150);
-    assertThat(events.info().last()).as("nobody has read").isEqualTo(1);
     reopenWithEvents();
     assertThat(all(events)).containsExactly("1 due while it was closed", "2 due later");
   }
@@ -171,8 +173,7 @@ public abstract class DelayedAppendContract extends LogContractCase {
   void whoWaitsIsGivenThemWhenTheyAreDue() {
     ConsumerGroup group = events.createGroup("workers", GroupOptions.withAckDeadlineMillis(60_000));
     delay("a", 20);
-    CompletableFuture<Boolean> waiting =
-        CompletableFuture.supplyAsync(() -> events.await(0, 60_000));
+    CompletableFuture<Boolean> waiting = blocked(() -> events.await(0, 60_000));
     pass(20);
 
     assertThat(waiting.join()).isTrue();

@@ -380,8 +380,7 @@ public abstract class GroupContract extends LogContractCase {
   void aWorkerWaitsForTheNextMessage() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(9));
     poll(mailer);
-    CompletableFuture<Deliveries> waiting =
-        CompletableFuture.supplyAsync(() -> mailer.poll(1, 60_000));
+    CompletableFuture<Deliveries> waiting = blocked(() -> mailer.poll(1, 60_000));
     append(events, "d");
 
     assertThat(shown(waiting.join())).containsExactly("4*1");
@@ -397,7 +396,7 @@ public abstract class GroupContract extends LogContractCase {
     List<Long> handled = Collections.synchronizedList(new ArrayList<>());
     List<CompletableFuture<Void>> workers =
         IntStream.range(0, 4)
-            .mapToObj(worker -> CompletableFuture.runAsync(() -> work(mailer, handled)))
+            .mapToObj(worker -> CompletableFuture.runAsync(() -> work(mailer, handled), NEW_THREAD))
             .toList();
     workers.forEach(CompletableFuture::join);
 

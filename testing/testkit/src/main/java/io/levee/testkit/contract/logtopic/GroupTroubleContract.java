@@ -213,8 +213,7 @@ public abstract class GroupTroubleContract extends LogContractCase {
   @Test
   void whoWaitsIsToldThatHisGroupIsGone() {
     ConsumerGroup mailer = events.createGroup(MAILER, MANY);
-    CompletableFuture<Deliveries> waiting =
-        CompletableFuture.supplyAsync(() -> mailer.poll(1, 60_000));
+    CompletableFuture<Deliveries> waiting = blocked(() -> mailer.poll(1, 60_000));
     mailer.drop();
 
     assertThat(refusal(waiting::join)).isEqualTo(NOT_A_GROUP);

@@ -343,7 +343,7 @@ public abstract class LogContract extends LogContractCase {
   @Test
   void whoWaitsIsToldOfTheNextMessage() {
     assertThat(events.await(0, 0)).isFalse();
-    CompletableFuture<Boolean> told = CompletableFuture.supplyAsync(() -> events.await(0, 60_000));
+    CompletableFuture<Boolean> told = blocked(() -> events.await(0, 60_000));
     append(events, "a");
 
     assertThat(told.join()).isTrue();
@@ -386,7 +386,7 @@ public abstract class LogContract extends LogContractCase {
   void whoReadsWhileOthersWriteSeesEverythingBeforeWhatHeIsGiven() {
     List<CompletableFuture<Void>> writers =
         IntStream.range(0, 3)
-            .mapToObj(writer -> CompletableFuture.runAsync(() -> appendInTurns(30)))
+            .mapToObj(writer -> CompletableFuture.runAsync(() -> appendInTurns(30), NEW_THREAD))
             .toList();
     long seen = 0;
     while (seen < 90) {

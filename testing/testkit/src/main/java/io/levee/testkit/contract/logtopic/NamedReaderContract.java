@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Readers whose place commits with the effect of what they read. */
@@ -207,7 +208,7 @@ public abstract class NamedReaderContract extends LogContractCase {
         IntStream.range(3, 400).mapToObj(i -> event("m" + i)).toList(), CommitDurability.SYNC);
     List<CompletableFuture<List<Long>>> workers =
         IntStream.range(0, 4)
-            .mapToObj(worker -> CompletableFuture.supplyAsync(this::readToTheEnd))
+            .mapToObj(worker -> CompletableFuture.supplyAsync(this::readToTheEnd, NEW_THREAD))
             .toList();
 
     assertThat(workers.stream().flatMap(worker -> worker.join().stream()).sorted())
@@ -232,6 +233,7 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
+  @Tag("slow")
   void aTopicIsDroppedWhateverTheNumberOfItsReaders() {
     String longest = "n".repeat(limits.maxNameBytes() - 8);
     for (int first = 0; first < 5000; first += 1000) {

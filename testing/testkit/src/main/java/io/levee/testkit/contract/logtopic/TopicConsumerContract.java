@@ -6,7 +6,6 @@ import static io.levee.store.StoreException.Code.STORE_CLOSED;
 import static io.levee.store.StoreException.Code.UNKNOWN_COLLECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -25,6 +24,7 @@ import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicConsumer;
 import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.Statement;
+import io.levee.testkit.contract.StoreContractCase;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -377,8 +377,9 @@ public abstract class TopicConsumerContract extends LogContractCase {
               return send(delivery, transaction);
             });
     join(begun);
-    CompletableFuture<Void> close = CompletableFuture.runAsync(consumer::close);
-    await().until(() -> !consumer.isRunning());
+    CompletableFuture<Void> close =
+        CompletableFuture.runAsync(consumer::close, StoreContractCase::startAndAwaitBlocked);
+    assertThat(consumer.isRunning()).isFalse();
     assertThat(close).isNotDone();
     closing.countDown();
     close.join();
@@ -487,8 +488,9 @@ public abstract class TopicConsumerContract extends LogContractCase {
               return send(delivery, transaction);
             }));
 
-    await().untilAsserted(() -> assertThat(sent()).containsExactly("a"));
-    assertThat(consumer.join().isRunning()).isFalse();
+    eventually().until(() -> !consumer.join().isRunning());
+    consumer.join().close(); // waits for the worker
+    assertThat(sent()).containsExactly("a");
   }
 
   @Test
@@ -533,18 +535,18 @@ public abstract class TopicConsumerContract extends LogContractCase {
     StoreTransaction other = store.begin();
     other.put(SENT, Bytes.utf8("a"), Bytes.utf8("promised"));
     store.dtx().prepare(branch, other);
-    CountDownLatch refused = new CountDownLatch(2);
+    AtomicInteger calls = new AtomicInteger();
     Failing handler =
         new Failing() {
           @Override
           public Settlement handle(Delivery delivery, StoreTransaction transaction) {
-            refused.countDown();
+            if (calls.incrementAndGet() == 2) {
+              store.dtx().commit(branch);
+            }
             return super.handle(delivery, transaction);
           }
         };
     start(1, handler);
-    join(refused);
-    store.dtx().commit(branch);
 
     eventually().untilAsserted(() -> assertThat(mailer.info().committed()).isEqualTo(1));
     assertThat(store.collections().get(SENT, Bytes.utf8("a"))).contains(Bytes.utf8("1"));

@@ -26,12 +26,16 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -223,7 +227,7 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
     queue = store.workQueue(ORDERS, THREE_ATTEMPTS.withLeaseMillis(40));
     AtomicInteger renewals = new AtomicInteger();
     WorkQueue plain = queue;
-    queue = countingRenewals(plain, renewals);
+    queue = observed(plain, "extend", result -> renewals.incrementAndGet());
     CountDownLatch proceed = new CountDownLatch(1);
     put(ORDERS, "slow");
     start(
@@ -248,20 +252,36 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
     assertThat(failures).isEmpty();
   }
 
-  private static WorkQueue countingRenewals(WorkQueue plain, AtomicInteger renewals) {
+  /** Returns the live set of the workers that have found the queue empty in a drain. */
+  private Set<Thread> trackIdleWorkers() {
+    Set<Thread> idle = ConcurrentHashMap.newKeySet();
+    queue =
+        observed(
+            queue,
+            "receive",
+            result -> {
+              if (((Optional<?>) result).isEmpty()) {
+                idle.add(Thread.currentThread());
+              }
+            });
+    return idle;
+  }
+
+  /** Returns a queue that passes each result of the named method to {@code observer}. */
+  private static WorkQueue observed(WorkQueue plain, String name, Consumer<Object> observer) {
     return (WorkQueue)
         Proxy.newProxyInstance(
             WorkQueue.class.getClassLoader(),
             new Class<?>[] {WorkQueue.class},
             (proxy, method, arguments) -> {
               try {
-                return method.invoke(plain, arguments);
+                Object result = method.invoke(plain, arguments);
+                if (method.getName().equals(name)) {
+                  observer.accept(result);
+                }
+                return result;
               } catch (InvocationTargetException e) {
                 throw e.getCause();
-              } finally {
-                if (method.getName().equals("extend")) {
-                  renewals.incrementAndGet();
-                }
               }
             });
   }
@@ -361,6 +381,7 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
   void drainSharesTheJobsThatAJobEnqueuesBetweenThreadsFromTheFactory() {
     List<Thread> threads = new CopyOnWriteArrayList<>();
     CountDownLatch together = new CountDownLatch(3);
+    Set<Thread> idle = trackIdleWorkers();
     put(ORDERS, "split");
 
     start(
@@ -374,12 +395,12 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
             (delivery, tx) -> {
               assertThat(threads).contains(Thread.currentThread());
               if (text(delivery).equals("split")) {
-                Thread.sleep(200); // the other workers find the queue empty
+                eventually().until(() -> idle.size() == 2);
                 IntStream.range(0, 3).forEach(i -> tx.enqueue(ORDERS, message("part")));
                 return Settlement.ACKNOWLEDGE;
               }
               together.countDown();
-              assertThat(together.await(30, TimeUnit.SECONDS)).isTrue();
+              assertThat(together.await(60, TimeUnit.SECONDS)).isTrue();
               return bill(delivery, tx);
             })
         .drain();
@@ -391,13 +412,14 @@ public abstract class QueueConsumerContract extends WorkQueueContractCase {
 
   @Test
   void drainRunsTheJobsThatARunningJobWaitsFor() {
+    Set<Thread> idle = trackIdleWorkers();
     put(ORDERS, "split");
 
     start(
             2,
             (delivery, tx) -> {
               if (text(delivery).equals("split")) {
-                Thread.sleep(200);
+                eventually().until(() -> idle.size() == 1);
                 put(ORDERS, "part");
                 eventually().until(() -> !bodies(BILLS).isEmpty());
               }

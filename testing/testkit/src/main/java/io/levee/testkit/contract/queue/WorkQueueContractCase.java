@@ -85,19 +85,14 @@ abstract class WorkQueueContractCase extends StoreContractCase {
   }
 
   Thread startBlocked(CompletableFuture<QueueDelivery> result) {
-    Thread receiver =
-        new Thread(
-            () -> {
-              try {
-                result.complete(queue.receive(FOREVER).orElseThrow());
-              } catch (RuntimeException e) {
-                result.completeExceptionally(e);
-              }
-            });
-    receiver.setDaemon(true);
-    receiver.start();
-    eventually().until(() -> receiver.getState() == Thread.State.TIMED_WAITING);
-    return receiver;
+    return startAndAwaitBlocked(
+        () -> {
+          try {
+            result.complete(queue.receive(FOREVER).orElseThrow());
+          } catch (RuntimeException e) {
+            result.completeExceptionally(e);
+          }
+        });
   }
 
   static <T> T resultOf(CompletableFuture<T> future) {

@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -562,23 +563,20 @@ public abstract class BranchWorkContract extends StoreContractCase {
 
   @Test
   void aReaderNeverSeesWhatABranchHasTaken() throws Exception {
-    List<Position> all = new ArrayList<>();
-    for (int i = 0; i < 300; i++) {
-      all.add(put(ORDERS, "m" + i));
-    }
+    List<Position> all = putMany(ORDERS, 300);
     for (int i = 0; i < 300; i++) {
       Position position = all.get(i);
       prepare(BranchContract.branch(i), tx -> tx.acknowledge(position));
     }
     List<String> shown = new ArrayList<>();
-    Thread reader =
-        new Thread(
+    CompletableFuture<Void> reader =
+        CompletableFuture.runAsync(
             () -> {
               while (info(ORDERS).messageCount() > 0) {
                 shown.addAll(bodies(ORDERS));
               }
-            });
-    reader.start();
+            },
+            NEW_THREAD);
 
     for (int i = 0; i < 300; i++) {
       store.dtx().commit(BranchContract.branch(i));
