@@ -9,9 +9,11 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An engine that is not armed is an engine; what it does when armed is below. */
+@Tag("slow")
 final class FaultyEngineTest extends EngineContract {
 
   private final MemoryDisk disk = new MemoryDisk();

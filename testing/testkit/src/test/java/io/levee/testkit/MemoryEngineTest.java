@@ -2,7 +2,9 @@ package io.levee.testkit;
 
 import io.levee.engine.Engine;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 final class MemoryEngineTest extends EngineContract {
 
   private final MemoryDisk disk = new MemoryDisk();

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The random operations pass what is right, and find what is wrong. */
+@Tag("slow")
 class RandomOperationsTest extends RandomOperationsContract {
 
   @Override

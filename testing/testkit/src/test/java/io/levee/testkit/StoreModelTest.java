@@ -1,6 +1,9 @@
 package io.levee.testkit;
 
+import org.junit.jupiter.api.Tag;
+
 /** The model keeps the contract that it is there to judge others by. */
+@Tag("slow")
 class StoreModelTest extends MessageStoreContract {
 
   @Override

@@ -12,9 +12,11 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.Subscriptions.Start;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Everything that a store holds is in the text, and the text is the same for the same things. */
+@Tag("slow")
 class StoreTextTest {
 
   private static final Destination ORDERS = Destination.queue("orders");

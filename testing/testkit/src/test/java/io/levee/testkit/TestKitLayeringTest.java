@@ -10,9 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.levee.store.Internal;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the dependency directions between the test kit's packages. */
+@Tag("slow")
 class TestKitLayeringTest {
 
   private static final String ROOT = "io.levee.testkit";

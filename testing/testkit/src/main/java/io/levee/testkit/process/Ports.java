@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class Ports {
 
   private static final int FIRST = 20_000;
-  private static final int BLOCK_SIZE = 50;
+  static final int BLOCK_SIZE = 50;
   private static final int BLOCKS = 250;
 
   /** Open until the JVM exits. */
