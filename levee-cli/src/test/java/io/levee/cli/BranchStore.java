@@ -28,8 +28,8 @@ public record BranchStore(Path directory) {
 
   public static final Destination ORDERS = Destination.queue("orders");
 
-  /** The age of what is in it; half a minute more than whole minutes, for a test takes time. */
-  private static final Duration AGE = Duration.ofMinutes(192).plusSeconds(30);
+  /** The age of its contents. Commands round it down, so it reads the same for a minute. */
+  private static final Duration AGE = Duration.ofMinutes(192);
 
   public static BranchId branch(int number) {
     return new BranchId(7, Bytes.utf8("tx" + number), Bytes.utf8("b"));

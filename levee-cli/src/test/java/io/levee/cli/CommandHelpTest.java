@@ -29,7 +29,9 @@ final class CommandHelpTest {
   @MethodSource("commands")
   void helpHasExamplesThatParse(String command) {
     List<String> examples =
-        section(command, "Examples?:").stream().filter(line -> line.contains(command)).toList();
+        section(help(command), "Examples?:").stream()
+            .filter(line -> line.contains(command))
+            .toList();
 
     assertThat(examples).isNotEmpty();
     for (String example : examples) {
@@ -40,8 +42,10 @@ final class CommandHelpTest {
   @ParameterizedTest
   @MethodSource("commands")
   void helpListsJsonAndTheExitStatuses(String command) {
-    assertThat(help(command)).anyMatch(line -> line.strip().startsWith("--json"));
-    assertThat(section(command, "Exit status:"))
+    List<String> help = help(command);
+
+    assertThat(help).anyMatch(line -> line.strip().startsWith("--json"));
+    assertThat(section(help, "Exit status:"))
         .anyMatch(line -> line.matches("(0|130) .+"))
         .anyMatch(line -> line.startsWith("2 "))
         .anyMatch(line -> line.startsWith("3 "));
@@ -65,8 +69,8 @@ final class CommandHelpTest {
   }
 
   /** The lines from a heading to the next blank line. */
-  private static List<String> section(String command, String heading) {
-    return help(command).stream()
+  private static List<String> section(List<String> help, String heading) {
+    return help.stream()
         .dropWhile(line -> !line.matches(heading))
         .takeWhile(line -> !line.isBlank())
         .map(String::strip)

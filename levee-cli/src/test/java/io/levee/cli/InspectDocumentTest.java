@@ -19,10 +19,12 @@ import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the commands of {@code docs/operate/inspect.md} in their order, on a broker's store. */
+@Tag("slow")
 final class InspectDocumentTest {
 
   private static final Path PAGE = Path.of("..", "docs", "operate/inspect.md");

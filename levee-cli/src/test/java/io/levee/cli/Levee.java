@@ -25,11 +25,21 @@ public final class Levee {
     }
   }
 
+  /** Drops the progress lines that a timer adds when a command takes several seconds. */
+  private static final class WithoutProgress extends StringWriter {
+    @Override
+    public void write(String text, int offset, int length) {
+      if (!Thread.currentThread().getName().equals("levee-progress")) {
+        super.write(text, offset, length);
+      }
+    }
+  }
+
   private Levee() {}
 
   public static Result run(Object... args) {
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
+    StringWriter out = new WithoutProgress();
+    StringWriter err = new WithoutProgress();
     String[] texts = List.of(args).stream().map(String::valueOf).toArray(String[]::new);
     int status =
         Main.commandLine()

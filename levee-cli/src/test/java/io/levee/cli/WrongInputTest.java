@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.cli.console.Exit;
+import io.levee.testkit.process.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,8 +93,8 @@ final class WrongInputTest {
   }
 
   @Test
-  void aBrokerThatIsNotThereIsNamed() throws IOException {
-    String url = "tcp://127.0.0.1:" + freePort();
+  void aBrokerThatIsNotThereIsNamed() {
+    String url = "tcp://127.0.0.1:" + Ports.free();
     assertOneLine(Levee.run("send", "--url", url, "--queue", "q"), Exit.FAILED, url, "refused");
     assertOneLine(Levee.run("receive", "--url", url, "--queue", "q"), Exit.FAILED, url, "refused");
   }
@@ -103,13 +105,8 @@ final class WrongInputTest {
         Levee.run("send", "--url", "nowhere", "--queue", "q"), Exit.FAILED, "nowhere", "scheme");
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
-  }
-
   @Test
+  @Tag("slow")
   void aPortThatIsTakenIsNamed() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String port = String.valueOf(taken.getLocalPort());

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.jline.reader.EOFError;
 import org.jline.reader.Parser.ParseContext;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -207,6 +208,7 @@ final class ScriptInputTest extends ShellCase {
       delimiter = '|',
       quoteCharacter = '#',
       value = {"CREATE t = '|x|8,000,000 characters", "CREATE t = [|1,|200,000 words"})
+  @Tag("slow")
   void anEndlessStatementIsRefusedWithItsLine(String start, String repeated, String limit) {
     String prefix = USE + "BEGIN; CREATE t = 1;\n\n" + start + "\n";
     Reader endless =

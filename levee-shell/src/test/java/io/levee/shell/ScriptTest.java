@@ -16,6 +16,7 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts are answered line by line, and errors say where and what. */
@@ -80,6 +81,7 @@ final class ScriptTest extends ShellCase {
   }
 
   @Test
+  @Tag("slow")
   void aSelectionIsWholeHoweverLargeItsRecordsAre() {
     does("DEFINE COLLECTION c;");
     String kibibytes = "x".repeat(700 << 10);

@@ -1,7 +1,7 @@
 package io.levee.shell;
 
+import static io.levee.testkit.contract.StoreContractCase.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.levee.store.ItemRequest;
 import io.levee.testkit.Statement;
@@ -35,7 +35,7 @@ final class TopicConsumerTest extends ShellCase {
     does(CONSUMER + " MAP amount AS total PARALLELISM 3;");
     assertThat(says("INFO FOR TOPIC sales;"))
         .contains("'ingested_by':{'rows_in':{'group':'rows','table':'rows','running':true}}");
-    await().untilAsserted(() -> assertThat(rows()).isEqualTo(50));
+    eventually().untilAsserted(() -> assertThat(rows()).isEqualTo(50));
     assertThat(says("SELECT * FROM rows:7;"))
         .isEqualTo("{'records':[{'identity':'7','value':{'total':70}}]}");
 
@@ -44,7 +44,7 @@ final class TopicConsumerTest extends ShellCase {
     assertThat(rows()).as("what was there when the shell closed").isEqualTo(51);
     assertThat(info("sales", "groups/rows/committed")).isEqualTo("51");
     does("CREATE sales = { id: 'later' };");
-    await().untilAsserted(() -> assertThat(rows()).isEqualTo(52));
+    eventually().untilAsserted(() -> assertThat(rows()).isEqualTo(52));
     does("DROP TOPIC CONSUMER rows_in;");
     assertThat(says("DROP TOPIC CONSUMER rows_in;")).isEqualTo("NoSuchConsumer");
     assertThat(says("INFO FOR TOPIC sales;")).contains("'ingested_by':{}");
@@ -54,7 +54,7 @@ final class TopicConsumerTest extends ShellCase {
   @Statement(97)
   void aConsumerStopsAtAMessageThatItCannotWriteAndSaysWhy() {
     does(CONSUMER + "; CREATE sales = { id: 1 }; CREATE sales = { nothing: 2 };");
-    await()
+    eventually()
         .untilAsserted(
             () ->
                 assertThat(info("sales", "ingested_by/rows_in/stopped"))
@@ -70,8 +70,8 @@ final class TopicConsumerTest extends ShellCase {
   void inQuarantineAMessageThatCannotBeWrittenBecomesADeadLetter() {
     does(CONSUMER + " ON FAILURE QUARANTINE;");
     does("CREATE sales = { id: 1 }; CREATE sales = { nothing: 2 }; CREATE sales = { id: 3 };");
-    await().untilAsserted(() -> assertThat(reads("READ FROM sales_dead;")).isEqualTo("1"));
-    await().untilAsserted(() -> assertThat(rows()).isEqualTo(2));
+    eventually().untilAsserted(() -> assertThat(reads("READ FROM sales_dead;")).isEqualTo("1"));
+    eventually().untilAsserted(() -> assertThat(rows()).isEqualTo(2));
     assertThat(info("sales", "ingested_by/rows_in/running")).isEqualTo("true");
   }
 
@@ -79,9 +79,9 @@ final class TopicConsumerTest extends ShellCase {
   void whatIsGoneFromATopicOfTheNewestIsGoneFromTheCollection() {
     does("ALTER TOPIC sales COMPACT ON id;" + CONSUMER + ";");
     does("CREATE sales = { id: 1, sum: 5 }; CREATE sales = { id: 2, sum: 6 };");
-    await().untilAsserted(() -> assertThat(rows()).isEqualTo(2));
+    eventually().untilAsserted(() -> assertThat(rows()).isEqualTo(2));
     does("CREATE sales = { id: 1 };");
-    await().untilAsserted(() -> assertThat(rows()).isEqualTo(1));
+    eventually().untilAsserted(() -> assertThat(rows()).isEqualTo(1));
     assertThat(info("sales", "ingested_by/rows_in/running")).isEqualTo("true");
   }
 

@@ -20,14 +20,11 @@ import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,22 +147,11 @@ final class CheckTest {
   @ParameterizedTest
   @ValueSource(strings = {"check", "stats"})
   void aKilledStoreWithATornLogIsWarnedOf(String command) throws IOException {
-    Map<Path, byte[]> atTheKill = new HashMap<>();
-    try (Engine engine = StorePlace.in(directory, System.err::println).openEngine()) {
-      writeARecordAgain(engine, Durability.BUFFERED);
-      for (Path file : files(".*\\.log|MANIFEST.*|segment.*|levee\\.tail")) {
-        atTheKill.put(file, Files.readAllBytes(file));
-      }
-    }
     Files.delete(directory.resolve("levee.closed"));
-    for (Map.Entry<Path, byte[]> file : atTheKill.entrySet()) {
-      Files.write(file.getKey(), file.getValue());
-    }
-    List<Path> segments = files("segment.*");
-    try (FileChannel file =
-        FileChannel.open(segments.get(segments.size() - 1), StandardOpenOption.WRITE)) {
-      file.truncate(file.size() - 1);
-    }
+    // The tail of an open store has one more byte, which promises an end mark in the log.
+    Files.write(directory.resolve("levee.tail"), new byte[] {1}, StandardOpenOption.APPEND);
+    byte[] startOfARecord = {1, 2, 3, 4, 5};
+    Files.write(Collections.max(files("segment.*")), startOfARecord, StandardOpenOption.APPEND);
 
     Levee.Result result = Levee.run(command, directory);
     assertThat(result.err())
@@ -189,7 +175,7 @@ final class CheckTest {
   @Test
   void aLogThatWasCutAfterACloseIsDamage() throws IOException {
     try (Engine engine = StorePlace.in(directory, System.err::println).openEngine()) {
-      writeARecordAgain(engine, Durability.SYNC);
+      writeARecordAgain(engine);
     }
     Path log = only(".log");
     long bytes = Files.size(log);
@@ -198,11 +184,11 @@ final class CheckTest {
     assertDamaged(log + " has 0 bytes instead of the " + bytes + " that it had when the store");
   }
 
-  private static void writeARecordAgain(Engine engine, Durability durability) {
+  private static void writeARecordAgain(Engine engine) {
     byte[] key = Keys.store(FormatRecord.NAME);
     Batch same = new Batch();
     same.put(key, engine.get(key).orElseThrow());
-    engine.write(same, durability);
+    engine.write(same, Durability.SYNC);
   }
 
   private List<Path> files(String name) throws IOException {

@@ -14,6 +14,7 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
+import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +68,8 @@ final class IncompleteMigrationTest {
     assertNotice(Exit.DONE, "browse", broker, "orders");
     assertNotice(Exit.DONE, "xa", "list", broker);
     assertNotice(Exit.DONE, "purge", broker, "orders", "--dry-run");
-    assertNotice(Exit.DONE, "convert", broker, "--to", "leveldb");
+    assertNotice(
+        Exit.DONE, "convert", broker, "--to", Platform.hasLevelDb() ? "leveldb" : "rocksdb");
     assertNotice(Exit.DONE, "repair", broker, "--to", directory.resolve("repaired"));
     assertThat(Levee.run("repair", broker, "--to", directory.resolve("again")).text())
         .contains("Wrote the repaired store")

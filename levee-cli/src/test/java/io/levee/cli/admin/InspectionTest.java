@@ -50,6 +50,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -135,6 +136,7 @@ final class InspectionTest {
   }
 
   @Test
+  @Tag("slow")
   void aRunningBrokerAndItsBackupShowWhatTheStoppedStoreShows() throws Exception {
     List<Object> running;
     try (RunningBroker broker = new RunningBroker(store, RunningBroker.levee(), it -> {})) {
@@ -158,6 +160,7 @@ final class InspectionTest {
   }
 
   @Test
+  @Tag("slow")
   void onlyAStoppedStoreIsExportedAsTheBrokersLastState() throws Exception {
     try (RunningBroker broker = new RunningBroker(store, RunningBroker.levee(), it -> {})) {
       Session session = broker.connect("jms.clientID=app").createSession();
@@ -214,6 +217,7 @@ final class InspectionTest {
   }
 
   @Test
+  @Tag("slow")
   void aSnapshotIsConsistentWhileCommitsContinue() throws IOException {
     fill(2_000, "x".repeat(2_000));
     AtomicBoolean done = new AtomicBoolean();
@@ -263,12 +267,12 @@ final class InspectionTest {
   @Test
   void checkSaysThatDamageEndedTheSnapshot() throws IOException {
     fill(1, "#".repeat(20_000));
-    try (MessageStore open = LevelDbMessageStore.open(store, OPTIONS)) {
-      for (Path segment : FileTree.paths(store)) {
-        if (segment.getFileName().toString().startsWith("segment-")) {
-          overwriteBody(segment);
-        }
+    for (Path segment : FileTree.paths(store)) {
+      if (segment.getFileName().toString().startsWith("segment-")) {
+        overwriteBody(segment);
       }
+    }
+    try (MessageStore open = LevelDbMessageStore.open(store, OPTIONS)) {
 
       Levee.Result result = run("check DIR", store);
       assertThat(result.text()).contains("cannot be read", "the rest was not checked");
@@ -358,6 +362,7 @@ final class InspectionTest {
 
   @Test
   @SuppressWarnings("try") // only kept open
+  @Tag("slow")
   void anInspectionKilledDuringTheTransferLeavesNoFile() throws Exception {
     fill(1, "body");
     Path temporary = Files.createDirectory(root.resolve("tmp"));

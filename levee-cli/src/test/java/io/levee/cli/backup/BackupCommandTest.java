@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code levee backup} and {@code levee restore}. */
+@Tag("slow")
 final class BackupCommandTest {
 
   private static final Path FIXTURES =
@@ -46,7 +47,6 @@ final class BackupCommandTest {
   }
 
   @Test
-  @Tag("slow")
   void aRunningBrokerIsBackedUpAndRestored() throws IOException {
     Path data = root.resolve("data");
     Path backup = root.resolve("backup");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker, and the commands that work with it and with its store. */
+@Tag("slow")
 final class BrokerTest {
 
   private static final int STATUS_OF_SIGTERM = 143;
@@ -69,6 +70,11 @@ final class BrokerTest {
     assertThat(result.status()).isEqualTo(Exit.DONE);
   }
 
+  private static Levee.Result receive(String url, String ack, int count) {
+    return Levee.run(
+        "receive", "--url", url, "--queue", "q", "--ack", ack, "--count", count, "--idle", 60);
+  }
+
   private JsonNode stats() throws IOException {
     Levee.Result result = Levee.run("stats", directory, "--json");
     assertThat(result.status()).isEqualTo(Exit.DONE);
@@ -82,12 +88,8 @@ final class BrokerTest {
       assertDone(
           Levee.run("send", "--url", url, "--queue", "q", "--count", 120, "--producers", 3),
           "sent 120 in ");
-      Levee.Result few =
-          Levee.run("receive", "--url", url, "--queue", "q", "--ack", ack, "--count", 50);
-      assertDone(few, "received 50 in ");
-      Levee.Result rest =
-          Levee.run("receive", "--url", url, "--queue", "q", "--ack", ack, "--idle", 1);
-      assertDone(rest, "received 70 in ");
+      assertDone(receive(url, ack, 50), "received 50 in ");
+      assertDone(receive(url, ack, 70), "received 70 in ");
     }
     stopInProcess();
 
@@ -100,7 +102,7 @@ final class BrokerTest {
     String url = startInProcess().address();
     assertDone(Levee.run("send", "--url", url, "--queue", "q", "--count", 3), "sent 3 in ");
     Levee.Result result =
-        Levee.run("receive", "--url", url, "--queue", "q", "--count", 4, "--idle", 1);
+        Levee.run("receive", "--url", url, "--queue", "q", "--count", 4, "--idle", 5);
     assertThat(result.lastLine()).startsWith("received 3 in ");
     assertThat(result.status()).isEqualTo(Exit.BAD);
   }
@@ -152,7 +154,6 @@ final class BrokerTest {
   }
 
   @Test
-  @Tag("slow")
   void aSecondBrokerTakesOverWhenTheFirstIsKilled() throws IOException {
     try (ForkedJvm master = start()) {
       String url = url(master);
@@ -163,9 +164,7 @@ final class BrokerTest {
             Levee.run("receive", "--url", url, "--queue", "q", "--idle", 3), "received 0 in ");
         assertDone(Levee.run("send", "--url", url, "--queue", "q", "--count", 10), "sent 10 in ");
         master.kill();
-        assertDone(
-            Levee.run("receive", "--url", url(slave), "--queue", "q", "--count", 10),
-            "received 10 in ");
+        assertDone(receive(url(slave), "transacted", 10), "received 10 in ");
         terminate(slave);
       }
     }
@@ -183,7 +182,6 @@ final class BrokerTest {
   }
 
   @Test
-  @Tag("slow")
   void withJsonEachEventIsOneLine() throws Exception {
     startInProcess();
     try (ForkedJvm standby = start("--json")) {

@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.activemq.broker.BrokerRegistry;
 import org.apache.activemq.broker.BrokerService;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exit status of {@code levee broker} when its store fails after SIGTERM. */
+@Tag("slow")
 final class FailedStopTest {
 
   @ParameterizedTest

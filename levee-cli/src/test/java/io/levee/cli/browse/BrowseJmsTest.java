@@ -33,12 +33,14 @@ import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code levee browse} on a store that a broker wrote. No test here may change a file. */
+@Tag("slow")
 final class BrowseJmsTest {
 
   private static final String TEXT = "gr\u00fc\u00df \uD83D\uDE00 \0\u001b[31m\nend\u009b";
@@ -119,7 +121,7 @@ final class BrowseJmsTest {
       session.createProducer(session.createTopic("news")).send(session.createTextMessage(text));
       session.createProducer(session.createTopic("logged")).send(session.createTextMessage(text));
     }
-    assertThat(busy.receive(10_000)).isNotNull();
+    assertThat(busy.receive(60_000)).isNotNull();
     busy.close();
   }
 

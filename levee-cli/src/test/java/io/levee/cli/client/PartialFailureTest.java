@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers that die or refuse in the middle: how far the work got is told, in one line. */
+@Tag("slow")
 final class PartialFailureTest {
 
   @TempDir private Path directory;
@@ -40,7 +41,6 @@ final class PartialFailureTest {
   }
 
   @Test
-  @Tag("slow")
   void aSenderTellsHowMuchWasConfirmedBeforeItsBrokerDied() throws IOException {
     try (ForkedJvm broker = broker()) {
       String url = url(broker);
@@ -74,7 +74,6 @@ final class PartialFailureTest {
   }
 
   @Test
-  @Tag("slow")
   void aSenderTellsThatItsBrokerRefusesAndWhy() throws IOException {
     try (ForkedJvm broker = broker()) {
       Levee.run("send", "--url", url(broker), "--queue", "q", "--count", 5);

@@ -29,12 +29,14 @@ import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Bodies from files and standard input, and the JSON results of send and receive. */
+@Tag("slow")
 final class SendInputTest {
 
   private static final byte[] NOT_UTF_8 = {'o', 'k', '\n', (byte) 0xff, 0, '\n'};

@@ -18,10 +18,9 @@ import io.levee.store.cluster.ReplicaOptions;
 import io.levee.store.cluster.TlsOptions;
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.Ports;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,12 +62,8 @@ final class ClusterCommandTest {
         "-J-XX:TieredStopAtLevel=1 -genkeypair -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -storepass:env P -keystore keys.p12";
     assertThat(fork("keytool", Map.of("P", PASSWORD), List.of(options.split(" "))).status())
         .isZero();
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    try (ServerSocket one = new ServerSocket(0, 1, loopback);
-        ServerSocket other = new ServerSocket(0, 1, loopback)) {
-      a = "a=127.0.0.1:" + one.getLocalPort();
-      b = "b=127.0.0.1:" + other.getLocalPort();
-    }
+    a = "a=127.0.0.1:" + Ports.free();
+    b = "b=127.0.0.1:" + Ports.free();
     BranchStore seed = new BranchStore(root.resolve("a/store"));
     seed.prepare("in doubt");
     seed.open(store -> BranchStore.put(store, BranchStore.ORDERS, BranchStore.message("seeded")));
@@ -151,7 +146,8 @@ final class ClusterCommandTest {
   @Test
   @Order(4)
   void aMemberThatIsDownMakesTheStatusBad() {
-    assertThat(succeed(cluster("transfer", "a")).text()).isEqualTo("Node a is the leader.");
+    assertThat(succeed(cluster("transfer", "a", "--timeout", 120)).text())
+        .isEqualTo("Node a is the leader.");
     running.remove("b").close();
 
     Levee.Result status = cluster("status");

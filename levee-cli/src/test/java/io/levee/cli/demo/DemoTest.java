@@ -24,6 +24,7 @@ final class DemoTest {
   @TempDir private Path directory;
 
   @Test
+  @Tag("slow")
   void nothingIsLostOrDuplicatedWhenTheBrokerIsKilledTwice() {
     Levee.Result result =
         Levee.run("demo", "--messages", 3000, "--producers", 8, "--consumers", 2, "--kills", 2);
@@ -51,6 +52,7 @@ final class DemoTest {
 
   /** The signal reaches only the demo, not its children as from a terminal. */
   @Test
+  @Tag("slow")
   void aSignalLeavesNoProcessAndNoFile() throws IOException {
     try (ForkedJvm demo = ForkedJvm.start(Main.class, "demo", "--replicas", "3")) {
       Path stores = Path.of(demo.awaitLine("started 3 nodes, stores in "));
@@ -78,6 +80,7 @@ final class DemoTest {
   }
 
   @Test
+  @Tag("slow")
   void aDirectoryThatWasGivenIsKeptAndTheResultCanBeJson() throws IOException {
     Path given = directory.resolve("given");
     Levee.Result result =

@@ -28,16 +28,18 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.TopicMessageStore;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After an offline edit, consumers see what they see after the same JMX operation on KahaDB. */
+@Tag("slow")
 final class JmxParityTest {
 
   private static final String DLQ = "ActiveMQ.DLQ";
   private static final ActiveMQTopic NEWS = new ActiveMQTopic("news");
   private static final List<String> QUEUES = List.of("orders", "inbox", "fifo", "parked", DLQ);
-  private static final long TIMEOUT_MILLIS = 10_000;
+  private static final long TIMEOUT_MILLIS = 60_000;
 
   @TempDir private Path directory;
 

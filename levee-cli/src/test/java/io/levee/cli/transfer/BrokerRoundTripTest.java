@@ -29,10 +29,12 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.openwire.OpenWireFormat;
 import org.apache.activemq.util.ByteSequence;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What consumers receive after each transfer is what they receive from the original KahaDB. */
+@Tag("slow")
 final class BrokerRoundTripTest {
 
   private static final long SEED = Long.getLong("levee.seed", 28);

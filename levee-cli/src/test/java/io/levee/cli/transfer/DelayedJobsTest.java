@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -214,6 +215,7 @@ final class DelayedJobsTest {
   }
 
   @Test
+  @Tag("slow")
   void severalPagesOfJobsKeepTheirOrderAndPurgedOnesStayOut() throws IOException {
     List<String> bodies = IntStream.range(0, 2_500).mapToObj(i -> "job " + i).toList();
     fill(
@@ -312,6 +314,7 @@ final class DelayedJobsTest {
   }
 
   @Test
+  @Tag("slow")
   void undoingAKilledImportDoesTheSame() throws Exception {
     fillWithEachKind();
     List<String> before = records(source());

@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ final class ExportDocumentTest {
   }
 
   @Test
+  @Tag("slow")
   void aBrokerServesTheHandWrittenRecords() throws Exception {
     run(block -> !block.contains("jq "));
     succeed("export", root.resolve("data/levee"), "--kahadb", root.resolve("kahadb"));
@@ -97,6 +99,7 @@ final class ExportDocumentTest {
   }
 
   @Test
+  @Tag("slow")
   void theFiltersSelectWhatTheySay() throws Exception {
     org.junit.jupiter.api.Assumptions.assumeTrue(hasJq(), "jq is not installed");
     run(block -> true);

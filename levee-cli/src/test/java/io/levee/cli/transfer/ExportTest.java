@@ -105,6 +105,7 @@ final class ExportTest {
   }
 
   @Test
+  @Tag("slow")
   void twoMessagesWithOneIdBothReachKahaDb() throws Exception {
     try (MessageStore open = LevelDbMessageStore.open(store.resolve("store"), Transfers.OPTIONS)) {
       StoredMessage first =

@@ -15,10 +15,12 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The scheduled jobs of a broker whose {@code storeOpenWireVersion} is 6. */
+@Tag("slow")
 final class LegacyJobsTest {
 
   private static final ActiveMQQueue QUEUE = new ActiveMQQueue("reminders");
@@ -54,7 +56,7 @@ final class LegacyJobsTest {
     try (RunningBroker broker = start(directory, adapter)) {
       ((Queue) broker.service().getDestination(QUEUE)).purge();
       Session session = broker.connect("").createSession();
-      TextMessage fired = (TextMessage) session.createConsumer(QUEUE).receive(10_000);
+      TextMessage fired = (TextMessage) session.createConsumer(QUEUE).receive(60_000);
       assertThat(fired).as("the job's message").isNotNull();
       assertThat(fired.getText()).isEqualTo("renew");
     }

@@ -17,10 +17,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the two procedures under "Roll back" in docs/operate/install.md. */
+@Tag("slow")
 final class RollBackDocumentTest {
 
   private static final Path PAGE =

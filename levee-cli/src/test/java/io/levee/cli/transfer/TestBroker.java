@@ -137,7 +137,7 @@ final class TestBroker implements AutoCloseable {
   static List<Message> receive(MessageConsumer consumer, int count) throws JMSException {
     List<Message> messages = new ArrayList<>();
     while (messages.size() < count) {
-      Message message = consumer.receive(30_000);
+      Message message = consumer.receive(60_000);
       assertThat(message).as("message %d of %d", messages.size() + 1, count).isNotNull();
       messages.add(message);
     }

@@ -10,6 +10,7 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ final class UnknownNoLocalTest {
   }
 
   @Test
+  @Tag("slow")
   void theBacklogSurvivesExportsBeforeAndAfterTheFirstConsumer() throws Exception {
     Path migrated = root.resolve("migrated");
     succeed("import", write(root, UNKNOWN, MESSAGE), migrated);

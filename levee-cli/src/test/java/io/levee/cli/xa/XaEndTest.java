@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ final class XaEndTest {
   }
 
   @Test
+  @Tag("slow")
   void moreThanAPageOfBranchesAreEndedAtOnce() throws IOException {
     branches.open(store -> store.dtx().forceCommit(branch(1), receipt -> {}));
     BranchStore many = new BranchStore(directory.resolve("store"));
@@ -265,6 +267,7 @@ final class XaEndTest {
   }
 
   @Test
+  @Tag("slow")
   void theOutcomeIsNotedInTheLog() throws IOException {
     try (ForkedJvm levee =
         ForkedJvm.start(
@@ -283,6 +286,7 @@ final class XaEndTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"yes", "no", ""})
+  @Tag("slow")
   void atATerminalTheOperatorIsAsked(String answer) throws IOException {
     try (ForkedJvm levee =
         ForkedJvm.start(

@@ -31,6 +31,7 @@ import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTextMessage;
 import org.apache.activemq.command.MessageId;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -109,6 +110,7 @@ final class XaListTest {
   }
 
   @Test
+  @Tag("slow")
   void moreBranchesThanAPageHoldsAreListedInTheOrderOfTheirPrepares() throws IOException {
     int count = 2_001;
     branches.prepare("x".repeat(count).split(""));
