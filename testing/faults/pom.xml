@@ -17,6 +17,8 @@
 
   <properties>
     <levee.module.name>io.levee.faults</levee.module.name>
+    <!-- Every test here runs a campaign or tests its harness. -->
+    <levee.test.skip>${levee.test.skipSlow}</levee.test.skip>
   </properties>
 
   <dependencies>

@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The arithmetic and the options of {@code failover} and {@code replication}; starts no broker. */
+@Tag("slow")
 class ClusterScenariosTest {
 
   private static final Instant KILL = Instant.parse("2026-01-01T00:00:00Z");

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Contests run as a user starts them; that they tell their figures, not what these are. */
+@Tag("slow")
 class ContestsTest {
 
   /** These tests check what is reported, not speed, so the peers' JVMs should start quickly. */
@@ -34,7 +35,6 @@ class ContestsTest {
   @TempDir private Path directory;
 
   @Test
-  @Tag("slow")
   void theSmokeRunEndsWithItsThreeRatios() throws IOException {
     String printed = run("run", "smoke", "--rounds=1", "--seconds=0.1", "--warm-up=0.1");
 
@@ -57,7 +57,6 @@ class ContestsTest {
   }
 
   @Test
-  @Tag("slow")
   void stockBrokersRunWithTheSyncDelayAndRecordIt() throws IOException {
     SyncDelayLibraryTest.assumeCompiler();
     Path baseline = directory.resolve("baseline");
@@ -136,7 +135,6 @@ class ContestsTest {
   }
 
   @Test
-  @Tag("slow")
   void aBrokerThatIsKilledAtWorkHasAMessageForItsNextStart() throws IOException {
     Path workload =
         Files.writeString(

@@ -10,10 +10,12 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.MessageStore;
 import org.apache.activemq.store.TopicMessageStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A generated store reads through the adapter as its description says. */
+@Tag("slow")
 final class GenerateCommandTest {
 
   @TempDir private Path directory;

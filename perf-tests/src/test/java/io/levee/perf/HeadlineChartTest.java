@@ -22,6 +22,7 @@ import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.w3c.dom.Element;
@@ -29,6 +30,7 @@ import org.w3c.dom.NodeList;
 import picocli.CommandLine;
 
 /** Runs {@code report --svg} on synthetic results of {@code headline-stock}. */
+@Tag("slow")
 class HeadlineChartTest {
 
   private static final List<String> TRIALS =

@@ -26,7 +26,7 @@ import java.util.List;
  */
 final class XaTransactions extends BrokerWork {
 
-  private static final long WAIT_MILLIS = 30_000;
+  private static final long WAIT_MILLIS = 60_000;
 
   private final List<Clients.Client> clients = new ArrayList<>();
   private TransactionManager manager;

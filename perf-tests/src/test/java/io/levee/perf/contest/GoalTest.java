@@ -13,8 +13,10 @@ import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class GoalTest {
 
   private static final List<Result> RESULTS =

@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Trials that share their peers' JVMs, have their own lengths, and pace by an earlier trial. */
+@Tag("slow")
 class ReusedJvmsTest {
 
   private static final String WORKLOAD =

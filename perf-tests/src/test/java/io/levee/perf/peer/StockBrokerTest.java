@@ -9,9 +9,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import javax.management.ObjectName;
 import org.apache.activemq.advisory.AdvisorySupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 final class StockBrokerTest {
 
   @Test

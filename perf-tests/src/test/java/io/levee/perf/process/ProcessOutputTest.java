@@ -2,9 +2,11 @@ package io.levee.perf.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Parsing the output of {@code -Xlog:gc} and of {@code ss}. */
+@Tag("slow")
 class ProcessOutputTest {
 
   @Test

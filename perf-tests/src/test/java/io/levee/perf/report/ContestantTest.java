@@ -7,8 +7,10 @@ import io.levee.perf.peer.StorePeers;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ContestantTest {
 
   @Test

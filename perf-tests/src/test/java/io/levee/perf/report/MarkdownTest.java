@@ -3,8 +3,10 @@ package io.levee.perf.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class MarkdownTest {
 
   private final String markdown =

@@ -6,8 +6,10 @@ import io.levee.perf.result.Spread;
 import io.levee.perf.result.Verdict;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ResultTableTest {
 
   @Test

@@ -8,12 +8,14 @@ import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.activemq.command.ActiveMQMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the kinds of work count as operations, through a real broker. */
+@Tag("slow")
 class BrokerWorkTest {
 
   @TempDir private Path directory;

@@ -19,29 +19,44 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class StallWatchTest {
 
-  /** A busy thread with a name and a method that can be told. */
-  private static void spinUntil(CountDownLatch end) {
-    while (end.getCount() > 0) {
-      Thread.onSpinWait();
+  /** Keeps a thread busy in one frame, because a sample holds only the innermost three. */
+  private static final class Spinner {
+    private volatile boolean spinning;
+    private volatile boolean ended;
+
+    void spin() {
+      while (!ended) {
+        spinning = true;
+      }
+    }
+
+    List<Stall> sampleAndEnd() throws InterruptedException {
+      try {
+        Awaitility.await().until(() -> spinning);
+        return stallsMeanwhile();
+      } finally {
+        ended = true;
+      }
     }
   }
 
   @Test
   void aStallIsToldWithWhatWasDoneMeanwhile() throws Exception {
-    CountDownLatch end = new CountDownLatch(1);
-    Thread busy = new Thread(() -> spinUntil(end), "compactor");
+    Spinner spinner = new Spinner();
+    Thread busy = new Thread(spinner::spin, "compactor");
     busy.start();
-    List<Stall> stalls = stallsMeanwhile();
-    end.countDown();
+    List<Stall> stalls = spinner.sampleAndEnd();
     busy.join();
 
     assertThat(stalls).hasSize(1);
@@ -59,12 +74,24 @@ class StallWatchTest {
     assertThat(watch.found()).extracting(Stall::millis).containsExactly(2_000.0);
   }
 
-  /** Nothing goes on for a while. */
+  /** Returns the stalls of a watch that has sampled the threads during a stall. */
   private static List<Stall> stallsMeanwhile() throws InterruptedException {
-    StallWatch watch = new StallWatch(new LongAdder());
-    long begin = System.nanoTime();
-    Awaitility.await().until(() -> System.nanoTime() - begin > TimeUnit.MILLISECONDS.toNanos(400));
+    AtomicLong seconds = new AtomicLong();
+    StallWatch watch =
+        new StallWatch(new LongAdder(), () -> TimeUnit.SECONDS.toNanos(seconds.getAndIncrement()));
+    // The watch reads the clock when it starts, and before each sample.
+    Awaitility.await().until(() -> seconds.get() > 2);
     return watch.found();
+  }
+
+  /** Waits until the innermost frame of {@code thread} is a method with that prefix. */
+  private static void awaitCall(Thread thread, String prefix) {
+    Awaitility.await()
+        .until(
+            () ->
+                Stream.of(thread.getStackTrace())
+                    .limit(1)
+                    .anyMatch(call -> call.getMethodName().startsWith(prefix)));
   }
 
   @Test
@@ -72,6 +99,7 @@ class StallWatchTest {
     ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     Thread acceptor = new Thread(() -> acceptUntilClosed(server), "acceptor");
     acceptor.start();
+    awaitCall(acceptor, "accept");
 
     List<Stall> stalls = stallsMeanwhile();
     server.close();
@@ -90,18 +118,17 @@ class StallWatchTest {
 
   @Test
   void aStallOfTheStoreIsToldWithWhatItsThreadDid() throws Exception {
-    CountDownLatch end = new CountDownLatch(1);
+    Spinner spinner = new Spinner();
     SlowEngine engine = new SlowEngine();
     try (MessageStore store = LevelDbMessageStore.open(engine, StoreOptions.DEFAULT)) {
       Destination queue = Destination.queue("orders");
       store.declare(queue);
-      engine.writeUntil = end;
+      engine.spinner = spinner;
       StoreTransaction send = store.begin();
       send.enqueue(queue, Message.of(Bytes.EMPTY, Bytes.EMPTY));
       var sent = send.commitAsync(CommitDurability.SYNC);
 
-      List<Stall> stalls = stallsMeanwhile();
-      end.countDown();
+      List<Stall> stalls = spinner.sampleAndEnd();
       sent.join();
 
       assertThat(stalls).hasSize(1);
@@ -112,7 +139,7 @@ class StallWatchTest {
   /** Its writes keep a processor busy, as one in native code seems to while it waits for a disk. */
   private static final class SlowEngine extends ForwardingEngine {
 
-    private volatile CountDownLatch writeUntil = new CountDownLatch(0);
+    private volatile Spinner spinner; // null while writes are fast
 
     SlowEngine() {
       super(MemoryEngine.open());
@@ -120,7 +147,9 @@ class StallWatchTest {
 
     @Override
     public void write(Batch batch, Durability durability) {
-      spinUntil(writeUntil);
+      if (spinner != null) {
+        spinner.spin();
+      }
       super.write(batch, durability);
     }
   }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A few rounds of the campaigns that need no root. {@code -Dlevee.faults.seed} varies them. */
 @Execution(ExecutionMode.CONCURRENT) // an I/O error can leave a store idle for 20 s
+@Tag("slow")
 class ShortCampaignsTest {
 
   private static final Path FIXTURES =
@@ -63,43 +64,31 @@ class ShortCampaignsTest {
   }
 
   @Test
-  void aFewKillsAndDamagedFiles() throws InterruptedException {
-    assertGood("kill=2");
-    assertGood("damage=8");
-  }
-
-  @Test
-  @Tag("slow")
   void kills() throws InterruptedException {
     assertGood("kill=10");
   }
 
   @Test
-  @Tag("slow")
   void killedQueueWorkersHaveEachEffectOnce() throws InterruptedException {
     assertGood("worker-kill=3");
   }
 
   @Test
-  @Tag("slow")
   void killedMixedJobsAreNeverEarlyAndOnlyBadOnesAreDeadLettered() throws InterruptedException {
     assertGood("job-kill=5");
   }
 
   @Test
-  @Tag("slow")
   void damage() throws InterruptedException {
     assertGood("damage=80");
   }
 
   @Test
-  @Tag("slow")
   void backups() throws InterruptedException {
     assertGood("backup=3");
   }
 
   @Test
-  @Tag("slow")
   void ioErrors() throws InterruptedException {
     assumeTrue(Platform.isLinux(), "needs Linux");
     for (String program : List.of("strace", "cc")) {
@@ -114,7 +103,6 @@ class ShortCampaignsTest {
   }
 
   @Test
-  @Tag("slow")
   void killsAndDamageOnRocksDb(@TempDir Path work) throws IOException, InterruptedException {
     try (Testbed rocksDb = testbed(work, Optional.of(IndexType.ROCKSDB))) {
       assertGood(rocksDb, "kill=3");

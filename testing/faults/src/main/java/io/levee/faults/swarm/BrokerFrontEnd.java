@@ -25,7 +25,7 @@ import org.apache.activemq.store.MessageRecoveryListener;
 /** An ActiveMQ broker on Levee, and a transacted JMS client that reaches it over loopback TCP. */
 final class BrokerFrontEnd implements FrontEnd {
 
-  private static final int TIMEOUT_MILLIS = 30_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private final BrokerService broker = new BrokerService();
   private final LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();

@@ -1,5 +1,6 @@
 package io.levee.faults.swarm;
 
+import io.levee.testkit.process.Platform;
 import java.util.SplittableRandom;
 
 /**
@@ -27,7 +28,7 @@ record Settings(
   static Settings random(SplittableRandom random, boolean broker, long reserveBytes) {
     return new Settings(
         broker,
-        random.nextInt(5) == 0 ? "rocksdb" : "leveldb",
+        random.nextInt(5) == 0 || !Platform.hasLevelDb() ? "rocksdb" : "leveldb",
         oneOf(random, 64, 64, 64, 128, 128, 256) * KIB,
         oneOf(random, 0, KIB, 4 * KIB, 4 * KIB, 4 * KIB, 64 * KIB),
         oneOf(random, 4, 16, 256, 256) * KIB,

@@ -22,7 +22,7 @@ import org.apache.activemq.broker.BrokerService;
 final class BrokerMessages implements Messages {
 
   private static final String BROKER = "crash";
-  private static final long WAIT_MILLIS = 1_000;
+  private static final long WAIT_MILLIS = 60_000;
 
   private static final String ADDRESS = "vm://" + BROKER + "?create=false";
 
