@@ -10,9 +10,7 @@ import io.levee.cli.browse.BrowseCommand;
 import io.levee.cli.client.ReceiveCommand;
 import io.levee.cli.client.SendCommand;
 import io.levee.cli.cluster.ClusterCommand;
-import io.levee.cli.console.ErrorLine;
 import io.levee.cli.console.Exit;
-import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.convert.ConvertCommand;
 import io.levee.cli.demo.DemoCommand;
 import io.levee.cli.edit.DeleteCommand;
@@ -28,30 +26,15 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.IntSupplier;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.RunLast;
-import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** The {@code levee} command: reads the command line and runs one of its subcommands. */
 @Command(
-    name = "levee",
-    description = "Inspects, backs up, repairs and edits Levee stores, and runs a test broker.",
-    mixinStandardHelpOptions = true,
-    versionProvider = Main.Version.class,
-    preprocessor = DecodedArguments.class,
     subcommands = {
       StatsCommand.class,
       CheckCommand.class,
@@ -73,39 +56,8 @@ import picocli.CommandLine.Spec;
       BrokerCommand.class,
       SendCommand.class,
       ReceiveCommand.class
-    },
-    footer = {
-      "",
-      "For benchmarks, run 'levee perf --help'.",
-      "",
-      "Exit status:",
-      "  0  success",
-      "  1  a problem was found (corruption, lost or missing messages),",
-      "     or the command failed after doing part of its work",
-      "  2  invalid command line",
-      "  3  the command could not run"
     })
-public final class Main implements Callable<Integer> {
-
-  /** What {@code simplelogger.properties} switches off. */
-  private static final List<String> SILENCED =
-      List.of(
-          "org.apache.activemq.broker.BrokerService",
-          "org.apache.activemq.store.kahadb",
-          "org.apache.activemq.transport.failover.FailoverTransport");
-
-  private static final String RATIS = "org.apache.ratis";
-
-  /** Ratis's gRPC uses java.util.logging, which forgets the level of an unreferenced logger. */
-  private static final Logger GRPC_LOG = Logger.getLogger(RATIS);
-
-  @Option(
-      names = "--verbose",
-      scope = ScopeType.INHERIT,
-      description = "Print INFO logs of the broker and the store, and stack traces.")
-  private boolean verbose;
-
-  @Spec private CommandSpec spec;
+public final class Main extends RootCommand {
 
   private Main() {}
 
@@ -118,7 +70,7 @@ public final class Main implements Callable<Integer> {
   /** Answers are the same in every locale, and one that cannot be written is told. */
   private static int run(String[] args) {
     CommandLine levee =
-        commandLine()
+        commandLineFor(args)
             .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8))
             .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     int status = levee.execute(args);
@@ -144,38 +96,34 @@ public final class Main implements Callable<Integer> {
 
   /** The command with its subcommands; it prints to the standard outputs unless told otherwise. */
   static CommandLine commandLine() {
-    Main main = new Main();
-    CommandLine levee =
-        new CommandLine(main)
-            .registerConverter(Path.class, DecodedArguments::path)
-            .setExecutionStrategy(main::execute)
-            .setParameterExceptionHandler(Main::explain)
-            .setExecutionExceptionHandler(main::report)
-            .setCaseInsensitiveEnumValuesAllowed(true);
+    return configured(new CommandLine(new Main()));
+  }
+
+  /** Has only the subcommand that {@code args} begins with, if any, because each is slow to add. */
+  static CommandLine commandLineFor(String[] args) {
+    for (Class<?> subcommand : Main.class.getAnnotation(Command.class).subcommands()) {
+      if (args.length > 0 && subcommand.getAnnotation(Command.class).name().equals(args[0])) {
+        return configured(new CommandLine(new RootCommand()).addSubcommand(subcommand));
+      }
+    }
+    return commandLine();
+  }
+
+  private static CommandLine configured(CommandLine levee) {
+    RootCommand root = levee.getCommand();
     // The name of a branch may begin with a minus, and is no option then.
     CommandLine xa = levee.getSubcommands().get("xa");
-    Stream.of("show", "commit", "rollback", "forget")
-        .map(xa.getSubcommands()::get)
-        .forEach(takesNames -> takesNames.setUnmatchedOptionsArePositionalParams(true));
-    return levee;
-  }
-
-  /** Without a subcommand there is nothing to do but to say which there are. */
-  @Override
-  public Integer call() {
-    spec.commandLine().usage(spec.commandLine().getErr());
-    return Exit.USAGE;
-  }
-
-  private int execute(ParseResult parsed) {
-    if (verbose) {
-      // Read by the logging library when the first logger is made, which is later than this.
-      System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-      SILENCED.forEach(name -> System.setProperty("org.slf4j.simpleLogger.log." + name, "info"));
-      System.setProperty("org.slf4j.simpleLogger.log." + RATIS, "warn");
+    if (xa != null) {
+      Stream.of("show", "commit", "rollback", "forget")
+          .map(xa.getSubcommands()::get)
+          .forEach(takesNames -> takesNames.setUnmatchedOptionsArePositionalParams(true));
     }
-    GRPC_LOG.setLevel(verbose ? Level.WARNING : Level.OFF);
-    return new RunLast().execute(parsed);
+    return levee
+        .registerConverter(Path.class, DecodedArguments::path)
+        .setExecutionStrategy(root::execute)
+        .setParameterExceptionHandler(Main::explain)
+        .setExecutionExceptionHandler(root::report)
+        .setCaseInsensitiveEnumValuesAllowed(true);
   }
 
   private static int explain(ParameterException e, String[] args) {
@@ -188,16 +136,6 @@ public final class Main implements Callable<Integer> {
 
   private static String firstLine(Exception e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-  }
-
-  private int report(Exception e, CommandLine command, ParseResult parsed) {
-    String name = command.getCommandSpec().qualifiedName();
-    boolean partial = e instanceof PartialFailureException;
-    command.getErr().printf("%s: %s%n", name, partial ? e.getMessage() : ErrorLine.of(e));
-    if (verbose) {
-      e.printStackTrace(command.getErr());
-    }
-    return partial ? Exit.BAD : Exit.FAILED;
   }
 
   /** The version in the jar's manifest. */

@@ -35,7 +35,8 @@ final class CommandHelpTest {
 
     assertThat(examples).isNotEmpty();
     for (String example : examples) {
-      Main.commandLine().parseArgs(arguments(example.substring(example.indexOf(command))));
+      String[] arguments = arguments(example.substring(example.indexOf(command)));
+      Main.commandLineFor(arguments).parseArgs(arguments);
     }
   }
 

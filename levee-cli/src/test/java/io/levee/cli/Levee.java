@@ -42,7 +42,7 @@ public final class Levee {
     StringWriter err = new WithoutProgress();
     String[] texts = List.of(args).stream().map(String::valueOf).toArray(String[]::new);
     int status =
-        Main.commandLine()
+        Main.commandLineFor(texts)
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(texts);

@@ -1,0 +1,87 @@
+package io.levee.cli;
+
+import io.levee.cli.console.ErrorLine;
+import io.levee.cli.console.Exit;
+import io.levee.cli.console.PartialFailureException;
+import io.levee.cli.option.DecodedArguments;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.RunLast;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** The {@code levee} command without its subcommands: its help text and {@code --verbose}. */
+@Command(
+    name = "levee",
+    description = "Inspects, backs up, repairs and edits Levee stores, and runs a test broker.",
+    mixinStandardHelpOptions = true,
+    versionProvider = Main.Version.class,
+    preprocessor = DecodedArguments.class,
+    footer = {
+      "",
+      "For benchmarks, run 'levee perf --help'.",
+      "",
+      "Exit status:",
+      "  0  success",
+      "  1  a problem was found (corruption, lost or missing messages),",
+      "     or the command failed after doing part of its work",
+      "  2  invalid command line",
+      "  3  the command could not run"
+    })
+class RootCommand implements Callable<Integer> {
+
+  /** What {@code simplelogger.properties} switches off. */
+  private static final List<String> SILENCED =
+      List.of(
+          "org.apache.activemq.broker.BrokerService",
+          "org.apache.activemq.store.kahadb",
+          "org.apache.activemq.transport.failover.FailoverTransport");
+
+  private static final String RATIS = "org.apache.ratis";
+
+  /** Ratis's gRPC uses java.util.logging, which forgets the level of an unreferenced logger. */
+  private static final Logger GRPC_LOG = Logger.getLogger(RATIS);
+
+  @Option(
+      names = "--verbose",
+      scope = ScopeType.INHERIT,
+      description = "Print INFO logs of the broker and the store, and stack traces.")
+  private boolean verbose;
+
+  @Spec private CommandSpec spec;
+
+  /** Without a subcommand there is nothing to do but to say which there are. */
+  @Override
+  public Integer call() {
+    spec.commandLine().usage(spec.commandLine().getErr());
+    return Exit.USAGE;
+  }
+
+  int execute(ParseResult parsed) {
+    if (verbose) {
+      // Read by the logging library when the first logger is made, which is later than this.
+      System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
+      SILENCED.forEach(name -> System.setProperty("org.slf4j.simpleLogger.log." + name, "info"));
+      System.setProperty("org.slf4j.simpleLogger.log." + RATIS, "warn");
+    }
+    GRPC_LOG.setLevel(verbose ? Level.WARNING : Level.OFF);
+    return new RunLast().execute(parsed);
+  }
+
+  int report(Exception e, CommandLine command, ParseResult parsed) {
+    String name = command.getCommandSpec().qualifiedName();
+    boolean partial = e instanceof PartialFailureException;
+    command.getErr().printf("%s: %s%n", name, partial ? e.getMessage() : ErrorLine.of(e));
+    if (verbose) {
+      e.printStackTrace(command.getErr());
+    }
+    return partial ? Exit.BAD : Exit.FAILED;
+  }
+}
