@@ -48,6 +48,7 @@ final class CommitPublisher {
     for (PlannedCommit each : planned) {
       answers.add(callBeforeVisible(each, new Receipt(commitNumber, each.outcomes())));
     }
+    visible.listener().ifPresent(queues -> writtenKeys.forEach(queues::beforeVisible));
     visible.publish(group.update(), group.durable());
     // After publishing, so that an observer can read the keys it is notified of.
     writtenKeys.forEach(observer);

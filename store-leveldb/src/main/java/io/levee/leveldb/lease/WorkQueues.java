@@ -119,14 +119,22 @@ public final class WorkQueues implements QueueListener {
   }
 
   @Override
-  public void keyWritten(byte[] key, boolean deleted) {
+  public void beforeVisible(byte[] key, boolean deleted) {
+    endWait(key, deleted);
+  }
+
+  private void endWait(byte[] key, boolean deleted) {
     if (key[0] == KeyFamily.DELAYED_ENTRY.tag()) {
       LeaseTable table = deleted ? tables.get(Keys.idOf(key)) : null;
       if (table != null) {
         DelayedEntryKeys.retryOf(key).ifPresent(table::waitEnded);
       }
-      return;
     }
+  }
+
+  @Override
+  public void keyWritten(byte[] key, boolean deleted) {
+    endWait(key, deleted); // again, in case a receiver skipped it on the older view
     boolean entry = key[0] == KeyFamily.ENTRY.tag();
     if ((!entry && key[0] != KeyFamily.REDELIVERY.tag()) || Keys.sequenceOf(key) == Keys.FENCE) {
       return;

@@ -24,8 +24,10 @@ import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -94,6 +96,45 @@ class DelayedJobTest {
       disk.setCapacityBytes(400 << 20); // still below the reserve
 
       assertThat(receiveAll(queue)).containsExactly("job");
+    }
+  }
+
+  @Test
+  void dueRetryIsReceivedWhileItsBatchIsStillBeingPublished() throws Exception {
+    Destination other = Destination.queue("other");
+    CompletableFuture<Void> paused = new CompletableFuture<>();
+    CompletableFuture<Void> resume = new CompletableFuture<>();
+    InstantSource pausing =
+        () -> {
+          if (Thread.currentThread().getName().equals("paused receiver")) {
+            paused.complete(null);
+            resume.join();
+          }
+          return clock.instant();
+        };
+    try (MessageStore store = open(options.withClock(pausing))) {
+      store.declare(other);
+      commit(store, tx -> tx.enqueue(JOBS, message("job")));
+      WorkQueue queue = store.workQueue(JOBS);
+      WorkQueue otherQueue = store.workQueue(other);
+      queue.retry(queue.receive(0).orElseThrow(), "failed", 60_000);
+      assertThat(queue.receive(0)).isEmpty();
+      clock.advance(Duration.ofMinutes(1));
+      // A receiver reads the clock under its queue's lock, which stops the publisher at that queue.
+      Thread receiver = new Thread(() -> otherQueue.receive(0), "paused receiver");
+      Thread publisher = new Thread(() -> commit(store, tx -> tx.enqueue(other, message("x"))));
+      try {
+        receiver.start();
+        paused.join();
+        publisher.start();
+        eventually().until(() -> store.find(other).orElseThrow().messageCount() == 1);
+
+        assertThat(queue.receive(0)).isPresent();
+      } finally {
+        resume.complete(null);
+        receiver.join();
+        publisher.join();
+      }
     }
   }
 
