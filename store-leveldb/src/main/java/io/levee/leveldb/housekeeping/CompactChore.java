@@ -8,6 +8,7 @@ import io.levee.leveldb.key.Keys;
 import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
@@ -45,6 +46,7 @@ public final class CompactChore implements Housekeeper.Chore {
   private final RangeSlices slices;
   private final Queue<Stretch> due = new ConcurrentLinkedQueue<>();
   private volatile long urgentUntilNanos = System.nanoTime();
+  private final AtomicBoolean requested = new AtomicBoolean();
   private long workedNanos;
   private long workedUntil = System.nanoTime();
   private long lastRoundCommit = -1;
@@ -74,8 +76,12 @@ public final class CompactChore implements Housekeeper.Chore {
     this.slices = new RangeSlices(engine);
   }
 
-  /** Reclaims even small amounts, without pauses, for a few seconds. Thread-safe and cheap. */
+  /**
+   * Reclaims even small amounts, without pauses, for a few seconds and at least one round.
+   * Thread-safe and cheap.
+   */
   public void hurry() {
+    requested.set(true);
     long now = System.nanoTime();
     if (urgentUntilNanos - now < URGENT_NANOS * 2 / 3) {
       urgentUntilNanos = now + URGENT_NANOS;
@@ -86,7 +92,7 @@ public final class CompactChore implements Housekeeper.Chore {
   @Override
   public void run(Stop stopping) {
     long begin = System.nanoTime();
-    boolean urgent = begin - urgentUntilNanos < 0 || isNearReserve();
+    boolean urgent = requested.getAndSet(false) || begin - urgentUntilNanos < 0 || isNearReserve();
     long commit = commitNumber.getAsLong();
     boolean busy = commit != lastRoundCommit;
     lastRoundCommit = commit;
