@@ -14,15 +14,11 @@ final class AppendFuture extends CompletableFuture<Appended> {
 
   AppendFuture(CompletableFuture<Receipt> commit, Appended appended) {
     this.commit = commit;
-    CompletableFuture<Receipt> unused =
-        commit.whenComplete(
-            (receipt, failure) -> {
-              if (failure == null) {
-                complete(appended);
-              } else {
-                completeExceptionally(failure);
-              }
-            });
+    // whenComplete would wrap each failure in a new exception, also when the heap is full.
+    CompletableFuture<Boolean> unused =
+        commit.handle(
+            (receipt, failure) ->
+                failure == null ? complete(appended) : completeExceptionally(failure));
   }
 
   @Override
