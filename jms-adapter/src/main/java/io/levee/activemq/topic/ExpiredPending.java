@@ -1,8 +1,8 @@
 package io.levee.activemq.topic;
 
-import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.StoredMessage;
@@ -21,16 +21,19 @@ import org.apache.activemq.util.SubscriptionKey;
 final class ExpiredPending {
 
   private final Destination topic;
-  private final StoreGate gate;
+  private final DestinationStore source;
   private final JmsMessages messages;
   private final Set<SubscriptionKey> subscriptions;
   private final Map<SubscriptionKey, List<Message>> bySubscription = new HashMap<>();
   private final long nowMillis = System.currentTimeMillis();
 
   ExpiredPending(
-      Destination topic, StoreGate gate, JmsMessages messages, Set<SubscriptionKey> subscriptions) {
+      Destination topic,
+      DestinationStore source,
+      JmsMessages messages,
+      Set<SubscriptionKey> subscriptions) {
     this.topic = topic;
-    this.gate = gate;
+    this.source = source;
     this.messages = messages;
     this.subscriptions = subscriptions;
   }
@@ -65,7 +68,7 @@ final class ExpiredPending {
     List<SubscriptionKey> waiting = new ArrayList<>();
     for (SubscriptionKey key : subscriptions) {
       Bytes name = JmsSubscriptions.name(key.getClientId(), key.getSubscriptionName());
-      if (gate.ask(store -> store.subscriptions().isPending(topic, name, sequence))) {
+      if (source.read(store -> store.subscriptions().isPending(topic, name, sequence))) {
         waiting.add(key);
       }
     }

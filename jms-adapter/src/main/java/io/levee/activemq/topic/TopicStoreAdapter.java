@@ -262,7 +262,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   @Override
   public Map<SubscriptionKey, List<Message>> recoverExpired(
       Set<SubscriptionKey> keys, int maxBrowse, MessageRecoveryListener listener) throws Exception {
-    ExpiredPending expired = new ExpiredPending(place(), gate(), session().messages(), keys);
+    ExpiredPending expired = new ExpiredPending(place(), this, session().messages(), keys);
     LaneScan scan = new LaneScan(this::page, LANE, 0);
     for (int browsed = 0; browsed < maxBrowse && listener.hasSpace(); browsed++) {
       if (!scan.advance(maxBrowse - browsed)) {
