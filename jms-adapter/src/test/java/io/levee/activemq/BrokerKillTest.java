@@ -134,14 +134,17 @@ final class BrokerKillTest {
     }
   }
 
-  private List<List<String>> drainQueues(ActiveMQQueue... queues) throws Exception {
+  private List<List<String>> drainQueues(List<Integer> certain, ActiveMQQueue... queues)
+      throws Exception {
     List<List<String>> drained = new ArrayList<>();
     try (BrokerProcess broker = BrokerProcess.start(directory);
         Connection connection = broker.connections().createConnection()) {
       connection.start();
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       for (ActiveMQQueue queue : queues) {
-        drained.add(QueueDrain.upToMarker(session, queue, session.createConsumer(queue)));
+        drained.add(
+            QueueDrain.upToMarker(
+                session, queue, session.createConsumer(queue), certain.get(drained.size())));
       }
     }
     return drained;
@@ -155,13 +158,17 @@ final class BrokerKillTest {
             new Worker(Session.AUTO_ACKNOWLEDGE, session -> send(session, QUEUE, "b")),
             new Worker(Session.CLIENT_ACKNOWLEDGE, this::receive)),
         () -> sent.size() > 500 && acknowledged.size() > 100);
-    List<String> left = drainQueues(QUEUE).get(0);
+    List<String> left = drainQueues(List.of(certainlyLeft()), QUEUE).get(0);
     Set<String> expected = new HashSet<>(sent);
     acknowledged.forEach(expected::remove);
     assertThat(left)
         .containsAll(withoutOneInDoubt(expected, left))
         .doesNotHaveDuplicates()
         .doesNotContainAnyElementsOf(acknowledged);
+  }
+
+  private int certainlyLeft() {
+    return sent.size() - acknowledged.size() - 1;
   }
 
   /** The acknowledgement that was on its way when the broker died may have arrived. */
@@ -179,7 +186,7 @@ final class BrokerKillTest {
     workUntilKilled(
         List.of(new Worker(Session.SESSION_TRANSACTED, this::sendInTransactionsOfThree)),
         () -> sent.size() > 150);
-    List<String> left = drainQueues(QUEUE).get(0);
+    List<String> left = drainQueues(List.of(sent.size()), QUEUE).get(0);
     assertThat(left).containsSubsequence(sent);
     assertThat(left.size() % 3).isZero();
   }
@@ -191,7 +198,8 @@ final class BrokerKillTest {
             new Worker(Session.AUTO_ACKNOWLEDGE, session -> send(session, QUEUE, "m")),
             new Worker(Session.SESSION_TRANSACTED, this::move)),
         () -> acknowledged.size() > 100);
-    List<List<String>> left = drainQueues(QUEUE, MOVED);
+    List<List<String>> left =
+        drainQueues(List.of(certainlyLeft(), acknowledged.size()), QUEUE, MOVED);
     List<String> all = new ArrayList<>(left.get(0));
     all.addAll(left.get(1));
     assertThat(all).doesNotHaveDuplicates().containsAll(sent);
@@ -212,7 +220,8 @@ final class BrokerKillTest {
       Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
       MessageConsumer subscriber = session.createDurableSubscriber(TOPIC, "subscription");
       connection.start();
-      assertThat(QueueDrain.upToMarker(session, TOPIC, subscriber)).containsSubsequence(sent);
+      assertThat(QueueDrain.upToMarker(session, TOPIC, subscriber, sent.size()))
+          .containsSubsequence(sent);
     }
   }
 

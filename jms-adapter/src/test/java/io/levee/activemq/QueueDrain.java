@@ -61,12 +61,18 @@ public final class QueueDrain {
     return messages;
   }
 
-  /** Sends a marker and returns the texts before it, for a broker in another process. */
+  /**
+   * Drains a broker in another process. The first {@code certain} messages must arrive unprompted;
+   * then a marker finds the end.
+   */
   static List<String> upToMarker(
-      Session session, ActiveMQDestination name, MessageConsumer consumer) throws Exception {
-    session.createProducer(name).send(session.createTextMessage(MARKER));
+      Session session, ActiveMQDestination name, MessageConsumer consumer, int certain)
+      throws Exception {
     List<String> texts = new ArrayList<>();
     while (true) {
+      if (texts.size() == Math.max(0, certain)) {
+        session.createProducer(name).send(session.createTextMessage(MARKER));
+      }
       Message next = consumer.receive(TIMEOUT.toMillis());
       assertThat(next).as("message %d of %s", texts.size() + 1, name).isNotNull();
       String text = next.getBody(String.class);
