@@ -63,6 +63,7 @@
     <levee.test.skipSlow>true</levee.test.skipSlow>
     <levee.test.skip>false</levee.test.skip>
     <maven.test.skip>${levee.test.skip}</maven.test.skip>
+    <levee.test.timeout>10m</levee.test.timeout>
     <!-- To target/surefire-reports/CLASS-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The profiles "ci" and "artifacts" turn these on. -->
@@ -775,7 +776,7 @@
               <configurationParameters>
                 junit.jupiter.extensions.autodetection.enabled = true
                 junit.jupiter.extensions.autodetection.include = io.levee.*
-                junit.jupiter.execution.timeout.default = 10 m
+                junit.jupiter.execution.timeout.default = ${levee.test.timeout}
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>
             </properties>

@@ -75,16 +75,13 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The longest modules wait for this one, and its tests mostly wait for elections. -->
-          <forkCount>3</forkCount>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <!-- The longest modules wait for this one, and its slow tests mostly wait for elections. -->
+        <levee.test.jvms>3</levee.test.jvms>
+      </properties>
+    </profile>
+  </profiles>
 </project>
