@@ -108,7 +108,7 @@ final class CommitGroup {
     if (written.syncBegunNanos().isPresent()) {
       pipeline.synced(written.syncBegunNanos().getAsLong(), confirmedNanos);
     }
-    publisher.publish(written, isLarge());
+    publisher.publish(written);
   }
 
   /**

@@ -37,7 +37,7 @@ final class CommitPublisher {
     return commitNumber;
   }
 
-  void publish(CommitGroup.Written group, boolean large) {
+  void publish(CommitGroup.Written group) {
     List<PlannedCommit> planned = group.planned();
     WrittenKeys writtenKeys = group.keys();
     commitNumber = group.commitNumber();
@@ -54,21 +54,7 @@ final class CommitPublisher {
     writtenKeys.forEach(observer);
     visible.listener().ifPresent(queues -> writtenKeys.forEach(queues::keyWritten));
     measure(planned);
-    if (large
-        && areAwaited(planned)
-        && planned.get(0).commit().answer().delegate(answers.subList(1, answers.size()))) {
-      answers.get(0).run();
-    } else {
-      answers.forEach(Runnable::run);
-    }
-  }
-
-  /**
-   * Each woken thread can preempt the writer. After a large group that leaves the disk idle, so the
-   * first caller wakes the others. Callbacks of asynchronous commits stay on the writer, in order.
-   */
-  private static boolean areAwaited(List<PlannedCommit> planned) {
-    return planned.stream().allMatch(each -> each.commit().answer().isAwaited());
+    answers.forEach(Runnable::run);
   }
 
   private void measure(List<PlannedCommit> planned) {

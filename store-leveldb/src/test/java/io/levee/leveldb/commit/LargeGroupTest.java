@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The first caller of a large group wakes the others. */
+/** Every caller of a large group gets its result. */
 final class LargeGroupTest {
 
   private static final Destination QUEUE = Destination.queue("orders");
@@ -80,24 +80,6 @@ final class LargeGroupTest {
 
     await().pollInterval(Duration.ofMillis(5)).until(callbacks.get(0)::isDone);
     assertThat(callbacks.get(0).get()).isEqualTo("levee-committer");
-  }
-
-  @Test
-  void tasksAreDelegatedOnlyToAThreadThatWaits() throws Exception {
-    CommitFuture answer = new CommitFuture();
-    List<Thread> ranOn = new ArrayList<>();
-    List<Runnable> tasks = List.of(() -> ranOn.add(Thread.currentThread()));
-    assertThat(answer.delegate(tasks)).isFalse();
-
-    Thread waiter = new Thread(answer::awaitUninterruptibly);
-    waiter.start();
-    await().pollInterval(Duration.ofMillis(5)).until(answer::isAwaited);
-    assertThat(answer.delegate(tasks)).isTrue();
-    answer.complete(new Receipt(1, List.of()));
-    waiter.join();
-
-    assertThat(ranOn).containsExactly(waiter);
-    assertThat(answer.delegate(tasks)).isFalse();
   }
 
   /** Commits that arrive while another commit is being published form the next group. */
