@@ -125,7 +125,8 @@ final class MasterSlaveTest {
   private void assertNothingIsLostOrDoubled(PairedBroker master) throws Exception {
     try (Connection connection = connect(master.address())) {
       Session session = connection.createSession();
-      taken.addAll(QueueDrain.upToMarker(session, QUEUE, session.createConsumer(QUEUE)));
+      int certain = confirmed.size() - taken.size();
+      taken.addAll(QueueDrain.upToMarker(session, QUEUE, session.createConsumer(QUEUE), certain));
     }
     assertThat(taken)
         .doesNotHaveDuplicates()
