@@ -53,8 +53,8 @@
 
     <!-- What each module sets: its Automatic-Module-Name. -->
     <levee.module.name />
-    <!-- For the command line: -Dlevee.test.jvmArgs="-Xmx2g -XX:+UseZGC". -->
-    <levee.test.jvmArgs />
+    <!-- Saves CPU time on two cores. To replace it: -Dlevee.test.jvmArgs="-Xmx2g -XX:+UseZGC". -->
+    <levee.test.jvmArgs>-XX:+UseSerialGC</levee.test.jvmArgs>
     <!-- Test JVMs per module; .mvn/maven.config builds two modules at a time. The longest set their own. -->
     <levee.test.jvms>1</levee.test.jvms>
     <!-- JUnit tags that a plain "mvn verify" leaves out. The profile "ci" runs them too. -->
@@ -981,8 +981,6 @@
         <levee.test.skipSlow>false</levee.test.skipSlow>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <levee.format.phase>verify</levee.format.phase>
-        <!-- Saves CPU time on two cores. A plain "mvn verify" keeps the JVM's default collector. -->
-        <levee.test.jvmArgs>-XX:+UseSerialGC</levee.test.jvmArgs>
         <!-- Ends a test JVM whose test ignores the interrupt. -->
         <surefire.timeout>1500</surefire.timeout>
       </properties>

@@ -16,6 +16,8 @@
 
   <properties>
     <levee.module.name>io.levee.cli</levee.module.name>
+    <!-- The last two modules wait for this one. -->
+    <levee.test.jvms>2</levee.test.jvms>
   </properties>
 
   <dependencies>
@@ -180,7 +182,7 @@
         <configuration>
           <systemPropertyVariables>
             <!-- Tests let operators end branches by the thousand, and each is a line. -->
-            <org.slf4j.simpleLogger.logFile>${project.build.directory}/tests.log</org.slf4j.simpleLogger.logFile>
+            <org.slf4j.simpleLogger.logFile>${project.build.directory}/tests-${surefire.forkNumber}.log</org.slf4j.simpleLogger.logFile>
           </systemPropertyVariables>
         </configuration>
       </plugin>
