@@ -42,7 +42,8 @@ final class CrashRecoveryTest {
   private Path store;
 
   @BeforeEach
-  void nameDirectories() {
+  void nameDirectories() throws IOException {
+    temporary = temporary.toRealPath(); // as in the errors
     running = temporary.resolve("running");
     store = temporary.resolve("killed");
   }
