@@ -641,7 +641,6 @@
             <showDeprecation>true</showDeprecation>
             <compilerArgs>
               <arg>-Xlint:all,-processing</arg>
-              <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <!-- Else the first use of each joined text has a class made for it while a broker starts. -->
               <arg>-XDstringConcat=inline</arg>
@@ -994,6 +993,8 @@
                 <!-- Loads Error Prone once. As a javac plugin it is loaded again for each compilation. -->
                 <compilerId>javac-with-errorprone</compilerId>
                 <compilerArgs combine.children="append">
+                  <!-- Only here, so that a newer JDK's new warnings do not fail a user's build. -->
+                  <arg>-Werror</arg>
                   <arg>-XepDisableWarningsInGeneratedCode</arg>
                   <arg>-XepExcludedPaths:.*/target/generated-(test-)?sources/.*</arg>
                 </compilerArgs>

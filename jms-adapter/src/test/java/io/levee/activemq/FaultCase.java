@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A broker on a store that something is wrong with, and what its log says of it. */
 @Tag("slow")
+@SuppressWarnings("this-escape") // the factories use no state of a subclass
 public abstract class FaultCase {
 
   public static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");

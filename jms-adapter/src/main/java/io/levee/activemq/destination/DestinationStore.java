@@ -34,6 +34,7 @@ import org.apache.activemq.store.MessageStoreStatistics;
  * The broker's {@code MessageStore} for one destination, as far as queues and topics share it.
  * Reads are done here, and writes by {@link SendPath} and {@link AckPath}.
  */
+@SuppressWarnings("this-escape") // its parts call back only after construction
 public abstract class DestinationStore extends AbstractMessageStore implements SendTarget {
 
   /** The sequence assigned to a duplicate, which tells the broker not to dispatch it. */

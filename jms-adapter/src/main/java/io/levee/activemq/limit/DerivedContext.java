@@ -8,6 +8,7 @@ import org.apache.activemq.transaction.Transaction;
  * A copy of a producer's context for one send in a transaction. A subclass overrides the methods
  * that destinations call, which {@link ConnectionContext#copy} does not allow.
  */
+@SuppressWarnings("this-escape") // the superclass's setter only assigns a field
 public abstract class DerivedContext extends ConnectionContext {
 
   private final ConnectionContext original;
