@@ -115,6 +115,8 @@ final class Maintenance {
         log.debug("Maintenance waits for disk space: {}", e.detail());
       }
       return false;
+    } catch (OutOfMemoryError e) {
+      return false; // the step has not begun, or the checkpointer has recorded its failure
     }
   }
 

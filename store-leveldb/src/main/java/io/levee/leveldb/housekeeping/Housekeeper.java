@@ -33,6 +33,8 @@ public final class Housekeeper implements Runnable {
   /** After so long the next chore has its turn, and this one goes on at the next interval. */
   private static final long MAX_WORK_NANOS = 5_000_000_000L;
 
+  private static final long FULL_HEAP_MILLIS = 100;
+
   private static final Logger log = LoggerFactory.getLogger(StoreLog.NAME);
 
   private final long intervalMillis;
@@ -109,6 +111,24 @@ public final class Housekeeper implements Runnable {
 
   @Override
   public void run() {
+    boolean resumed = false;
+    while (true) {
+      try {
+        if (resumed) {
+          Thread.sleep(FULL_HEAP_MILLIS);
+          log.warn("Housekeeping continues after the JVM ran out of memory.");
+        }
+        runAtIntervals();
+        return;
+      } catch (OutOfMemoryError e) { // even waiting and logging need heap
+        resumed = true;
+      } catch (InterruptedException e) {
+        return;
+      }
+    }
+  }
+
+  private void runAtIntervals() {
     while (waitForInterval()) {
       try {
         runOnce(MAX_WORK_NANOS);

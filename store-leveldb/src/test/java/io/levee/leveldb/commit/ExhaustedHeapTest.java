@@ -36,6 +36,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +108,56 @@ final class ExhaustedHeapTest {
           .anyMatch(line -> line.contains("The store has stopped"));
     }
     assertWorkResumes();
+  }
+
+  @Tag("slow")
+  @Test
+  void backgroundThreadsOutliveAFullHeap() throws Exception {
+    try (ForkedJvm jvm =
+        ForkedJvm.start(List.of("-Xmx16m"), IdleLeak.class, directory.toString())) {
+      assertThat(jvm.awaitLine("threads: "))
+          .contains("levee-housekeeper", "levee-backup")
+          .containsAnyOf("levee-checkpointer", "STORE_FAILED");
+    }
+    assertWorkResumes();
+  }
+
+  /** Keeps the heap full for a few ticks of each thread of an idle store. */
+  static final class IdleLeak {
+    public static void main(String[] args) throws InterruptedException {
+      StoreOptions options = OPTIONS.withHousekeepingIntervalMillis(100);
+      try (LevelDbMessageStore store = LevelDbMessageStore.open(Path.of(args[0]), options)) {
+        store.declare(ORDERS);
+        send(store).commit();
+        await()
+            .until(
+                () ->
+                    isParked("levee-committer")
+                        && isParked("levee-backup")
+                        && isParked("levee-checkpointer"));
+        store.runHousekeeping();
+        Thread.sleep(1); // links the call while there is heap
+        try {
+          Leak.fill(1 << 12);
+        } catch (OutOfMemoryError full) {
+          Thread.sleep(1500);
+          Leak.leaked.set(null);
+        }
+        String threads = Thread.getAllStackTraces().keySet().toString();
+        try {
+          send(store).commit();
+          System.out.println("threads: " + threads);
+        } catch (StoreException e) { // a checkpoint was under way
+          System.out.println("threads: " + threads + " " + e.code());
+        }
+      }
+    }
+
+    private static boolean isParked(String name) {
+      return Thread.getAllStackTraces().keySet().stream()
+          .anyMatch(
+              each -> each.getName().equals(name) && each.getState() == Thread.State.TIMED_WAITING);
+    }
   }
 
   /** Fills the heap during a commit, and frees it only when that commit has ended. */

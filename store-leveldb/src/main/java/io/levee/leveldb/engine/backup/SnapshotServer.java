@@ -80,6 +80,8 @@ public final class SnapshotServer {
             log.warn("Cannot read the backup requests in {}", directory, e);
           }
           warned = true;
+        } catch (OutOfMemoryError e) {
+          // Logging would need heap too. The next tick looks again.
         }
         Thread.interrupted(); // or parking would return at once
         LockSupport.parkNanos(this, TICK_NANOS);
