@@ -23,6 +23,7 @@
     <!-- Only this project's build needs these, and the profile "ci". -->
     <argLine>-XX:TieredStopAtLevel=1</argLine>
     <excludedGroups>slow</excludedGroups>
+    <levee.format.phase>none</levee.format.phase>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
@@ -73,7 +74,7 @@
         <executions>
           <execution>
             <id>format</id>
-            <phase>verify</phase>
+            <phase>${levee.format.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
@@ -88,6 +89,7 @@
       <id>ci</id>
       <properties>
         <excludedGroups />
+        <levee.format.phase>verify</levee.format.phase>
       </properties>
     </profile>
   </profiles>
