@@ -775,6 +775,7 @@
               <configurationParameters>
                 junit.jupiter.extensions.autodetection.enabled = true
                 junit.jupiter.extensions.autodetection.include = io.levee.*
+                junit.jupiter.tempdir.factory.default = io.levee.testkit.junit.RealTempDirs
                 junit.jupiter.execution.timeout.default = ${levee.test.timeout}
                 junit.jupiter.execution.timeout.threaddump.enabled = true
               </configurationParameters>

@@ -37,6 +37,11 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
+      <artifactId>levee-store-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
       <artifactId>levee-store-rocksdb</artifactId>
       <scope>test</scope>
     </dependency>

@@ -42,8 +42,7 @@ final class CrashRecoveryTest {
   private Path store;
 
   @BeforeEach
-  void nameDirectories() throws IOException {
-    temporary = temporary.toRealPath(); // as in the errors
+  void nameDirectories() {
     running = temporary.resolve("running");
     store = temporary.resolve("killed");
   }

@@ -1,4 +1,4 @@
-/** Settings for all of Levee's tests. JUnit loads them where extension auto-detection is on. */
+/** Settings for all of Levee's tests. The root POM tells JUnit to load them. */
 @Internal
 package io.levee.testkit.junit;
 
