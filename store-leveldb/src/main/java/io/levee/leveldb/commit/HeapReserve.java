@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
  * Heap that is set aside for failing commits, once per JVM. Even completing a future allocates, and
  * the caller that waits for it may be the only thread that could free memory.
  */
-final class HeapReserve {
+public final class HeapReserve {
 
   /** More than half a G1 region, because G1 allocates only in regions that are wholly free. */
   private static final int BYTES =
@@ -30,7 +30,7 @@ final class HeapReserve {
   }
 
   /** Call before repeating a step that ran out of heap and must not be skipped. */
-  static void releaseAndPause() {
+  public static void releaseAndPause() {
     release();
     LockSupport.parkNanos(RETRY_NANOS);
   }

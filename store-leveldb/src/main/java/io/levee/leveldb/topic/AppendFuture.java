@@ -1,5 +1,6 @@
 package io.levee.leveldb.topic;
 
+import io.levee.leveldb.commit.HeapReserve;
 import io.levee.store.Receipt;
 import io.levee.store.topic.Appended;
 import java.util.concurrent.CompletableFuture;
@@ -16,9 +17,18 @@ final class AppendFuture extends CompletableFuture<Appended> {
     this.commit = commit;
     // whenComplete would wrap each failure in a new exception, also when the heap is full.
     CompletableFuture<Boolean> unused =
-        commit.handle(
-            (receipt, failure) ->
-                failure == null ? complete(appended) : completeExceptionally(failure));
+        commit.handle((receipt, failure) -> failure == null ? complete(appended) : fail(failure));
+  }
+
+  /** The JDK runs a stage only once, so this one must outlast a full heap itself. */
+  private boolean fail(Throwable failure) {
+    while (true) {
+      try {
+        return completeExceptionally(failure);
+      } catch (OutOfMemoryError stillFull) {
+        HeapReserve.releaseAndPause();
+      }
+    }
   }
 
   @Override

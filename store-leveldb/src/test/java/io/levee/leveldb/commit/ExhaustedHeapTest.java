@@ -138,10 +138,10 @@ final class ExhaustedHeapTest {
         store.runHousekeeping();
         Thread.sleep(1); // links the call while there is heap
         try {
-          Leak.fill(1 << 12);
+          FullHeap.fill();
         } catch (OutOfMemoryError full) {
           Thread.sleep(1500);
-          Leak.leaked.set(null);
+          FullHeap.free();
         }
         String threads = Thread.getAllStackTraces().keySet().toString();
         try {
@@ -162,8 +162,6 @@ final class ExhaustedHeapTest {
 
   /** Fills the heap during a commit, and frees it only when that commit has ended. */
   static final class Leak {
-    private static final AtomicReference<Object[]> leaked = new AtomicReference<>();
-
     public static void main(String[] args) {
       AtomicReference<Runnable> sync = new AtomicReference<>(() -> {});
       try (MessageStore store = open(Path.of(args[0]), Boolean.parseBoolean(args[1]), sync)) {
@@ -171,7 +169,7 @@ final class ExhaustedHeapTest {
         sync.set(
             () -> {
               waiting.join();
-              fill(1 << 12);
+              FullHeap.fill();
             });
         CompletableFuture<?> commit = send(store).commitAsync(SYNC);
         for (int i = 0; i < 6000 && !commit.isDone(); i++) { // join() would need heap
@@ -179,24 +177,10 @@ final class ExhaustedHeapTest {
           waiting.complete(null);
         }
         boolean failed = commit.isCompletedExceptionally();
-        leaked.set(null);
+        FullHeap.free();
         System.out.println("failed=" + failed);
       }
       System.out.println("closed");
-    }
-
-    private static void fill(int length) {
-      try {
-        while (true) {
-          Object[] link = new Object[length];
-          link[0] = leaked.getAndSet(link);
-        }
-      } catch (OutOfMemoryError full) {
-        if (length == 1) {
-          throw full;
-        }
-        fill(length / 16);
-      }
     }
   }
 
