@@ -6,7 +6,7 @@ import io.levee.activemq.destination.DestinationStore;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.StoredMessage;
-import java.io.IOException;
+import io.levee.store.Subscriptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,7 +45,8 @@ final class ExpiredPending {
     if (stored.expiresAtMillis() == 0 || stored.expiresAtMillis() > nowMillis) {
       return;
     }
-    List<SubscriptionKey> waiting = waitingFor(stored.position().sequence());
+    List<SubscriptionKey> waiting =
+        source.read(store -> waitingFor(store.subscriptions(), stored.position().sequence()));
     if (waiting.isEmpty()) {
       return;
     }
@@ -64,11 +65,11 @@ final class ExpiredPending {
     return bySubscription.computeIfAbsent(key, fresh -> new ArrayList<>());
   }
 
-  private List<SubscriptionKey> waitingFor(long sequence) throws IOException {
+  private List<SubscriptionKey> waitingFor(Subscriptions stored, long sequence) {
     List<SubscriptionKey> waiting = new ArrayList<>();
     for (SubscriptionKey key : subscriptions) {
       Bytes name = JmsSubscriptions.name(key.getClientId(), key.getSubscriptionName());
-      if (source.read(store -> store.subscriptions().isPending(topic, name, sequence))) {
+      if (stored.isPending(topic, name, sequence)) {
         waiting.add(key);
       }
     }
