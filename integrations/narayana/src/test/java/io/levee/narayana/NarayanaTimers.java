@@ -11,7 +11,7 @@ final class NarayanaTimers {
 
   private NarayanaTimers() {}
 
-  /** Stops the timeout of this thread's transaction, and starts it anew after {@code setUp}. */
+  /** Stops the timeout of this thread's transaction, and restarts it after {@code setUp}. */
   static <T> T startTimeoutAfter(Callable<T> setUp) throws Exception {
     AtomicAction transaction = (AtomicAction) BasicAction.Current();
     TransactionReaper reaper = TransactionReaper.transactionReaper();
