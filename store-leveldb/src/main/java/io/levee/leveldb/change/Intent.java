@@ -117,7 +117,16 @@ public sealed interface Intent {
   record RemoveDelayedEntry(Destination queue, Due due) implements Intent {}
 
   /** Set a message's mark for unfinished runs, and make it wait unless the delay is 0. */
-  record SetDeliveryState(Position position, int unfinished, long delayMillis) implements Intent {}
+  record SetDeliveryState(Position position, int unfinished, long delayMillis, long notBeforeMillis)
+      implements Intent {
+
+    /**
+     * A wait that only its delay ends. Otherwise it lasts at least until {@code notBeforeMillis}.
+     */
+    public SetDeliveryState(Position position, int unfinished, long delayMillis) {
+      this(position, unfinished, delayMillis, 0);
+    }
+  }
 
   /** A key of a queue's schedule, with its job unless it is that of a retry. */
   record DelayedEntry(Bytes key, Optional<DelayedEntryRecord> job) {

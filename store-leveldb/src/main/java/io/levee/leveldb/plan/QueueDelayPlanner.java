@@ -125,7 +125,10 @@ final class QueueDelayPlanner {
     }
     draft.requireFree(position);
     RedeliveryRecord before = draft.deliveryState(position);
-    long dueAtMillis = intent.delayMillis() == 0 ? 0 : draft.inMillis(intent.delayMillis());
+    long dueAtMillis =
+        intent.delayMillis() == 0
+            ? 0
+            : Math.max(draft.inMillis(intent.delayMillis()), intent.notBeforeMillis());
     endWait(position, before, draft);
     if (dueAtMillis != 0) {
       int id = position.destinationId();

@@ -166,10 +166,9 @@ public final class DelayedJobs {
 
   /** Makes a queue's message wait, unless the time has passed. The commit is not synced. */
   public void setRetryAt(Position position, long atMillis) {
-    long delayMillis = atMillis - clock.millis();
-    if (delayMillis > 0) {
+    if (atMillis > clock.millis()) {
       access.execute(
-          List.of(new Intent.SetDeliveryState(position, 0, delayMillis)),
+          List.of(new Intent.SetDeliveryState(position, 0, /* delayMillis= */ 1, atMillis)),
           CommitDurability.BUFFERED);
     }
   }

@@ -17,6 +17,7 @@ import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
 import io.levee.store.MessageStore;
+import io.levee.store.Position;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
 import io.levee.testkit.ManualClock;
@@ -135,6 +136,26 @@ class DelayedJobTest {
         receiver.join();
         publisher.join();
       }
+    }
+  }
+
+  @Test
+  void restoredRetryTimeIsExactWhileTheClockRuns() {
+    InstantSource ticking =
+        () -> {
+          clock.advance(Duration.ofMillis(1));
+          return clock.instant();
+        };
+    try (LevelDbMessageStore store =
+        LevelDbMessageStore.open(MemoryEngine.open(disk), options.withClock(ticking))) {
+      store.declare(JOBS);
+      StoreTransaction send = store.begin();
+      send.enqueue(JOBS, message("job"));
+      Position job = send.commit().outcomes().get(0).position().orElseThrow();
+
+      store.delayedJobs().setRetryAt(job, 5_000_000);
+
+      assertThat(store.delayedJobs().retryAt(job)).isEqualTo(5_000_000);
     }
   }
 
