@@ -44,6 +44,7 @@ class LayeringTest {
               "commit",
               "damage",
               "expiry",
+              "heap",
               "housekeeping",
               "lease",
               "monitor",

@@ -2,6 +2,7 @@ package io.levee.activemq.destination;
 
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreGate;
+import io.levee.leveldb.heap.OomSafeFuture;
 import io.levee.store.CommitDurability;
 import io.levee.store.MessageStore;
 import io.levee.store.Position;
@@ -11,7 +12,6 @@ import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -77,19 +77,19 @@ final class OneWayAcks {
     StoreTransaction transaction = begin();
     Consumer<StoreTransaction> together = tx -> positions.forEach(tx::acknowledge);
     together.accept(transaction);
-    return transaction
-        .commitAsync(CommitDurability.BUFFERED)
-        .exceptionallyCompose(
-            failure -> {
-              if (positions.size() > 1 && isRefused(failure)) {
-                return dropEach(positions, whenHeld);
-              }
-              if (isRefused(failure, Code.MESSAGE_HELD)) {
-                whenHeld.accept(positions.get(0));
-              }
-              note(together, failure);
-              return CompletableFuture.failedFuture(failure);
-            });
+    CompletableFuture<Receipt> commit = transaction.commitAsync(CommitDurability.BUFFERED);
+    return OomSafeFuture.compose(
+        commit,
+        (receipt, failure) -> {
+          if (positions.size() > 1 && isRefused(failure)) {
+            return dropEach(positions, whenHeld);
+          }
+          if (isRefused(failure, Code.MESSAGE_HELD)) {
+            whenHeld.accept(positions.get(0));
+          }
+          note(together, failure);
+          return commit;
+        });
   }
 
   private static boolean isRefused(Throwable failure) {
@@ -104,16 +104,16 @@ final class OneWayAcks {
 
   private CompletableFuture<Receipt> dropEach(
       List<Position> positions, Consumer<Position> whenHeld) {
-    List<CompletableFuture<?>> commits = new ArrayList<>();
+    CompletableFuture<Receipt> all = CompletableFuture.completedFuture(null);
     try {
       for (Position position : positions) {
-        commits.add(commitDrop(List.of(position), whenHeld));
+        CompletableFuture<Receipt> next = commitDrop(List.of(position), whenHeld);
+        all = OomSafeFuture.compose(all, (receipt, failure) -> next);
       }
+      return all;
     } catch (IOException e) { // the broker drops the rest again after its next start
-      commits.add(CompletableFuture.failedFuture(e));
+      return OomSafeFuture.compose(all, (receipt, failure) -> CompletableFuture.failedFuture(e));
     }
-    return CompletableFuture.allOf(commits.toArray(CompletableFuture[]::new))
-        .thenApply(done -> null);
   }
 
   /** Resubmits the acknowledgements that failed on a full disk, without waiting for the commit. */
@@ -123,9 +123,13 @@ final class OneWayAcks {
       List<Consumer<StoreTransaction>> again = List.copyOf(postponed);
       again.forEach(each -> each.accept(transaction));
       inFlight.add(
-          transaction
-              .commitAsync(CommitDurability.BUFFERED)
-              .thenRun(() -> postponed.removeAll(again)));
+          OomSafeFuture.afterwards(
+              transaction.commitAsync(CommitDurability.BUFFERED),
+              failure -> {
+                if (failure == null) {
+                  postponed.removeAll(again);
+                }
+              }));
     }
   }
 
@@ -146,8 +150,12 @@ final class OneWayAcks {
     retryPostponed();
     StoreTransaction transaction = begin();
     inFlight.add(
-        stored.thenCompose(
-            position -> {
+        OomSafeFuture.compose(
+            stored,
+            (position, notStored) -> {
+              if (notStored != null) {
+                return CompletableFuture.completedFuture(null);
+              }
               Consumer<StoreTransaction> step = tx -> tx.acknowledge(position);
               step.accept(transaction);
               return commit(transaction, step);
@@ -165,11 +173,10 @@ final class OneWayAcks {
     return gate.ask(MessageStore::begin);
   }
 
-  private CompletableFuture<?> commit(
+  private CompletableFuture<Receipt> commit(
       StoreTransaction transaction, Consumer<StoreTransaction> step) {
-    return transaction
-        .commitAsync(CommitDurability.BUFFERED)
-        .whenComplete((receipt, failure) -> note(step, failure));
+    return OomSafeFuture.afterwards(
+        transaction.commitAsync(CommitDurability.BUFFERED), failure -> note(step, failure));
   }
 
   private void takeWithPostponed(StoreTransaction transaction) throws IOException {

@@ -1,5 +1,6 @@
 package io.levee.activemq.destination;
 
+import io.levee.leveldb.heap.OomSafeFuture;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import io.levee.store.MessageIdentity;
@@ -47,7 +48,7 @@ public final class PendingSend implements ListenableFuture<Object> {
   private final CommitDurability durability;
   private final long createdNanos = System.nanoTime();
   private final CompletableFuture<Position> position = new PositionFuture();
-  private final CompletableFuture<Object> done = new CompletableFuture<>();
+  private final OomSafeFuture<Object> done = new OomSafeFuture<>();
   private final CountDownLatch doneLatch = new CountDownLatch(1); // times out without an exception
   private volatile StoreTransaction unstarted; // changed under the monitor
   private CompletableFuture<Receipt> commit;
@@ -111,8 +112,9 @@ public final class PendingSend implements ListenableFuture<Object> {
     }
   }
 
+  /** Needs no heap of its own, because nothing else would end the send. */
   private void committed(Throwable failure) {
-    if (failure instanceof CancellationException) {
+    if (commit.isCancelled()) {
       return; // withdrawn
     }
     if (failure != null) {
@@ -150,11 +152,7 @@ public final class PendingSend implements ListenableFuture<Object> {
   }
 
   private void finish(Throwable failure) {
-    if (failure == null) {
-      done.complete(null);
-    } else {
-      done.completeExceptionally(failure);
-    }
+    done.end(null, failure);
     doneLatch.countDown();
   }
 
@@ -186,7 +184,7 @@ public final class PendingSend implements ListenableFuture<Object> {
   /** Waits for the write, and returns empty if the message is not stored. */
   Optional<Position> awaitPosition() {
     endDelay();
-    return position.handle((stored, notStored) -> Optional.ofNullable(stored)).join();
+    return Optional.ofNullable(position.handle((stored, notStored) -> stored).join());
   }
 
   @Override
@@ -247,7 +245,7 @@ public final class PendingSend implements ListenableFuture<Object> {
   }
 
   /** The queue's cursor waits for this when it switches to reading the store. */
-  private final class PositionFuture extends CompletableFuture<Position> {
+  private final class PositionFuture extends OomSafeFuture<Position> {
 
     @Override
     public Position get() throws InterruptedException, ExecutionException {

@@ -386,11 +386,22 @@ public final class SendPath {
           if (failure != null) {
             PrivateMembers.abandonSend(queue, message);
             UPDATERS.execute(() -> reportFailure(context, message, failure));
-          } else if (updateScheduled.compareAndSet(false, true)) {
-            UPDATERS.execute(() -> updateCursor(queue));
+          } else {
+            scheduleCursorUpdate(queue);
           }
         });
     session.sends().add(message.getMessageId().getProducerId(), send);
+  }
+
+  private void scheduleCursorUpdate(Queue queue) {
+    if (updateScheduled.compareAndSet(false, true)) {
+      try {
+        UPDATERS.execute(() -> updateCursor(queue));
+      } catch (OutOfMemoryError e) {
+        updateScheduled.set(false); // or no later send would update the cursor
+        LOG.warn("Cannot update the cursor of {} before its next send", queue.getName(), e);
+      }
+    }
   }
 
   private void updateCursor(Queue queue) {

@@ -4,10 +4,12 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.codec.MessageKey;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
+import io.levee.leveldb.heap.OomSafeFuture;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
@@ -87,15 +89,13 @@ final class BlockedSends {
     ProducerBrokerExchange own = producer.copy(); // the connection reuses its exchange
     own.getConnectionContext()
         .setConnectionState(producer.getConnectionContext().getConnectionState());
-    return turn.thenComposeAsync(
-        unused -> {
-          try {
-            return attempt(own, message, whenFull);
-          } catch (Exception e) {
-            return CompletableFuture.failedFuture(e);
-          }
-        },
-        next.getBrokerService().getTaskRunnerFactory());
+    Executor executor = next.getBrokerService().getTaskRunnerFactory();
+    return OomSafeFuture.compose(
+        turn,
+        (unused, failure) ->
+            failure == null
+                ? OomSafeFuture.composeAsync(executor, () -> attempt(own, message, whenFull))
+                : turn);
   }
 
   private static <K> void track(

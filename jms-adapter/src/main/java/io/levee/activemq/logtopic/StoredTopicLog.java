@@ -9,10 +9,12 @@ import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replay.MessageLog;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.leveldb.heap.OomSafeFuture;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Appended;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicInfo;
@@ -28,7 +30,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.activemq.advisory.AdvisorySupport;
@@ -185,26 +186,23 @@ public final class StoredTopicLog implements MessageLog {
     boolean confirmed = message.isPersistent() && message.isResponseRequired();
     CommitDurability durability = DestinationStore.durability(confirmed);
     StoreGate gate = handle.gate();
-    return gate.ask(
+    CompletableFuture<Appended> append =
+        gate.ask(
             store ->
-                store.topics().get(name(message.getDestination())).appendAsync(logged, durability))
-        .<Void>thenApply(done -> null)
-        .exceptionallyAsync(refusal -> refused(gate, refusal));
+                store.topics().get(name(message.getDestination())).appendAsync(logged, durability));
+    return OomSafeFuture.compose(
+        append,
+        (appended, failure) ->
+            failure == null
+                ? CompletableFuture.completedFuture(null)
+                : OomSafeFuture.composeAsync(
+                    append.defaultExecutor(), () -> failed(gate, failure)));
   }
 
   /** Through the gate, so that the broker hears of a store that has failed. */
-  private static Void refused(StoreGate gate, Throwable refusal) {
-    try {
-      gate.tell(
-          store -> {
-            throw refusal.getCause() instanceof StoreException e
-                ? e
-                : new CompletionException(refusal);
-          });
-      return null;
-    } catch (IOException e) {
-      throw new CompletionException(e);
-    }
+  private static CompletableFuture<Void> failed(StoreGate gate, Throwable failure) {
+    return CompletableFuture.failedFuture(
+        failure instanceof StoreException refusal ? gate.translated(refusal) : failure);
   }
 
   /** What the log keeps of a message. */

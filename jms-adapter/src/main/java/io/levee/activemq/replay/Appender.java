@@ -1,5 +1,6 @@
 package io.levee.activemq.replay;
 
+import io.levee.leveldb.heap.OomSafeFuture;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.Optional;
@@ -36,8 +37,8 @@ final class Appender {
   void append(ConnectionContext context, Message message) throws Exception {
     try {
       CompletableFuture<Void> done =
-          log.append(message)
-              .whenComplete((unused, failure) -> afterAppend(context, message, failure));
+          OomSafeFuture.afterwards(
+              log.append(message), failure -> afterAppend(context, message, failure));
       if (message.isResponseRequired()) {
         await(done);
       }

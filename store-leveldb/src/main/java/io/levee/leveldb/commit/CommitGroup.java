@@ -1,6 +1,7 @@
 package io.levee.leveldb.commit;
 
 import io.levee.engine.WritePipeline.PendingWrite;
+import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.visible.Visible;
 import io.levee.store.StoreException;
 import java.util.List;

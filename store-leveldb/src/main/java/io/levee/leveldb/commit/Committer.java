@@ -7,6 +7,7 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.engine.WritePipeline;
 import io.levee.leveldb.change.Image;
+import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.measure.Measures;
 import io.levee.leveldb.measure.StoreLog;

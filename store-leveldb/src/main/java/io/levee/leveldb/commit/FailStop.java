@@ -1,6 +1,7 @@
 package io.levee.leveldb.commit;
 
 import io.levee.engine.EngineException;
+import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.measure.StoreLog;
 import io.levee.leveldb.visible.QueueListener;
 import io.levee.leveldb.visible.Visible;

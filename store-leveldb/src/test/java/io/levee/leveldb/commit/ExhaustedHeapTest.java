@@ -25,6 +25,7 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.FullHeap;
 import io.levee.testkit.process.Platform;
 import java.nio.file.Path;
 import java.util.ArrayList;

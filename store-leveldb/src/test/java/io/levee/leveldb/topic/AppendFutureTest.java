@@ -2,13 +2,12 @@ package io.levee.leveldb.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.levee.leveldb.commit.FullHeap;
-import io.levee.leveldb.commit.HeapReserve;
+import io.levee.leveldb.heap.HeapReserve;
 import io.levee.store.Receipt;
 import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.FullHeap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,35 +26,8 @@ final class AppendFutureTest {
       HeapReserve.releaseAndPause(); // the reserve is spent
       CompletableFuture<Receipt> commit = new CompletableFuture<>();
       AppendFuture append = new AppendFuture(commit, null);
-      // The JDK runs the newest stage first.
-      CompletableFuture<Throwable> unused =
-          commit.handle(
-              (receipt, failure) -> {
-                try {
-                  FullHeap.fill();
-                  return failure;
-                } catch (OutOfMemoryError full) {
-                  return full;
-                }
-              });
-      Thread publisher =
-          new Thread(() -> commit.completeExceptionally(new IllegalStateException()));
-      pause(publisher); // links its calls while there is heap
-      publisher.start();
-      boolean running = true;
-      while (running) {
-        running = pause(publisher);
-      }
-      FullHeap.free();
-      publisher.join();
+      FullHeap.fail(commit, new IllegalStateException());
       System.out.println("failed=" + append.isCompletedExceptionally());
-    }
-
-    /** Returns false once {@code thread} waits for heap or has ended. */
-    private static boolean pause(Thread thread) {
-      LockSupport.parkNanos(1_000_000);
-      Thread.State state = thread.getState();
-      return state != Thread.State.TIMED_WAITING && state != Thread.State.TERMINATED;
     }
   }
 }

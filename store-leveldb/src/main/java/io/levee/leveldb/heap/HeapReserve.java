@@ -1,4 +1,4 @@
-package io.levee.leveldb.commit;
+package io.levee.leveldb.heap;
 
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -18,14 +18,15 @@ public final class HeapReserve {
 
   private HeapReserve() {}
 
-  static void fill() {
+  /** Sets the reserve aside again if it was released. */
+  public static void fill() {
     if (reserve.get() == null) {
       reserve.set(new byte[BYTES]);
       LockSupport.parkNanos(0); // resolving the class takes heap, so not only in the first pause
     }
   }
 
-  static void release() {
+  public static void release() {
     reserve.set(null);
   }
 

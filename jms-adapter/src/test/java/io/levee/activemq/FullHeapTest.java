@@ -1,0 +1,176 @@
+package io.levee.activemq;
+
+import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.activemq.access.StoreGate;
+import io.levee.leveldb.heap.HeapReserve;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Topic;
+import io.levee.store.topic.Topics;
+import io.levee.testkit.ForkedJvm;
+import io.levee.testkit.FullHeap;
+import jakarta.jms.Connection;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.BrokerPlugin;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** No broker thread keeps waiting for a commit that failed while the heap was full. */
+@Tag("slow")
+final class FullHeapTest {
+
+  private static final ActiveMQQueue QUEUE = new ActiveMQQueue("orders");
+  private static final ActiveMQTopic LOG_TOPIC = new ActiveMQTopic("news");
+
+  enum Waiter {
+    QUEUE_SEND,
+    LOG_TOPIC_SEND,
+    READ_AFTER_ONE_WAY_ACK
+  }
+
+  @TempDir private Path directory;
+
+  @ParameterizedTest
+  @CsvSource({"QUEUE_SEND,failed", "LOG_TOPIC_SEND,failed", "READ_AFTER_ONE_WAY_ACK,returned"})
+  void waitEndsAndWorkResumesAfterARestart(Waiter waiter, String outcome) throws Exception {
+    try (ForkedJvm jvm =
+        ForkedJvm.start(
+            List.of("-Xmx48m", "-XX:+UseG1GC"),
+            Program.class,
+            directory.toString(),
+            waiter.name())) {
+      assertThat(jvm.awaitLine("outcome: ")).isEqualTo(outcome);
+    }
+
+    BrokerService broker = start(directory);
+    try (Connection connection = connect(broker)) {
+      Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+      send(session, LOG_TOPIC, "after");
+      send(session, QUEUE, "after");
+      MessageConsumer consumer = session.createConsumer(QUEUE);
+      assertThat(consumer.receive(60_000).getBody(String.class)).isEqualTo("confirmed");
+      assertThat(consumer.receive(60_000).getBody(String.class)).isEqualTo("after");
+    } finally {
+      broker.stop();
+    }
+  }
+
+  static final class Program {
+    private static final CompletableFuture<?> commit = new CompletableFuture<>();
+
+    public static void main(String[] args) {
+      try {
+        System.out.println("outcome: " + run(Path.of(args[0]), Waiter.valueOf(args[1])));
+      } catch (Exception | Error e) { // the broker's threads keep this process alive
+        System.out.println("outcome: " + e);
+      }
+    }
+
+    private static String run(Path directory, Waiter waiter) throws Exception {
+      BrokerService broker = start(directory);
+      Session session = connect(broker).createSession(Session.AUTO_ACKNOWLEDGE);
+      send(session, QUEUE, "confirmed");
+      send(session, LOG_TOPIC, "confirmed");
+      holdCommits(((LeveePersistenceAdapter) broker.getPersistenceAdapter()).handle().gate());
+      Callable<Object> call =
+          switch (waiter) {
+            case QUEUE_SEND -> () -> send(session, QUEUE, "refused");
+            case LOG_TOPIC_SEND -> () -> send(session, LOG_TOPIC, "refused");
+            case READ_AFTER_ONE_WAY_ACK -> {
+              session.createConsumer(QUEUE).receive();
+              yield () -> broker.getDestination(QUEUE).getMessageStore().getMessageCount();
+            }
+          };
+      FutureTask<Object> task = new FutureTask<>(call);
+      Thread thread = new Thread(task);
+      thread.start();
+      await()
+          .until(
+              () ->
+                  commit.getNumberOfDependents() > 0 && thread.getState() == Thread.State.WAITING);
+
+      HeapReserve.release(); // as if other threads had used it up
+      FullHeap.fail(commit, new StoreException(StoreException.Code.STORE_FAILED, "no heap"));
+
+      try {
+        task.get(1, MINUTES);
+        return "returned";
+      } catch (ExecutionException e) {
+        return e.getCause() instanceof JMSException ? "failed" : e.toString();
+      }
+    }
+
+    /** From now on an asynchronous commit writes nothing, and ends as {@link #commit} does. */
+    private static void holdCommits(StoreGate gate) throws ReflectiveOperationException {
+      Field store = StoreGate.class.getDeclaredField("store");
+      store.setAccessible(true);
+      store.set(gate, holding(MessageStore.class, gate.unguarded()));
+    }
+
+    private static Object holding(Class<?> type, Object real) {
+      InvocationHandler handler =
+          (proxy, method, arguments) -> {
+            if (Set.of("commitAsync", "appendAsync").contains(method.getName())) {
+              return commit;
+            }
+            Object result = method.invoke(real, arguments);
+            Class<?> returned = method.getReturnType();
+            return Set.of(StoreTransaction.class, Topics.class, Topic.class).contains(returned)
+                ? holding(returned, result)
+                : result;
+          };
+      return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
+    }
+  }
+
+  private static BrokerService start(Path directory) throws Exception {
+    BrokerService broker = new BrokerService();
+    broker.setBrokerName("full-heap");
+    broker.setUseJmx(false);
+    broker.setDataDirectoryFile(directory.toFile());
+    broker.setPersistenceAdapter(new LeveePersistenceAdapter());
+    TopicLogPlugin plugin = new TopicLogPlugin();
+    plugin.setPolicies(List.of(ReplayCase.policy(LOG_TOPIC.getPhysicalName())));
+    broker.setPlugins(new BrokerPlugin[] {plugin});
+    broker.start();
+    return broker;
+  }
+
+  /** The broker serves this client's requests on the client's own thread. */
+  private static Connection connect(BrokerService broker) throws JMSException {
+    Connection connection =
+        new ActiveMQConnectionFactory(broker.getVmConnectorURI() + "?create=false&async=false")
+            .createConnection();
+    connection.start();
+    return connection;
+  }
+
+  private static Void send(Session session, Destination destination, String text)
+      throws JMSException {
+    session.createProducer(destination).send(session.createTextMessage(text));
+    return null;
+  }
+}
