@@ -39,6 +39,7 @@ final class BackgroundScrubber implements Scrubber {
 
   private static final long SAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long PRUNE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long FULL_HEAP_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long STOP_WAIT_MILLIS = 200;
 
   private final StoreLocation location;
@@ -157,17 +158,20 @@ final class BackgroundScrubber implements Scrubber {
   }
 
   private void run() {
-    try {
-      while (true) {
+    while (true) {
+      try {
         if (!runPassIfDue()) {
           long wait = nanosUntilDue();
           throttle.park(state.findings().isEmpty() ? wait : Math.min(wait, PRUNE_NANOS));
           prune();
           save();
         }
+      } catch (CancellationException e) {
+        log.debug("The scrubber of {} has stopped.", location.directory());
+        return;
+      } catch (OutOfMemoryError e) { // logging would need heap too
+        scheduler.park(FULL_HEAP_NANOS);
       }
-    } catch (CancellationException e) {
-      log.debug("The scrubber of {} has stopped.", location.directory());
     }
   }
 
@@ -179,7 +183,9 @@ final class BackgroundScrubber implements Scrubber {
   boolean runPassIfDue() {
     boolean onRequest;
     synchronized (this) {
-      if (closed || (nanosUntilDue() > 0 && requested.isEmpty())) {
+      served.removeIf(CompletableFuture::isDone);
+      boolean unfinished = running || !served.isEmpty(); // a full heap has cut the last pass off
+      if (closed || (nanosUntilDue() > 0 && requested.isEmpty() && !unfinished)) {
         return false;
       }
       served.addAll(requested);
@@ -230,9 +236,7 @@ final class BackgroundScrubber implements Scrubber {
   private synchronized List<CompletableFuture<ScrubStatus>> endPass(int completed) {
     running = false;
     passes += completed;
-    List<CompletableFuture<ScrubStatus>> waiting = List.copyOf(served);
-    served.clear();
-    return waiting;
+    return List.copyOf(served);
   }
 
   private void verifyAll(Optional<Pass> resumed) throws IOException {

@@ -71,7 +71,7 @@ final class ExhaustedHeapTest {
       sync.set(
           () -> {
             submitted.join();
-            throw new Indescribable();
+            throw new FullHeap.Indescribable();
           });
       calls.add(blocking ? blocked(send(store)::commit) : send(store).commitAsync(SYNC));
       for (int i = 0; i < 10; i++) {
@@ -116,9 +116,12 @@ final class ExhaustedHeapTest {
   void backgroundThreadsOutliveAFullHeap() throws Exception {
     try (ForkedJvm jvm =
         ForkedJvm.start(List.of("-Xmx16m"), IdleLeak.class, directory.toString())) {
-      assertThat(jvm.awaitLine("threads: "))
-          .contains("levee-housekeeper", "levee-backup")
+      boolean guarded = jvm.awaitLine("before: ").contains("levee-manifest-guard"); // LevelDB only
+      String threads = jvm.awaitLine("threads: ");
+      assertThat(threads)
+          .contains("levee-housekeeper", "levee-backup", "levee-scrubber")
           .containsAnyOf("levee-checkpointer", "STORE_FAILED");
+      assertThat(threads.contains("levee-manifest-guard")).as(threads).isEqualTo(guarded);
     }
     assertWorkResumes();
   }
@@ -126,7 +129,8 @@ final class ExhaustedHeapTest {
   /** Keeps the heap full for a few ticks of each thread of an idle store. */
   static final class IdleLeak {
     public static void main(String[] args) throws InterruptedException {
-      StoreOptions options = OPTIONS.withHousekeepingIntervalMillis(100);
+      StoreOptions options =
+          OPTIONS.withHousekeepingIntervalMillis(100).withScrubIntervalMillis(100);
       try (LevelDbMessageStore store = LevelDbMessageStore.open(Path.of(args[0]), options)) {
         store.declare(ORDERS);
         send(store).commit();
@@ -137,6 +141,8 @@ final class ExhaustedHeapTest {
                         && isParked("levee-backup")
                         && isParked("levee-checkpointer"));
         store.runHousekeeping();
+        store.scrubber().orElseThrow().startPass().join();
+        System.out.println("before: " + Thread.getAllStackTraces().keySet());
         Thread.sleep(1); // links the call while there is heap
         try {
           FullHeap.fill();
@@ -242,14 +248,5 @@ final class ExhaustedHeapTest {
     thread.start();
     await().until(() -> LockSupport.getBlocker(thread) != null);
     return task;
-  }
-
-  private static final class Indescribable extends OutOfMemoryError {
-    private static final long serialVersionUID = 1L;
-
-    @Override
-    public String getMessage() {
-      throw new OutOfMemoryError("no heap for the message");
-    }
   }
 }

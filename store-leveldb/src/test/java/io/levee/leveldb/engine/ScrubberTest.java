@@ -21,6 +21,7 @@ import io.levee.store.ScrubFinding;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
 import io.levee.store.StoreException;
+import io.levee.testkit.FullHeap;
 import io.levee.testkit.ManualClock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -186,6 +187,25 @@ class ScrubberTest {
     }
     try (SteppedEngine engine = open(0, FAST)) {
       assertThat(scrubber(engine).status().findings()).isEmpty();
+    }
+  }
+
+  @Test
+  void requestedPassIsRepeatedIfItsFailureCannotBeReported() throws Exception {
+    try (SteppedEngine engine = open(0, SLOW)) {
+      fill(engine, 1, 600);
+      checkpoint(engine);
+      CompletableFuture<ScrubStatus> pass = scrubber(engine).startPass();
+      Runnable fullHeap =
+          () -> {
+            throw new FullHeap.Indescribable();
+          };
+      assertThatThrownBy(() -> engine.scrubIfDue(fullHeap)).isInstanceOf(OutOfMemoryError.class);
+
+      engine.scrubIfDue();
+
+      assertThat(pass.get(0, SECONDS).findings()).isEmpty();
+      assertThat(scrubber(engine).status().running()).isFalse();
     }
   }
 

@@ -121,7 +121,12 @@ public final class SnapshotServer {
             },
             "levee-backup-sender");
     sending.setDaemon(true);
-    sending.start();
-    senders.put(spool.id(), done);
+    try {
+      senders.put(spool.id(), done); // first, so that stop() waits for every running sender
+      sending.start();
+    } catch (OutOfMemoryError e) {
+      done.complete(null);
+      throw e;
+    }
   }
 }

@@ -145,8 +145,12 @@ final class ManifestGuard {
   }
 
   private synchronized boolean poll() throws IOException {
-    if (!closed && (behind || infoLog.hasGrown())) {
-      check();
+    try {
+      if (!closed && (behind || infoLog.hasGrown())) {
+        check();
+      }
+    } catch (OutOfMemoryError e) {
+      behind = true; // logging would need heap too; the next poll repeats the check
     }
     return !closed;
   }
