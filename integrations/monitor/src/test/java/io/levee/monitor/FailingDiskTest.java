@@ -126,7 +126,11 @@ final class FailingDiskTest {
         CompletableFuture.runAsync(() -> store.declare(Destination.queue("orders")));
 
     await().until(http::probes, List.of(200, 503, 200)::equals);
-    assertThat(http.get("/ready").body()).startsWith("The store has made no progress for");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(http.get("/ready").body())
+                    .startsWith("The store has made no progress for"));
     await().until(http::metrics, all -> all.contains("levee_stalled{cause=\"slow_write\"} 1.0"));
 
     writes.complete(null);
@@ -152,7 +156,12 @@ final class FailingDiskTest {
         .isInstanceOf(StoreException.class);
 
     await().until(http::probes, List.of(503, 503, 503)::equals);
-    assertThat(http.get("/live").body()).startsWith("The store has failed").hasLineCount(1);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(http.get("/live").body())
+                    .startsWith("The store has failed")
+                    .hasLineCount(1));
     await()
         .untilAsserted(
             () -> assertThat(http.metrics()).contains("levee_failed 1.0", "levee_live 0.0"));
