@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import org.slf4j.Logger;
@@ -116,14 +117,27 @@ final class ScrubbedFiles {
 
   private void betweenIndexWrites(Runnable read) {
     CompletableFuture<Void> start = new CompletableFuture<>();
-    CompletableFuture<Void> done = start.thenRun(read); // an error under the lock stops the store
+    // An error under the lock stops the store, and thenRun lets one escape if the heap is full.
+    CompletableFuture<Throwable> done = start.handle((started, never) -> failureOf(read));
     try {
       sources.checkpointer().exclusively(() -> start.complete(null));
     } catch (EngineException e) {
       requireWorking();
       start.complete(null); // an index that damage has stopped is not written any more
     }
-    done.join();
+    Throwable failure = done.join();
+    if (failure != null) {
+      throw new CompletionException(failure);
+    }
+  }
+
+  private static Throwable failureOf(Runnable read) {
+    try {
+      read.run();
+      return null;
+    } catch (RuntimeException | Error e) {
+      return e;
+    }
   }
 
   /** The files of a store that has failed or was taken over may be in any state. */
