@@ -4,13 +4,8 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.levee.activemq.access.StoreGate;
 import io.levee.leveldb.heap.HeapReserve;
-import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
-import io.levee.store.StoreTransaction;
-import io.levee.store.topic.Topic;
-import io.levee.store.topic.Topics;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.FullHeap;
 import jakarta.jms.Connection;
@@ -18,12 +13,8 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
-import java.lang.reflect.Field;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -94,7 +85,8 @@ final class FullHeapTest {
       Session session = connect(broker).createSession(Session.AUTO_ACKNOWLEDGE);
       send(session, QUEUE, "confirmed");
       send(session, LOG_TOPIC, "confirmed");
-      holdCommits(((LeveePersistenceAdapter) broker.getPersistenceAdapter()).handle().gate());
+      AdapterInternals.replaceAsyncCommits(
+          (LeveePersistenceAdapter) broker.getPersistenceAdapter(), () -> commit);
       Callable<Object> call =
           switch (waiter) {
             case QUEUE_SEND -> () -> send(session, QUEUE, "refused");
@@ -121,28 +113,6 @@ final class FullHeapTest {
       } catch (ExecutionException e) {
         return e.getCause() instanceof JMSException ? "failed" : e.toString();
       }
-    }
-
-    /** From now on an asynchronous commit writes nothing, and ends as {@link #commit} does. */
-    private static void holdCommits(StoreGate gate) throws ReflectiveOperationException {
-      Field store = StoreGate.class.getDeclaredField("store");
-      store.setAccessible(true);
-      store.set(gate, holding(MessageStore.class, gate.unguarded()));
-    }
-
-    private static Object holding(Class<?> type, Object real) {
-      InvocationHandler handler =
-          (proxy, method, arguments) -> {
-            if (Set.of("commitAsync", "appendAsync").contains(method.getName())) {
-              return commit;
-            }
-            Object result = method.invoke(real, arguments);
-            Class<?> returned = method.getReturnType();
-            return Set.of(StoreTransaction.class, Topics.class, Topic.class).contains(returned)
-                ? holding(returned, result)
-                : result;
-          };
-      return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
     }
   }
 

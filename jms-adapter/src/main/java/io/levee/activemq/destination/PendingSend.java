@@ -106,20 +106,28 @@ public final class PendingSend implements ListenableFuture<Object> {
     StoreTransaction transaction = unstarted;
     if (transaction != null) {
       startedNanos = System.nanoTime();
-      commit = transaction.commitAsync(durability);
-      unstarted = null;
-      whenDone(commit, this::committed);
+      try {
+        commit = transaction.commitAsync(durability);
+        unstarted = null;
+        whenDone(commit, this::committed);
+      } catch (RuntimeException | Error e) { // not rethrown: this may be another producer's thread
+        unstarted = null;
+        fail(e);
+      }
     }
   }
 
-  /** Needs no heap of its own, because nothing else would end the send. */
+  /** Must not throw on a full heap: nothing else ends the send. */
   private void committed(Throwable failure) {
-    if (commit.isCancelled()) {
-      return; // withdrawn
+    if (failure == null) {
+      finish(null);
+    } else if (!commit.isCancelled()) { // a withdrawn send ends with its note
+      fail(failure);
     }
-    if (failure != null) {
-      position.completeExceptionally(failure);
-    }
+  }
+
+  private void fail(Throwable failure) {
+    position.completeExceptionally(failure);
     finish(failure);
   }
 
@@ -135,11 +143,16 @@ public final class PendingSend implements ListenableFuture<Object> {
       return false;
     }
     unstarted = null;
-    cancelPosition();
-    note.remember(identity);
-    // A consumed message is safe even if the store refuses its identity.
-    whenDone(
-        note.commitAsync(noteDurability), failure -> finish(isFatal(failure) ? failure : null));
+    try {
+      cancelPosition();
+      note.remember(identity);
+      // A consumed message is safe even if the store refuses its identity.
+      whenDone(
+          note.commitAsync(noteDurability), failure -> finish(isFatal(failure) ? failure : null));
+    } catch (RuntimeException | Error e) {
+      fail(e); // the acknowledgement fails too, so the producer must keep the message
+      throw e;
+    }
     return true;
   }
 

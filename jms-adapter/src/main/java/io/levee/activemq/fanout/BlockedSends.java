@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.codec.MessageKey;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
+import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.heap.OomSafeFuture;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +71,7 @@ final class BlockedSends {
     }
     context.setDontSendReponse(true);
     CompletableFuture<?> unused =
-        outcome.whenComplete((done, failure) -> reply(context, message, failure));
+        outcome.whenComplete((done, failure) -> replyOnceThereIsHeap(context, message, failure));
   }
 
   private CompletableFuture<Void> attempt(
@@ -103,6 +104,18 @@ final class BlockedSends {
     sends.put(key, outcome);
     CompletableFuture<?> unused =
         outcome.whenComplete((done, failure) -> sends.remove(key, outcome));
+  }
+
+  /** Nothing else answers the client, and it ignores a second reply. */
+  private void replyOnceThereIsHeap(ConnectionContext context, Message message, Throwable failure) {
+    while (true) {
+      try {
+        reply(context, message, failure);
+        return;
+      } catch (OutOfMemoryError stillFull) {
+        HeapReserve.releaseAndPause();
+      }
+    }
   }
 
   private void reply(ConnectionContext context, Message message, Throwable failure) {

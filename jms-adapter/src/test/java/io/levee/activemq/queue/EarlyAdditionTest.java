@@ -1,12 +1,15 @@
 package io.levee.activemq.queue;
 
 import static io.levee.activemq.AdapterInternals.handle;
+import static io.levee.activemq.AdapterInternals.replaceAsyncCommits;
 import static io.levee.activemq.StartedAdapter.CONTEXT;
 import static io.levee.activemq.StartedAdapter.ack;
 import static io.levee.activemq.StartedAdapter.message;
 import static io.levee.activemq.StartedAdapter.sendAll;
 import static io.levee.activemq.StartedAdapter.transaction;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.Bytes;
@@ -26,6 +29,8 @@ import org.apache.activemq.store.IndexListener.MessageContext;
 import org.apache.activemq.store.MessageStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A queue hands out messages before they are stored; nobody else can tell. */
 final class EarlyAdditionTest extends QueueCase {
@@ -85,6 +90,29 @@ final class EarlyAdditionTest extends QueueCase {
     started.restart();
     assertThat(started.adapter().getLastProducerSequenceId(message.getMessageId().getProducerId()))
         .isEqualTo(7);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sendFailsIfThereIsNoHeapToSubmitItsCommit(boolean consumed) throws Exception {
+    OutOfMemoryError full = new OutOfMemoryError();
+    replaceAsyncCommits(
+        started.adapter(),
+        () -> {
+          throw full;
+        });
+    Message message = message(QUEUE, 1);
+    Future<Object> answer = send(CONTEXT, message);
+    if (consumed) {
+      assertThatThrownBy(() -> consume(message, null)).isSameAs(full);
+    }
+
+    assertThatThrownBy(() -> answer.get(1, MINUTES)).cause().isSameAs(full);
+
+    started.restart();
+    open();
+    send(CONTEXT, message(QUEUE, 1)).get();
+    assertThat(next(100)).containsExactly(1L);
   }
 
   @Test

@@ -18,7 +18,8 @@ public class OomSafeFuture<T> extends CompletableFuture<T> {
   /**
    * Runs {@code step} once, with the value or the failure of {@code source}. The result ends as the
    * future that the step returns, which may be {@code source}, or fails with what the step throws.
-   * Failures are not wrapped.
+   * Failures are not wrapped. Results that end each other do so recursively, so keep such a chain
+   * below 100 links.
    */
   public static <S, T> CompletableFuture<T> compose(
       CompletableFuture<S> source, BiFunction<S, Throwable, CompletableFuture<T>> step) {
