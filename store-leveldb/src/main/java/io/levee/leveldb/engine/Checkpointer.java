@@ -27,6 +27,7 @@ final class Checkpointer {
   private final long overlayLimit;
   private volatile LogAppender.Frozen pending;
   private volatile EngineException failure;
+  private volatile boolean logged;
 
   /** Allocated in advance, for a failure that leaves no heap to describe it. */
   private final EngineException outOfMemory =
@@ -174,6 +175,14 @@ final class Checkpointer {
   private synchronized EngineException fail(EngineException e) {
     if (failure == null) {
       failure = location.explain(e);
+      logFailure();
+    }
+    return stopped();
+  }
+
+  /** Logs the failure, if there is one, once. Call it again if it runs out of heap. */
+  synchronized void logFailure() {
+    if (failure != null && !logged) {
       log.error(
           "Checkpoints of the store in {} have stopped: {}. {}",
           location.directory(),
@@ -181,8 +190,12 @@ final class Checkpointer {
           writesWithoutIndex()
               ? "Commits continue until a quarter of the heap is used. Drain the store and replace it."
               : "The next commit fails. Confirmed commits are in the commit log.");
+      logged = true;
     }
-    return stopped();
+  }
+
+  boolean hasLoggedFailure() {
+    return logged;
   }
 
   boolean hasFailed() {

@@ -94,7 +94,7 @@ final class Maintenance {
 
   private void run() {
     try {
-      while (!stopping && !checkpointer.hasFailed()) {
+      while (!stopping && !checkpointer.hasLoggedFailure()) {
         if (!tryStep()) {
           scheduler.park(TICK_NANOS);
         }
@@ -107,6 +107,7 @@ final class Maintenance {
   /** Does the work that is due, and returns whether more is waiting. */
   boolean tryStep() {
     try {
+      checkpointer.logFailure(); // one that a full heap kept out of the log
       checkpointer.exclusively(this::step);
       return collected || checkpointer.isFull();
     } catch (EngineException e) {

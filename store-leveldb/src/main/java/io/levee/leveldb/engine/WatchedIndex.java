@@ -50,15 +50,21 @@ final class WatchedIndex implements AutoCloseable {
   }
 
   private void call(Runnable call) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
+    // A failure is passed as the value, because completeExceptionally needs heap.
+    CompletableFuture<Throwable> done = new CompletableFuture<>();
     Thread thread = new Thread(() -> run(call, done), "levee-index");
     thread.setDaemon(true);
     users.incrementAndGet();
-    thread.start();
+    try {
+      thread.start();
+    } catch (OutOfMemoryError noThread) {
+      leave();
+      throw noThread;
+    }
     await(done);
   }
 
-  private void run(Runnable call, CompletableFuture<Void> done) {
+  private void run(Runnable call, CompletableFuture<Throwable> done) {
     try {
       try {
         call.run();
@@ -67,18 +73,21 @@ final class WatchedIndex implements AutoCloseable {
       }
       done.complete(null);
     } catch (RuntimeException | Error e) {
-      done.completeExceptionally(e);
+      done.complete(e);
     }
   }
 
-  private void await(CompletableFuture<Void> done) {
+  private void await(CompletableFuture<Throwable> done) {
     boolean interrupted = false;
     long progress = 0;
     try {
       for (int idlePolls = 0; idlePolls < POLLS && !stalled; ) {
         try {
-          done.get(stallTime.toNanos() / POLLS, TimeUnit.NANOSECONDS);
-          return;
+          Throwable failure = done.get(stallTime.toNanos() / POLLS, TimeUnit.NANOSECONDS);
+          if (failure == null) {
+            return;
+          }
+          throw failed(failure);
         } catch (TimeoutException e) {
           long before = progress;
           progress = index.progress();
@@ -86,9 +95,7 @@ final class WatchedIndex implements AutoCloseable {
         } catch (InterruptedException e) {
           interrupted = true;
         } catch (ExecutionException e) {
-          throw e.getCause() instanceof EngineException failure
-              ? failure
-              : new EngineException(Code.FAILED, "the index failed: " + e.getCause(), e.getCause());
+          throw failed(e.getCause());
         }
       }
     } finally {
@@ -101,6 +108,12 @@ final class WatchedIndex implements AutoCloseable {
         Code.FAILED,
         "the index has made no progress for %d s; check the disk and the errors in %s"
             .formatted(stallTime.toSeconds(), directory.resolve("LOG")));
+  }
+
+  private static EngineException failed(Throwable cause) {
+    return cause instanceof EngineException failure
+        ? failure
+        : new EngineException(Code.FAILED, "the index failed: " + cause, cause);
   }
 
   private void leave() {
