@@ -1,5 +1,6 @@
 package io.levee.activemq;
 
+import io.levee.activemq.atomicity.TransactionAtomicityFilter;
 import io.levee.activemq.failover.AcknowledgedRanges;
 import io.levee.activemq.failover.FailoverClients;
 import io.levee.activemq.failover.ReplayedOutcomes;
@@ -11,7 +12,6 @@ import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.ScheduledSendLimits;
-import io.levee.activemq.limit.TransactionAtomicityFilter;
 import io.levee.activemq.migration.UnknownNoLocal;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.registry.StoreHandle;

@@ -1,6 +1,6 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.limit.TransactionAtomicityFilter;
+import io.levee.activemq.limit.BrokerTransactions;
 import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
 import java.util.List;
@@ -79,7 +79,7 @@ public final class ReplayedTransactions extends BrokerFilter {
           return others.isEmpty() ? null : others;
         });
     if (part.id.isXATransaction() && !isWhole(context, part)) {
-      TransactionAtomicityFilter.find(this, context, part.id)
+      BrokerTransactions.find(this, context, part.id)
           .ifPresent(branch -> branch.setRollbackOnly(rolledBack(part)));
     }
   }

@@ -1,6 +1,6 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.limit.TransactionAtomicityFilter;
+import io.levee.activemq.limit.BrokerTransactions;
 import jakarta.jms.IllegalStateException;
 import java.time.Duration;
 import java.util.Map;
@@ -131,7 +131,7 @@ public final class SendsOutsideBranches extends BrokerFilter {
 
   /** Another connection, or a filter above this one, may have completed the branch. */
   private boolean isOpen(ConnectionContext context, TransactionId id) {
-    return TransactionAtomicityFilter.find(this, context, id)
+    return BrokerTransactions.find(this, context, id)
         .filter(open -> !open.isPrepared())
         .isPresent();
   }

@@ -1,6 +1,6 @@
 package io.levee.activemq.failover;
 
-import io.levee.activemq.limit.TransactionAtomicityFilter;
+import io.levee.activemq.limit.BrokerTransactions;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.Map;
@@ -138,8 +138,7 @@ public final class StaleMessages extends BrokerFilter {
   /** The broker ignores an individual or early acknowledgement that it cannot match. */
   private boolean apply(ConsumerBrokerExchange exchange, MessageAck ack) throws Exception {
     Optional<Transaction> transaction =
-        TransactionAtomicityFilter.find(
-            this, exchange.getConnectionContext(), ack.getTransactionId());
+        BrokerTransactions.find(this, exchange.getConnectionContext(), ack.getTransactionId());
     int before = transaction.map(Transaction::size).orElse(0);
     super.acknowledge(exchange, ack);
     return transaction.filter(open -> open.size() > before).isPresent();

@@ -8,11 +8,11 @@ import org.apache.activemq.transport.TransportFilter;
 import org.apache.activemq.transport.vm.VMTransport;
 
 /** Identifies a client's protocol by class name, because the protocol modules are optional. */
-final class Protocols {
+public final class Protocols {
 
   private Protocols() {}
 
-  static boolean isAmqp(ConnectionContext context) {
+  public static boolean isAmqp(ConnectionContext context) {
     return hasFormat(context, "AmqpWireFormat");
   }
 
@@ -21,7 +21,7 @@ final class Protocols {
   }
 
   /** The filter that turns STOMP frames into commands. A WebSocket connection has none. */
-  static Optional<TransportFilter> stompConnector(ConnectionContext context) {
+  public static Optional<TransportFilter> stompConnector(ConnectionContext context) {
     if (context.getConnection() instanceof TransportConnection client) {
       Transport transport = client.getTransport();
       while (transport instanceof TransportFilter filter) {

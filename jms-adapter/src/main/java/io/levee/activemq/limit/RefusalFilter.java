@@ -131,7 +131,7 @@ public final class RefusalFilter extends BrokerFilter {
     }
   }
 
-  static boolean hasWindow(ProducerBrokerExchange producer) {
+  public static boolean hasWindow(ProducerBrokerExchange producer) {
     ProducerState state = producer.getProducerState();
     return state != null && state.getInfo().getWindowSize() > 0;
   }
@@ -151,8 +151,7 @@ public final class RefusalFilter extends BrokerFilter {
             || refusal.isPresent()
             || failure instanceof IOException
             || getBrokerService().isRollbackOnlyOnAsyncException())) {
-      TransactionAtomicityFilter.find(this, context, id)
-          .ifPresent(open -> open.setRollbackOnly(failure));
+      BrokerTransactions.find(this, context, id).ifPresent(open -> open.setRollbackOnly(failure));
     }
     return refusal.orElse(failure);
   }

@@ -58,14 +58,14 @@ public final class Refusals {
   }
 
   /** Wraps a failure for which the broker alone would not have rolled the transaction back. */
-  static TransactionRolledBackException rollbackCause(Throwable failure) {
+  public static TransactionRolledBackException rollbackCause(Throwable failure) {
     TransactionRolledBackException cause = new TransactionRolledBackException(failure.getMessage());
     cause.initCause(failure);
     return cause;
   }
 
   /** The exception for a transaction that was rolled back because of {@code cause}. */
-  static Exception rolledBack(TransactionId id, Throwable cause) {
+  public static Exception rolledBack(TransactionId id, Throwable cause) {
     String message = "Transaction " + id + " was rolled back: " + cause.getMessage();
     Exception error =
         id.isXATransaction()
@@ -76,7 +76,7 @@ public final class Refusals {
   }
 
   /** The exception for a refusal in a step that the broker runs after the commit. */
-  static Exception afterCommit(TransactionId id, StoreException refusal) {
+  public static Exception afterCommit(TransactionId id, StoreException refusal) {
     String message =
         "Transaction %s was committed, but a later step, such as scheduling a message, failed: %s"
             .formatted(id, refusal.getMessage());

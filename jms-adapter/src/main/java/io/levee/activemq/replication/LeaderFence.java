@@ -1,6 +1,6 @@
 package io.levee.activemq.replication;
 
-import io.levee.activemq.limit.TransactionAtomicityFilter;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.registry.StoreHandle;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -79,9 +79,7 @@ public final class LeaderFence extends BrokerFilter {
    */
   private void confirmUnlessPrepared(ConnectionContext context, TransactionId id) {
     if (id.isXATransaction()
-        && TransactionAtomicityFilter.find(this, context, id)
-            .filter(Transaction::isPrepared)
-            .isEmpty()) {
+        && BrokerTransactions.find(this, context, id).filter(Transaction::isPrepared).isEmpty()) {
       leader.confirm();
     }
   }

@@ -206,9 +206,7 @@ final class RefusalTest extends FaultCase {
           @Override
           public void commitTransaction(
               ConnectionContext context, TransactionId id, boolean onePhase) throws Exception {
-            TransactionAtomicityFilter.find(this, context, id)
-                .orElseThrow()
-                .addSynchronization(refused);
+            BrokerTransactions.find(this, context, id).orElseThrow().addSynchronization(refused);
             super.commitTransaction(context, id, onePhase);
           }
         };

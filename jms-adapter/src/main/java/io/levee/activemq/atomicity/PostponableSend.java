@@ -1,6 +1,8 @@
-package io.levee.activemq.limit;
+package io.levee.activemq.atomicity;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.limit.RefusalFilter;
+import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.reflect.ReplyInterceptor;
 import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;

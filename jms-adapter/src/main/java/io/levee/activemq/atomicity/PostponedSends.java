@@ -1,4 +1,4 @@
-package io.levee.activemq.limit;
+package io.levee.activemq.atomicity;
 
 import java.time.Duration;
 import java.util.Queue;

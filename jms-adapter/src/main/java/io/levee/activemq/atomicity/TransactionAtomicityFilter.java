@@ -1,7 +1,9 @@
-package io.levee.activemq.limit;
+package io.levee.activemq.atomicity;
 
+import io.levee.activemq.limit.BrokerTransactions;
+import io.levee.activemq.limit.Protocols;
+import io.levee.activemq.limit.Refusals;
 import io.levee.store.StoreException;
-import jakarta.jms.JMSException;
 import jakarta.jms.TransactionRolledBackException;
 import java.util.Optional;
 import javax.transaction.xa.XAException;
@@ -10,7 +12,6 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
-import org.apache.activemq.broker.TransactionBroker;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.Message;
@@ -43,7 +44,7 @@ public final class TransactionAtomicityFilter extends BrokerFilter {
 
   private void frameRejected(ConnectionContext context, TransactionId id) {
     Exception cause = new TransactionRolledBackException("One of its STOMP frames was rejected.");
-    find(this, context, id).ifPresent(open -> open.setRollbackOnly(cause));
+    BrokerTransactions.find(this, context, id).ifPresent(open -> open.setRollbackOnly(cause));
   }
 
   @Override
@@ -69,7 +70,7 @@ public final class TransactionAtomicityFilter extends BrokerFilter {
           && ack.isIndividualAck()
           && Protocols.isAmqp(context)
           && consumer.getSubscription() instanceof PrefetchSubscription subscription) {
-        find(this, context, ack.getTransactionId())
+        BrokerTransactions.find(this, context, ack.getTransactionId())
             .ifPresent(
                 open -> AmqpRedelivery.note(open, context, subscription, ack.getLastMessageId()));
       }
@@ -118,7 +119,7 @@ public final class TransactionAtomicityFilter extends BrokerFilter {
   }
 
   private Optional<Transaction> findUnprepared(ConnectionContext context, TransactionId id) {
-    return find(this, context, id).filter(open -> !open.isPrepared());
+    return BrokerTransactions.find(this, context, id).filter(open -> !open.isPrepared());
   }
 
   private static Exception explain(TransactionId id, XAException marked) {
@@ -141,18 +142,5 @@ public final class TransactionAtomicityFilter extends BrokerFilter {
 
   private static Throwable rootCause(Throwable failure) {
     return failure.getCause() == null ? failure : rootCause(failure.getCause());
-  }
-
-  /** The broker's transaction; empty if it has ended or never began. */
-  public static Optional<Transaction> find(
-      Broker broker, ConnectionContext context, TransactionId id) {
-    TransactionBroker transactions = (TransactionBroker) broker.getAdaptor(TransactionBroker.class);
-    try {
-      return context.getTransactions() == null && id.isLocalTransaction()
-          ? Optional.empty()
-          : Optional.of(transactions.getTransaction(context, id, true));
-    } catch (JMSException | XAException unknown) {
-      return Optional.empty();
-    }
   }
 }

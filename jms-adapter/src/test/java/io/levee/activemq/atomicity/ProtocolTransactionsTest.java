@@ -1,4 +1,4 @@
-package io.levee.activemq.limit;
+package io.levee.activemq.atomicity;
 
 import static io.levee.activemq.AdapterInternals.handle;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.levee.activemq.limit;
+package io.levee.activemq.atomicity;
 
 import static org.awaitility.Awaitility.await;
 

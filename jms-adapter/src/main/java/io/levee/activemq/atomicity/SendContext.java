@@ -1,5 +1,6 @@
-package io.levee.activemq.limit;
+package io.levee.activemq.atomicity;
 
+import io.levee.activemq.limit.DerivedContext;
 import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.transaction.Transaction;

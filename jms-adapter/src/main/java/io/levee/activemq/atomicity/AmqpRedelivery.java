@@ -1,4 +1,4 @@
-package io.levee.activemq.limit;
+package io.levee.activemq.atomicity;
 
 import io.levee.activemq.reflect.PrivateMembers;
 import java.util.HashMap;
