@@ -1,13 +1,7 @@
 package io.levee.activemq;
 
-import io.levee.activemq.atomicity.TransactionAtomicityFilter;
-import io.levee.activemq.failover.AcknowledgedRanges;
-import io.levee.activemq.failover.FailoverClients;
-import io.levee.activemq.failover.ReplayedOutcomes;
-import io.levee.activemq.failover.ReplayedTransactions;
-import io.levee.activemq.failover.SendsOutsideBranches;
-import io.levee.activemq.failover.SilentConsumers;
-import io.levee.activemq.failover.StaleMessages;
+import io.levee.activemq.failover.Clients;
+import io.levee.activemq.failover.ReconnectFilter;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.limit.RefusalFilter;
@@ -18,8 +12,6 @@ import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.activemq.xa.InDoubtRemovalGuard;
-import io.levee.activemq.xa.OverlappingAcks;
-import io.levee.activemq.xa.XaOutcomes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -41,7 +33,7 @@ final class AdapterFilters {
 
   /** Replaces an earlier installation. Takes effect when the broker builds its filter chain. */
   static void install(BrokerService broker, StoreHandle handle, LeaderFence.Leader leader) {
-    FailoverClients clients = new FailoverClients(handle);
+    Clients clients = new Clients(handle);
     List<BrokerPlugin> all = new ArrayList<>();
     all.add((Own) next -> belowPlugins(next, handle, clients));
     all.addAll(userPlugins(broker));
@@ -72,7 +64,7 @@ final class AdapterFilters {
   }
 
   /** These filters act on requests, so security plug-ins must see each request first. */
-  private static Broker belowPlugins(Broker next, StoreHandle handle, FailoverClients clients) {
+  private static Broker belowPlugins(Broker next, StoreHandle handle, Clients clients) {
     Broker chain = new BrokerChain(new FanOutFilter(next, handle::transactions));
     // The broker has just added its scheduler to the chain by the same setting.
     if (next.getBrokerService().isSchedulerSupport()) {
@@ -80,19 +72,12 @@ final class AdapterFilters {
       chain = new ScheduledSendLimits(chain, handle, handle::options, handle::limits);
     }
     chain = new UnknownNoLocal(chain, handle::current);
-    chain = new OverlappingAcks(chain); // needs ranges in the broker's order
-    chain = new AcknowledgedRanges(chain);
-    chain = new SendsOutsideBranches(chain, clients);
     chain = new InDoubtRemovalGuard(chain, handle);
-    chain = new TransactionAtomicityFilter(chain);
-    chain = new ReplayedTransactions(chain, clients);
-    chain = new XaOutcomes(chain, handle);
-    return new ReplayedOutcomes(chain, clients);
+    return new TransactionFilter(chain, handle, clients);
   }
 
   /** These filters must see failures and events before plug-ins do, and hide aliases from them. */
-  private static Broker abovePlugins(Broker next, FailoverClients clients) {
-    Broker chain = new StaleMessages(new DeadLetterSends(next), clients);
-    return new RefusalFilter(new SilentConsumers(chain, clients));
+  private static Broker abovePlugins(Broker next, Clients clients) {
+    return new RefusalFilter(new ReconnectFilter(new DeadLetterSends(next), clients));
   }
 }

@@ -1,20 +1,15 @@
 package io.levee.activemq.failover;
 
 import io.levee.activemq.codec.MessageKey;
+import io.levee.activemq.limit.BrokerTransactions;
+import io.levee.activemq.xa.OverlappingAcks;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
-import org.apache.activemq.broker.TransactionBroker;
-import org.apache.activemq.broker.region.Subscription;
-import org.apache.activemq.command.ConsumerId;
-import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.transaction.Synchronization;
@@ -31,68 +26,56 @@ import org.slf4j.LoggerFactory;
  * would be lost. So after a reconnect, acknowledgements are translated ({@link ClientOrder}) until
  * both have the same order again; an ambiguous one is refused.
  */
-public final class AcknowledgedRanges extends BrokerFilter {
+public final class AcknowledgedRanges {
 
   private static final Logger LOG = LoggerFactory.getLogger(AcknowledgedRanges.class);
 
-  private final Map<ConsumerId, ClientOrder> orders = new ConcurrentHashMap<>();
+  private final Broker broker;
+  private final Clients clients;
+  private final OverlappingAcks next;
 
-  public AcknowledgedRanges(Broker next) {
-    super(next);
+  public AcknowledgedRanges(Broker broker, Clients clients, OverlappingAcks next) {
+    this.broker = broker;
+    this.clients = clients;
+    this.next = next;
   }
 
-  @Override
-  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    if (context.isReconnect() && FailoverClients.getsRedeliveries(info)) {
-      orders.put(info.getConsumerId(), new ClientOrder());
-    }
-    try {
-      return super.addConsumer(context, info);
-    } catch (Exception e) {
-      orders.remove(info.getConsumerId());
-      throw e;
-    }
-  }
-
-  @Override
-  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    orders.remove(info.getConsumerId());
-    super.removeConsumer(context, info);
-  }
-
-  @Override
-  public void preProcessDispatch(MessageDispatch dispatch) {
-    ClientOrder order = orders.get(dispatch.getConsumerId());
+  public void dispatching(MessageDispatch dispatch) {
+    ReconnectedConsumer tracked = clients.consumer(dispatch.getConsumerId());
+    ClientOrder order = tracked == null ? null : tracked.order;
     if (order != null && dispatch.getMessage() != null) {
       order.dispatched(
           new MessageKey(dispatch.getDestination(), dispatch.getMessage().getMessageId()));
     }
-    super.preProcessDispatch(dispatch);
   }
 
-  @Override
   public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
-    ClientOrder order = orders.get(ack.getConsumerId());
+    ReconnectedConsumer tracked = clients.consumer(ack.getConsumerId());
+    ClientOrder order = tracked == null ? null : tracked.order;
     if (order == null || ack.isRedeliveredAck()) {
-      super.acknowledge(consumer, ack);
+      next.acknowledge(consumer, ack);
     } else if (ack.isDeliveredAck()) {
       if (ack.getFirstMessageId() == null) { // only so does a client tell that it had this one
         order.keptByClient(ClientOrder.lastOf(ack));
       }
-      super.acknowledge(consumer, ack);
+      next.acknowledge(consumer, ack);
     } else if (ack.isIndividualAck() || (ack.isStandardAck() && !ack.isInTransaction())) {
-      orders.remove(ack.getConsumerId()); // such a client keeps nothing over a lost connection
-      super.acknowledge(consumer, ack);
+      tracked.order = null; // such a client keeps nothing over a lost connection
+      next.acknowledge(consumer, ack);
     } else {
-      take(consumer, ack, order);
+      take(consumer, ack, tracked, order);
     }
   }
 
-  private void take(ConsumerBrokerExchange consumer, MessageAck ack, ClientOrder order)
+  private void take(
+      ConsumerBrokerExchange consumer,
+      MessageAck ack,
+      ReconnectedConsumer tracked,
+      ClientOrder order)
       throws Exception {
     List<MessageKey> meant = order.meantBy(ack);
     if (ack.getMessageCount() == 1 && (meant.isEmpty() || !ack.isInTransaction())) {
-      super.acknowledge(consumer, ack);
+      next.acknowledge(consumer, ack);
       order.settled(ack, meant, List.of(meant));
       acknowledgeDeferred(consumer, order);
       return;
@@ -100,7 +83,7 @@ public final class AcknowledgedRanges extends BrokerFilter {
     requireClear(ack, meant);
     List<List<MessageKey>> ranges = order.rangesOf(meant);
     for (List<MessageKey> range : ranges) {
-      super.acknowledge(consumer, ClientOrder.narrow(ack, range));
+      next.acknowledge(consumer, ClientOrder.narrow(ack, range));
     }
     whenCommitted(
         consumer.getConnectionContext(),
@@ -111,7 +94,7 @@ public final class AcknowledgedRanges extends BrokerFilter {
           // An XA client is checked for good: an old copy can still turn up inside a range.
           boolean local = ack.isInTransaction() && ack.getTransactionId().isLocalTransaction();
           if (local && meant.size() > 1 && order.matchesBroker()) {
-            orders.remove(ack.getConsumerId(), order);
+            tracked.order = null;
           }
         });
   }
@@ -122,8 +105,7 @@ public final class AcknowledgedRanges extends BrokerFilter {
       action.run();
       return;
     }
-    ((TransactionBroker) getAdaptor(TransactionBroker.class))
-        .getTransaction(context, ack.getTransactionId(), false)
+    BrokerTransactions.get(broker, context, ack.getTransactionId())
         .addSynchronization(
             new Synchronization() {
               @Override
@@ -142,7 +124,7 @@ public final class AcknowledgedRanges extends BrokerFilter {
       ConsumerBrokerExchange exchange = new ConsumerBrokerExchange();
       exchange.setConnectionContext(consumer.getConnectionContext().copy());
       try {
-        super.acknowledge(exchange, ack.get());
+        next.acknowledge(exchange, ack.get());
       } catch (Exception e) {
         LOG.warn(
             "Cannot acknowledge {} in {}; it will be redelivered",

@@ -2,7 +2,6 @@ package io.levee.activemq.failover;
 
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.ConsumerId;
@@ -18,8 +17,8 @@ import org.apache.activemq.transport.Transport;
 import org.apache.activemq.transport.TransportListener;
 
 /**
- * One connection of a {@code failover:} client. It listens on the transport, because a broker
- * filter sees neither command numbers, nor the end of a branch, nor a suppressed send.
+ * Reads the commands of a {@code failover:} {@link Client}. It listens on the transport, because a
+ * broker filter sees neither command numbers, nor the end of a branch, nor a suppressed send.
  *
  * <p>The client numbers its commands consecutively over all its reconnects, and replays them under
  * their first numbers. A lost command therefore leaves a gap. Thread-safe.
@@ -32,9 +31,8 @@ final class FailoverClient implements TransportListener {
   private final TransportListener broker;
   private final ConnectionState state;
   private final CommandNumbers received = new CommandNumbers();
-  private final Map<TransactionId, TransactionPart> open = new HashMap<>();
+  private final Map<TransactionId, TransactionPart> open;
   private final Map<TransactionId, Integer> checkedBefore;
-  private final Map<TransactionId, TransactionPart> refusedReplays = new HashMap<>();
 
   private Command current;
   private int currentNumber;
@@ -51,11 +49,13 @@ final class FailoverClient implements TransportListener {
       ConnectionState state,
       boolean reconnected,
       ReplayFence fence,
+      Map<TransactionId, TransactionPart> open,
       Map<TransactionId, Integer> checkedBefore) {
     this.checkedBefore = checkedBefore;
     this.transport = transport;
     this.state = state;
     this.fence = fence;
+    this.open = open;
     broker = transport.getTransportListener();
     mayBeReplaying = reconnected;
   }
@@ -106,7 +106,7 @@ final class FailoverClient implements TransportListener {
     if (begins) {
       lastBegun = info.getTransactionId();
     }
-    TransactionPart part = open.get(info.getTransactionId());
+    TransactionPart part = part(info.getTransactionId());
     if (part != null && (begins || info.getType() == TransactionInfo.END)) {
       part.end = begins ? null : Integer.valueOf(currentNumber);
     }
@@ -123,12 +123,12 @@ final class FailoverClient implements TransportListener {
   private boolean mayGetRedeliveries(ConsumerId id) {
     SessionState session = id == null ? null : state.getSessionState(id.getParentId());
     ConsumerState consumer = session == null ? null : session.getConsumerState(id);
-    return consumer == null || FailoverClients.getsRedeliveries(consumer.getInfo());
+    return consumer == null || Clients.getsRedeliveries(consumer.getInfo());
   }
 
   /** The client restores closed producers to replay a transaction, and then removes them again. */
   private void onReplayedRemoval(RemoveInfo remove) {
-    TransactionPart part = open.get(lastBegun);
+    TransactionPart part = part(lastBegun);
     if (part != null && remove.isProducerRemove()) {
       part.closedProducers++;
     }
@@ -149,7 +149,7 @@ final class FailoverClient implements TransportListener {
   /** The broker drops a replayed send if it has seen a later one of the same producer. */
   private synchronized void after(Command command) {
     if (command instanceof Message message && !currentArrived) {
-      TransactionPart part = open.get(message.getTransactionId());
+      TransactionPart part = part(message.getTransactionId());
       if (part != null && part.mayBeReplay) {
         part.refuse(TransactionPart.LOST);
       }
@@ -183,22 +183,15 @@ final class FailoverClient implements TransportListener {
         reason + " Closing the connection, so that the client drops its messages and reconnects.");
   }
 
-  synchronized TransactionPart begin(TransactionId id) {
-    TransactionPart part =
-        new TransactionPart(
-            this, id, currentNumber, checkedBefore.getOrDefault(id, currentNumber), mayBeReplaying);
-    open.put(id, part);
+  /** The part that the current command begins. */
+  synchronized TransactionPart begin(Client client, TransactionId id, long now) {
     hasBegun = true;
-    return part;
+    int firstUnchecked = checkedBefore.getOrDefault(id, currentNumber);
+    return new TransactionPart(client, id, currentNumber, firstUnchecked, mayBeReplaying, now);
   }
 
-  /** Null if the transaction is not open on this connection. */
-  synchronized TransactionPart part(TransactionId id) {
-    return open.get(id);
-  }
-
-  synchronized List<TransactionPart> parts() {
-    return List.copyOf(open.values());
+  private TransactionPart part(TransactionId id) {
+    return id == null ? null : open.get(id);
   }
 
   /** Whether every command that the client sent while the part was active has arrived here. */
@@ -228,22 +221,6 @@ final class FailoverClient implements TransportListener {
       }
     }
     return checked;
-  }
-
-  synchronized void close(TransactionPart part) {
-    open.remove(part.id);
-  }
-
-  /** The client may still replay the outcome that the part had on an earlier connection. */
-  synchronized void refused(TransactionPart part) {
-    if (part.mayBeReplay && part.id.isXATransaction()) {
-      refusedReplays.put(part.id, part);
-    }
-  }
-
-  /** Returns and forgets a part that was passed to {@link #refused}; null if there is none. */
-  synchronized TransactionPart takeRefused(TransactionId id) {
-    return refusedReplays.remove(id);
   }
 
   /** This connection has prepared a branch that no earlier one had prepared. */

@@ -1,9 +1,7 @@
 package io.levee.activemq.failover;
 
+import java.io.IOException;
 import javax.transaction.xa.XAException;
-import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
-import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.TransactionId;
 
 /**
@@ -18,43 +16,27 @@ import org.apache.activemq.command.TransactionId;
  * come from an unrelated broker, where the branch is still in doubt. During a rolling upgrade the
  * previous leader may have written no fence, so none is required then.
  */
-public final class ReplayedOutcomes extends BrokerFilter {
+public final class ReplayedOutcomes {
 
-  private final FailoverClients clients;
+  private static final ReplayedOutcomes NONE = new ReplayedOutcomes(null);
 
-  public ReplayedOutcomes(Broker next, FailoverClients clients) {
-    super(next);
-    this.clients = clients;
+  private final TransactionPart refused;
+
+  private ReplayedOutcomes(TransactionPart refused) {
+    this.refused = refused;
   }
 
-  @Override
-  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
-      throws Exception {
-    FailoverClient client = clients.reconnected(context);
-    TransactionPart replay = client == null ? null : client.takeRefused(id);
-    try {
-      super.commitTransaction(context, id, onePhase);
-    } catch (XAException e) {
-      if (onePhase || !isUnknown(e, replay) || !replay.client.fence.mayCover(replay.begin)) {
-        throw e;
-      }
-    }
+  /** Takes what {@code client}, which may be null, remembers of a refused replay of {@code id}. */
+  public static ReplayedOutcomes take(Client client, TransactionId id) {
+    TransactionPart refused = client == null ? null : client.refused.remove(id);
+    return refused == null ? NONE : new ReplayedOutcomes(refused);
   }
 
-  @Override
-  public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    FailoverClient client = clients.reconnected(context);
-    TransactionPart replay = client == null ? null : client.takeRefused(id);
-    try {
-      super.rollbackTransaction(context, id);
-    } catch (XAException e) {
-      if (!isUnknown(e, replay)) {
-        throw e;
-      }
-    }
+  public boolean confirmsCommit(XAException failure) throws IOException {
+    return confirmsRollback(failure) && refused.client.failover.fence.mayCover(refused.begin);
   }
 
-  private static boolean isUnknown(XAException failure, TransactionPart replay) {
-    return replay != null && failure.errorCode == XAException.XAER_NOTA;
+  public boolean confirmsRollback(XAException failure) {
+    return refused != null && failure.errorCode == XAException.XAER_NOTA;
   }
 }

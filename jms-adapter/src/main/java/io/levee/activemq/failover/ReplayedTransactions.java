@@ -6,15 +6,14 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
-import org.apache.activemq.broker.TransactionBroker;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConnectionInfo;
@@ -34,39 +33,24 @@ import org.apache.activemq.transaction.XATransaction;
  * their sends, but not their acknowledgements. The broker would confirm the commit and redeliver
  * the messages. Decision 022 explains the evidence.
  */
-public final class ReplayedTransactions extends BrokerFilter {
+public final class ReplayedTransactions {
 
   /** Not per connection, because any connection may join or complete an XA branch. */
   private final Map<TransactionId, List<TransactionPart>> open = new ConcurrentHashMap<>();
 
-  private final FailoverClients clients;
+  private final Broker broker;
+  private final Clients clients;
 
-  public ReplayedTransactions(Broker next, FailoverClients clients) {
-    super(next);
+  public ReplayedTransactions(Broker broker, Clients clients) {
+    this.broker = broker;
     this.clients = clients;
   }
 
-  @Override
-  public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
-    super.addConnection(context, info);
-    try {
-      clients.add(context, info);
-    } catch (IOException e) {
-      super.removeConnection(context, info, e); // the broker would keep the client id reserved
-      throw e;
-    }
-  }
-
-  @Override
-  public void removeConnection(ConnectionContext context, ConnectionInfo info, Throwable error)
-      throws Exception {
-    FailoverClient client = clients.remove(info);
-    try {
-      if (client != null) {
-        client.parts().forEach(part -> leave(context, part));
-      }
-    } finally {
-      super.removeConnection(context, info, error);
+  /** Call before the broker removes the connection. */
+  public void disconnecting(ConnectionContext context, ConnectionInfo info) {
+    Client client = clients.remove(info);
+    if (client != null) {
+      client.parts().forEach(part -> leave(context, part));
     }
   }
 
@@ -79,27 +63,27 @@ public final class ReplayedTransactions extends BrokerFilter {
           return others.isEmpty() ? null : others;
         });
     if (part.id.isXATransaction() && !isWhole(context, part)) {
-      BrokerTransactions.find(this, context, part.id)
+      BrokerTransactions.find(broker, context, part.id)
           .ifPresent(branch -> branch.setRollbackOnly(rolledBack(part)));
     }
   }
 
-  @Override
-  public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    super.beginTransaction(context, id);
-    FailoverClient client = clients.of(context);
-    if (client != null && !isInternal(context, id)) {
-      TransactionPart part = client.begin(id);
+  /** Starts to track a transaction that the broker has begun. */
+  public void begun(ConnectionContext context, TransactionId id) throws Exception {
+    Client client = clients.beginning(context, id);
+    if (client != null
+        && (id.isXATransaction() || (client.failover != null && !isInternal(context, id)))) {
+      TransactionPart part = client.begin(id, clients.now());
       if (id.isXATransaction() && transaction(context, id).isPrepared()) {
-        client.close(part);
-        client.fence.raiseAsync(part.begin); // the broker that prepared it may have died first
+        client.open.remove(id);
+        raiseFences(List.of(part)); // the broker that prepared it may have died first
         return;
       }
       open.merge(id, List.of(part), (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
     }
     if (id.isXATransaction()) {
       for (TransactionPart part : open.getOrDefault(id, List.of())) {
-        part.client.fence.create(part.begin);
+        part.fence().ifPresent(fence -> fence.create(part.begin));
       }
       fenceIfJoined(context, id);
     }
@@ -121,7 +105,9 @@ public final class ReplayedTransactions extends BrokerFilter {
     }
     for (TransactionPart part : parts) {
       try {
-        part.client.fence.raise(part.begin);
+        if (part.client.failover != null) {
+          part.client.failover.fence.raise(part.begin);
+        }
       } catch (IOException e) {
         part.refuse("the broker could not record that several connections share it. Retry it.");
         throw e;
@@ -129,94 +115,80 @@ public final class ReplayedTransactions extends BrokerFilter {
     }
   }
 
-  @Override
-  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    ConnectionContext context = producer.getConnectionContext();
-    TransactionId id = message.getTransactionId();
-    FailoverClient client = id == null ? null : clients.reconnected(context);
-    if (client != null) {
-      client.sendArrived();
-      TransactionPart part = client.part(id);
-      if (part == null && isReplayOfPrepared(context, id)) {
-        return;
-      }
-      if (part != null && client.isSending(message)) {
-        part.sender = message.getProducerId().getParentId();
-      }
-    }
-    super.send(producer, message);
-  }
-
-  @Override
-  public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    if (isReplayOfPrepared(context, id)) {
-      return XAResource.XA_OK;
-    }
-    List<TransactionPart> parts = open.getOrDefault(id, List.of());
-    boolean readOnly = false;
-    try {
-      requireWhole(context, id);
-      readOnly = super.prepareTransaction(context, id) == XAResource.XA_RDONLY;
-    } finally {
-      // The client replays a refused prepare too, and the cause of the refusal may be gone by then.
-      for (TransactionPart part : readOnly ? List.<TransactionPart>of() : parts) {
-        part.client.fence.raiseAsync(part.begin);
-      }
-    }
-    if (readOnly) {
-      return XAResource.XA_RDONLY;
-    }
-    parts.forEach(part -> part.client.prepared(id));
-    return XAResource.XA_OK;
-  }
-
-  @Override
-  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
+  /** Records a send of a reconnected client. Returns false if the broker must ignore it. */
+  public boolean admit(Client client, ProducerBrokerExchange producer, Message message)
       throws Exception {
-    requireWhole(context, id);
-    super.commitTransaction(context, id, onePhase);
+    TransactionId id = message.getTransactionId();
+    if (id == null) {
+      return true;
+    }
+    client.failover.sendArrived();
+    TransactionPart part = client.part(id);
+    if (part == null) {
+      return !isReplayOfPrepared(producer.getConnectionContext(), id);
+    }
+    if (client.failover.isSending(message)) {
+      part.sender = message.getProducerId().getParentId();
+    }
+    return true;
   }
 
-  @Override
-  public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    close(id);
-    super.rollbackTransaction(context, id);
+  public void voted(List<TransactionPart> parts, int vote) {
+    if (vote == XAResource.XA_RDONLY) {
+      return;
+    }
+    raiseFences(parts);
+    for (TransactionPart part : parts) {
+      if (part.client.failover != null) {
+        part.client.failover.prepared(part.id);
+      }
+    }
+  }
+
+  /** The client replays a refused prepare too, and the cause of the refusal may be gone by then. */
+  public void failedToPrepare(List<TransactionPart> parts) {
+    raiseFences(parts);
+  }
+
+  private static void raiseFences(List<TransactionPart> parts) {
+    parts.forEach(part -> part.fence().ifPresent(fence -> fence.raiseAsync(part.begin)));
   }
 
   /**
    * A client also replays a prepared branch, which has survived. The broker would dispatch its
    * messages twice, and durable subscriptions would then drop them as duplicates.
    */
-  private boolean isReplayOfPrepared(ConnectionContext context, TransactionId id) throws Exception {
+  public boolean isReplayOfPrepared(ConnectionContext context, TransactionId id) throws Exception {
     return id.isXATransaction() && context.isReconnect() && transaction(context, id).isPrepared();
   }
 
-  /** Also stops tracking the transaction. */
-  private void requireWhole(ConnectionContext context, TransactionId id) throws Exception {
-    List<TransactionPart> parts = close(id);
+  /** The error for a transaction that may have lost an operation, and must roll back. */
+  public Optional<Exception> findLoss(ConnectionContext context, List<TransactionPart> parts) {
     for (TransactionPart part : parts) {
       if (!isWhole(context, part)) {
-        parts.forEach(each -> each.client.refused(each));
-        super.rollbackTransaction(context, id);
-        throw rolledBack(part);
+        parts.stream()
+            .filter(each -> each.mayBeReplay && each.id.isXATransaction())
+            .forEach(each -> each.client.refused.put(each.id, each));
+        return Optional.of(rolledBack(part));
       }
     }
+    return Optional.empty();
   }
 
   private boolean isWhole(ConnectionContext context, TransactionPart part) {
     if (part.refusal != null || !part.mayBeReplay) {
       return part.refusal == null;
     }
-    boolean complete = part.client.hasAllCommands(part);
+    boolean complete = part.client.failover.hasAllCommands(part);
     return part.id.isXATransaction()
-        ? complete && !part.client.fence.covers(part.begin)
+        ? complete && !part.client.failover.fence.covers(part.begin)
         : complete || !mayHaveAcknowledged(context, part);
   }
 
   /** The client keeps the consumers of a local transaction open until it ends. */
   private boolean mayHaveAcknowledged(ConnectionContext context, TransactionPart part) {
     // Not proof by itself: another thread's close can overtake the commit.
-    boolean explained = part.client.lacksOnlyProducerCloses(part);
+    boolean explained = part.client.failover.lacksOnlyProducerCloses(part);
     return context.getConnectionState().getSessionStates().stream()
         .filter(
             state -> {
@@ -226,7 +198,7 @@ public final class ReplayedTransactions extends BrokerFilter {
             })
         .flatMap(state -> state.getConsumerStates().stream())
         .map(ConsumerState::getInfo)
-        .filter(FailoverClients::getsRedeliveries)
+        .filter(Clients::getsRedeliveries)
         .anyMatch(consumer -> !explained || !hasAlwaysBeenEmpty(consumer.getDestination()));
   }
 
@@ -235,8 +207,8 @@ public final class ReplayedTransactions extends BrokerFilter {
    */
   private boolean hasAlwaysBeenEmpty(ActiveMQDestination source) {
     return source.isQueue()
-        && getBrokerService().getNetworkConnectors().isEmpty()
-        && getDestinations(source).stream()
+        && broker.getBrokerService().getNetworkConnectors().isEmpty()
+        && broker.getDestinations(source).stream()
             .map(Destination::getDestinationStatistics)
             .allMatch(
                 queue ->
@@ -245,18 +217,18 @@ public final class ReplayedTransactions extends BrokerFilter {
                         && queue.getDequeues().getCount() == 0);
   }
 
-  private List<TransactionPart> close(TransactionId id) {
+  /** Stops tracking a transaction, and returns what each connection did in it. */
+  public List<TransactionPart> close(TransactionId id) {
     List<TransactionPart> parts = open.remove(id);
     if (parts == null) {
       return List.of();
     }
-    parts.forEach(part -> part.client.close(part));
+    parts.forEach(part -> part.client.open.remove(id));
     return parts;
   }
 
   private Transaction transaction(ConnectionContext context, TransactionId id) throws Exception {
-    return ((TransactionBroker) getAdaptor(TransactionBroker.class))
-        .getTransaction(context, id, true);
+    return BrokerTransactions.get(broker, context, id);
   }
 
   private static Exception rolledBack(TransactionPart part) {

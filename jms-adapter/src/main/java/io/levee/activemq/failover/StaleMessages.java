@@ -3,18 +3,10 @@ package io.levee.activemq.failover;
 import io.levee.activemq.limit.BrokerTransactions;
 import jakarta.jms.JMSException;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
-import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
-import org.apache.activemq.broker.region.Subscription;
-import org.apache.activemq.command.ConsumerId;
-import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.command.MessageId;
@@ -28,68 +20,31 @@ import org.apache.activemq.transaction.Transaction;
  * each message under a {@link DeliveryAlias}. It then drops its old copies itself, with one
  * rollback, and the broker can tell an acknowledgement of a copy that survived.
  */
-public final class StaleMessages extends BrokerFilter {
+final class StaleMessages {
 
   /** By then a client with default settings has given up a copy by itself. */
   private static final int MAX_REFUSALS = RedeliveryPolicy.DEFAULT_MAXIMUM_REDELIVERIES + 1;
 
-  private record Consumer(
-      FailoverClient client, DeliveryAlias alias, AtomicInteger refusalsInARow) {}
+  private final Broker next;
 
-  private final Map<ConsumerId, Consumer> consumers = new ConcurrentHashMap<>();
-  private final FailoverClients clients;
-
-  public StaleMessages(Broker next, FailoverClients clients) {
-    super(next);
-    this.clients = clients;
+  StaleMessages(Broker next) {
+    this.next = next;
   }
 
-  @Override
-  public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    FailoverClient client = clients.reconnected(context);
-    if (client != null && FailoverClients.getsRedeliveries(info)) {
-      consumers.put(
-          info.getConsumerId(), new Consumer(client, new DeliveryAlias(), new AtomicInteger()));
-    }
-    try {
-      return super.addConsumer(context, info);
-    } catch (Exception e) {
-      consumers.remove(info.getConsumerId());
-      throw e;
+  void applyAlias(ReconnectedConsumer consumer, MessageDispatch dispatch) {
+    if (consumer.client.failover.fence.exists()) {
+      dispatch.setMessage(consumer.alias.apply(dispatch.getMessage()));
     }
   }
 
-  @Override
-  public void removeConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    try {
-      super.removeConsumer(context, info);
-    } finally {
-      consumers.remove(info.getConsumerId());
-    }
-  }
-
-  @Override
-  public void preProcessDispatch(MessageDispatch dispatch) {
-    super.preProcessDispatch(dispatch);
-    Consumer consumer = consumers.get(dispatch.getConsumerId());
-    if (consumer != null && dispatch.getMessage() != null && consumer.client().fence.exists()) {
-      dispatch.setMessage(consumer.alias().apply(dispatch.getMessage()));
-    }
-  }
-
-  @Override
-  public void acknowledge(ConsumerBrokerExchange exchange, MessageAck ack) throws Exception {
-    Consumer consumer = consumers.get(ack.getConsumerId());
-    if (consumer == null) {
-      super.acknowledge(exchange, ack);
-      return;
-    }
-    FailoverClient client = consumer.client();
-    boolean aliased = client.fence.exists();
+  void acknowledge(ReconnectedConsumer consumer, ConsumerBrokerExchange exchange, MessageAck ack)
+      throws Exception {
+    Client client = consumer.client;
+    boolean aliased = client.failover.fence.exists();
     if (!aliased && mayHaveHiddenRedelivery(client, ack)) {
       throw disconnect(client, ack); // the next connection finds the fence
     }
-    boolean current = !aliased || resolve(consumer.alias(), ack);
+    boolean current = !aliased || resolve(consumer.alias, ack);
     TransactionPart part = client.part(ack.getTransactionId());
     if (part != null && (ack.isStandardAck() || ack.isIndividualAck())) {
       boolean applied = false;
@@ -100,24 +55,25 @@ public final class StaleMessages extends BrokerFilter {
         throw e;
       }
       if (applied) {
-        consumer.refusalsInARow().set(0);
+        consumer.refusalsInARow = 0;
       } else {
         part.refuse(TransactionPart.LOST);
         countRefusal(consumer, part, ack);
       }
     } else if (current) {
-      super.acknowledge(exchange, ack);
+      next.acknowledge(exchange, ack);
     } else if (ack.getMessageCount() > 1 && (ack.isPoisonAck() || ack.isStandardAck())) {
       throw disconnect(client, ack); // the client has forgotten the current messages of the range
     }
   }
 
   /** For a client whose first branch began on a lost connection, and never reached the broker. */
-  private static boolean mayHaveHiddenRedelivery(FailoverClient client, MessageAck ack) {
+  private static boolean mayHaveHiddenRedelivery(Client client, MessageAck ack) {
     boolean recognized = ack.isDeliveredAck() && ack.getFirstMessageId() == null;
     return client.parts().stream()
         .filter(part -> part.id.isXATransaction() && part.mayBeReplay)
-        .anyMatch(part -> recognized || (ack.isIndividualAck() && !client.hasAllCommands(part)));
+        .anyMatch(
+            part -> recognized || (ack.isIndividualAck() && !client.failover.hasAllCommands(part)));
   }
 
   /** Puts the broker's ids into {@code ack}. Returns false if it names an old copy. */
@@ -138,23 +94,23 @@ public final class StaleMessages extends BrokerFilter {
   /** The broker ignores an individual or early acknowledgement that it cannot match. */
   private boolean apply(ConsumerBrokerExchange exchange, MessageAck ack) throws Exception {
     Optional<Transaction> transaction =
-        BrokerTransactions.find(this, exchange.getConnectionContext(), ack.getTransactionId());
+        BrokerTransactions.find(next, exchange.getConnectionContext(), ack.getTransactionId());
     int before = transaction.map(Transaction::size).orElse(0);
-    super.acknowledge(exchange, ack);
+    next.acknowledge(exchange, ack);
     return transaction.filter(open -> open.size() > before).isPresent();
   }
 
   /** Without a redelivery limit, the client would retry the copy for ever. */
-  private static void countRefusal(Consumer consumer, TransactionPart part, MessageAck ack)
-      throws IOException {
-    if (part.id.isXATransaction() && consumer.refusalsInARow().incrementAndGet() > MAX_REFUSALS) {
+  private static void countRefusal(
+      ReconnectedConsumer consumer, TransactionPart part, MessageAck ack) throws IOException {
+    if (part.id.isXATransaction() && ++consumer.refusalsInARow > MAX_REFUSALS) {
       part.refuse(TransactionPart.LOST);
-      throw disconnect(consumer.client(), ack);
+      throw disconnect(consumer.client, ack);
     }
   }
 
-  private static IOException disconnect(FailoverClient client, MessageAck ack) {
-    return client.disconnect(
+  private static IOException disconnect(Client client, MessageAck ack) {
+    return client.failover.disconnect(
         "Consumer %s still holds a message from a lost connection, at or before %s."
             .formatted(ack.getConsumerId(), ack.getLastMessageId()));
   }

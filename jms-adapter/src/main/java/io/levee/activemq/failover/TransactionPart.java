@@ -1,5 +1,6 @@
 package io.levee.activemq.failover;
 
+import java.util.Optional;
 import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.TransactionId;
 
@@ -7,14 +8,14 @@ import org.apache.activemq.command.TransactionId;
  * What one connection did in a transaction that is neither prepared nor complete. Only an XA branch
  * can have several parts.
  */
-final class TransactionPart {
+public final class TransactionPart {
 
   static final String LOST = "part of it may have been lost with the connection. Retry it.";
 
-  final FailoverClient client;
+  final Client client;
   final TransactionId id;
 
-  /** The number of the command that began it. */
+  /** The number of the command that began it; 0 without {@code failover:}. */
   final int begin;
 
   /** The broker knows that the commands from its begin up to this one lost it nothing. */
@@ -23,7 +24,8 @@ final class TransactionPart {
   /** Whether it began before the client's replay was known to be over. */
   final boolean mayBeReplay;
 
-  final long since = System.nanoTime();
+  /** When it began, on the clock of {@link Clients}. */
+  final long since;
 
   /** The number of the command that ended it; null while the client can add to it. */
   volatile Integer end;
@@ -41,12 +43,23 @@ final class TransactionPart {
   volatile String refusal;
 
   TransactionPart(
-      FailoverClient client, TransactionId id, int begin, int firstUnchecked, boolean mayBeReplay) {
+      Client client,
+      TransactionId id,
+      int begin,
+      int firstUnchecked,
+      boolean mayBeReplay,
+      long since) {
+    this.since = since;
     this.client = client;
     this.id = id;
     this.begin = begin;
     this.firstUnchecked = firstUnchecked;
     this.mayBeReplay = mayBeReplay;
+  }
+
+  /** Empty unless the client can replay it. */
+  Optional<ReplayFence> fence() {
+    return Optional.ofNullable(client.failover).map(failover -> failover.fence);
   }
 
   void refuse(String reason) {

@@ -1,6 +1,6 @@
 /**
- * Keeps acknowledgements and transactions correct when a {@code failover:} client reconnects and
- * replays its state.
+ * Follows the state of each {@code failover:} or XA client, and keeps its acknowledgements and
+ * transactions correct over reconnects and timeouts.
  */
 @Internal
 package io.levee.activemq.failover;

@@ -1,13 +1,12 @@
 package io.levee.activemq.xa;
 
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.reflect.PrivateMembers;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
-import org.apache.activemq.broker.TransactionBroker;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.command.ConsumerId;
@@ -19,35 +18,35 @@ import org.apache.activemq.transaction.Transaction;
 /**
  * Lets an XA session start a branch while its previous one is undecided. The client acknowledges
  * everything it has received since its last completed branch, so the second range includes the
- * first. A message can belong to only one prepared branch, so this filter trims the overlap.
+ * first. A message can belong to only one prepared branch, so this class trims the overlap.
  */
-public final class OverlappingAcks extends BrokerFilter {
+public final class OverlappingAcks {
 
   /** Each consumer's latest range in an undecided branch, as the client sent it. */
   private final Map<ConsumerId, MessageAck> claims = new ConcurrentHashMap<>();
 
+  private final Broker next;
+
   public OverlappingAcks(Broker next) {
-    super(next);
+    this.next = next;
   }
 
-  @Override
   public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
     if (!isXaRange(ack)) {
-      super.acknowledge(consumer, ack);
+      next.acknowledge(consumer, ack);
       return;
     }
     Transaction branch =
-        ((TransactionBroker) getAdaptor(TransactionBroker.class))
-            .getTransaction(consumer.getConnectionContext(), ack.getTransactionId(), false);
+        BrokerTransactions.get(next, consumer.getConnectionContext(), ack.getTransactionId());
     int before = branch.size();
     ConsumerId id = ack.getConsumerId();
     MessageAck earlier = claims.get(id);
     if (earlier != null
         && earlier.getFirstMessageId().equals(ack.getFirstMessageId())
         && consumer.getSubscription() instanceof PrefetchSubscription subscription) {
-      super.acknowledge(consumer, trimmed(ack, earlier, dispatched(subscription)));
+      next.acknowledge(consumer, trimmed(ack, earlier, dispatched(subscription)));
     } else {
-      super.acknowledge(consumer, ack);
+      next.acknowledge(consumer, ack);
     }
     if (branch.size() > before) { // else the broker ignored the range
       claims.put(id, ack);

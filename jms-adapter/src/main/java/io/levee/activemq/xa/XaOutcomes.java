@@ -1,6 +1,7 @@
 package io.levee.activemq.xa;
 
 import io.levee.activemq.codec.BrokerXid;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.dtx.BranchTurns;
 import io.levee.dtx.XaErrors;
 import io.levee.store.BranchId;
@@ -17,9 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
-import org.apache.activemq.broker.TransactionBroker;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.state.ConnectionState;
@@ -33,98 +32,76 @@ import org.apache.activemq.transaction.Transaction;
  * operator completed. The transaction manager would never learn that the outcome differed from its
  * decision.
  */
-public final class XaOutcomes extends BrokerFilter {
+public final class XaOutcomes {
 
   private static final int PAGE = 1_000;
 
+  private final Broker broker;
   private final BranchAccess branches;
 
-  public XaOutcomes(Broker next, BranchAccess branches) {
-    super(next);
+  public XaOutcomes(Broker broker, BranchAccess branches) {
+    this.broker = broker;
     this.branches = branches;
   }
 
-  @Override
-  public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
+  public void requireUnused(TransactionId id) throws Exception {
     Optional<BranchInfo> forced = forced(id);
     if (forced.isPresent()) {
       throw error(
           XAException.XAER_DUPID,
           BranchRecovery.described(forced.get()) + " already exists. Use another XID.");
     }
-    super.beginTransaction(context, id);
   }
 
-  @Override
-  public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    return inTurn(id, () -> prepare(context, id));
-  }
-
-  /** Rolls a refused branch back at once, because its transaction manager will not complete it. */
-  private int prepare(ConnectionContext context, TransactionId id) throws Exception {
-    try {
-      int vote = super.prepareTransaction(context, id);
-      redeliverAfterRollback(context, id);
-      return vote;
-    } catch (IOException e) {
-      if (e.getCause() instanceof StoreException refusal
-          && (refusal.category() == Category.REFUSED || refusal.category() == Category.RETRY)) {
-        super.rollbackTransaction(context, id);
-        forgetPrepare(context, id);
-        XAException rolledBack = XaErrors.rolledBack(refusal);
-        throw error(rolledBack.errorCode, rolledBack.getMessage(), refusal);
-      }
-      throw e;
-    } catch (XAException e) {
-      forgetPrepare(context, id);
-      throw e;
+  /** The error for a prepare that the store refused; empty for any other failure. */
+  public static Optional<XAException> refusedPrepare(Exception failure) {
+    if (failure instanceof IOException
+        && failure.getCause() instanceof StoreException refusal
+        && (refusal.category() == Category.REFUSED || refusal.category() == Category.RETRY)) {
+      XAException rolledBack = XaErrors.rolledBack(refusal);
+      return Optional.of(error(rolledBack.errorCode, rolledBack.getMessage(), refusal));
     }
+    return Optional.empty();
   }
 
   /**
    * Removes the connection's state of the branch. Otherwise the connection would answer a repeated
    * prepare by itself, and report the branch as prepared.
    */
-  private void forgetPrepare(ConnectionContext context, TransactionId id) {
-    RegionBroker regions = (RegionBroker) getAdaptor(RegionBroker.class);
+  public void forgetPrepare(ConnectionContext context, TransactionId id) {
+    RegionBroker regions = (RegionBroker) broker.getAdaptor(RegionBroker.class);
     ConnectionState connection = regions.getConnectionStates().get(context.getConnectionId());
     if (connection != null) {
       connection.removeTransactionState(id);
     }
   }
 
-  private <T> T inTurn(TransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
+  /** Runs one of the steps that prepare or complete a branch, never two at a time. */
+  public <T> T inTurn(TransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
     return id.isXATransaction() ? branches.prepared().inTurn(named(id), step) : step.run();
   }
 
-  private void redeliverAfterRollback(ConnectionContext context, TransactionId id)
-      throws Exception {
+  /** Arranges that a rollback redelivers what the branch took from durable subscriptions. */
+  public void prepared(ConnectionContext context, TransactionId id) throws Exception {
     Set<DurableAck> acks = branches.prepared().durableAcks(named(id));
     if (!acks.isEmpty()) {
-      transaction(context, id).addSynchronization(new DurableRedelivery(this, acks));
+      transaction(context, id).addSynchronization(new DurableRedelivery(broker, acks));
     }
   }
 
   /** Returns the broker's transaction, or throws {@code XAER_NOTA} if there is none. */
   private Transaction transaction(ConnectionContext context, TransactionId id) throws Exception {
-    return ((TransactionBroker) getAdaptor(TransactionBroker.class))
-        .getTransaction(context, id, true);
+    return BrokerTransactions.get(broker, context, id);
   }
 
-  @Override
-  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
+  /** Commits a prepared branch in the store, and does nothing for any other transaction. */
+  public void commitInStore(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
-    inTurn(
-        id,
-        () -> {
-          requireNotForced(id);
-          if (isPrepared(context, id)) {
-            requireTwoPhases(id, onePhase);
-            end(id, PreparedBranches::commit);
-          }
-          super.commitTransaction(context, id, onePhase);
-          return null;
-        });
+    requireNotForced(id);
+    if (isPrepared(context, id)) {
+      requireTwoPhases(id, onePhase);
+      end(id, PreparedBranches::commit);
+    }
   }
 
   private static void requireTwoPhases(TransactionId id, boolean onePhase) throws XAException {
@@ -133,18 +110,12 @@ public final class XaOutcomes extends BrokerFilter {
     }
   }
 
-  @Override
-  public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    inTurn(
-        id,
-        () -> {
-          requireNotForced(id);
-          if (isPrepared(context, id)) {
-            end(id, PreparedBranches::rollback);
-          }
-          super.rollbackTransaction(context, id);
-          return null;
-        });
+  /** Rolls a prepared branch back in the store, and does nothing for any other transaction. */
+  public void rollBackInStore(ConnectionContext context, TransactionId id) throws Exception {
+    requireNotForced(id);
+    if (isPrepared(context, id)) {
+      end(id, PreparedBranches::rollback);
+    }
   }
 
   private boolean isPrepared(ConnectionContext context, TransactionId id) throws Exception {
@@ -180,8 +151,7 @@ public final class XaOutcomes extends BrokerFilter {
     }
   }
 
-  @Override
-  public void forgetTransaction(ConnectionContext context, TransactionId id) throws Exception {
+  public void forget(ConnectionContext context, TransactionId id) throws Exception {
     if (forced(id).isPresent()) {
       branches.prepared().forget(named(id));
       return;
@@ -195,10 +165,8 @@ public final class XaOutcomes extends BrokerFilter {
    * Adds the heuristically completed branches, so that their transaction managers learn the
    * outcome.
    */
-  @Override
-  public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
-    List<TransactionId> all =
-        new ArrayList<>(Arrays.asList(super.getPreparedTransactions(context)));
+  public TransactionId[] withHeuristic(TransactionId[] prepared) throws Exception {
+    List<TransactionId> all = new ArrayList<>(Arrays.asList(prepared));
     Page<BranchInfo> page = new Page<>(List.of(), true);
     long after = 0;
     while (page.more()) {

@@ -8,12 +8,10 @@ import jakarta.jms.TransactionRolledBackException;
 import java.util.Optional;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.Broker;
-import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.PrefetchSubscription;
-import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.TransactionId;
@@ -22,20 +20,22 @@ import org.apache.activemq.transport.TransportFilter;
 
 /**
  * Commits a transaction only with all of its operations. It waits for sends that flow control has
- * postponed. If an operation was refused or is still postponed, it rolls back and says why.
+ * postponed. If an operation was refused or is still postponed, it says why the transaction must
+ * roll back.
  *
  * <p>The broker alone would report "COMMIT FAILED" without the reason, leave a rollback-only
  * transaction open, and commit an XA transaction whose only operation was refused.
  */
-public final class TransactionAtomicityFilter extends BrokerFilter {
+public final class CompleteTransactions {
 
-  public TransactionAtomicityFilter(Broker next) {
-    super(next);
+  private final Broker next;
+
+  public CompleteTransactions(Broker next) {
+    this.next = next;
   }
 
-  @Override
-  public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
-    super.addConnection(context, info);
+  /** Call while the broker adds the connection. */
+  public void watchConnector(ConnectionContext context) throws ReflectiveOperationException {
     Optional<TransportFilter> stomp = Protocols.stompConnector(context);
     if (stomp.isPresent()) {
       StompRejections.watch(stomp.get(), id -> frameRejected(context, id));
@@ -44,82 +44,69 @@ public final class TransactionAtomicityFilter extends BrokerFilter {
 
   private void frameRejected(ConnectionContext context, TransactionId id) {
     Exception cause = new TransactionRolledBackException("One of its STOMP frames was rejected.");
-    BrokerTransactions.find(this, context, id).ifPresent(open -> open.setRollbackOnly(cause));
+    BrokerTransactions.find(next, context, id).ifPresent(open -> open.setRollbackOnly(cause));
   }
 
-  @Override
+  /** Passes a send on, and follows it if flow control postpones it. */
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
     Optional<Transaction> open =
         PostponableSend.applies(producer, message)
             ? findUnprepared(producer.getConnectionContext(), message.getTransactionId())
             : Optional.empty();
     if (open.isPresent()) {
-      PostponableSend.run(getNext(), open.get(), producer, message);
+      PostponableSend.run(next, open.get(), producer, message);
     } else {
-      super.send(producer, message);
+      next.send(producer, message);
     }
   }
 
-  @Override
-  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+  /** Call after each acknowledgement, also one that failed. */
+  public void acknowledged(ConsumerBrokerExchange consumer, MessageAck ack) {
     ConnectionContext context = consumer.getConnectionContext();
-    try {
-      super.acknowledge(consumer, ack);
-    } finally {
-      if (ack.isInTransaction()
-          && ack.isIndividualAck()
-          && Protocols.isAmqp(context)
-          && consumer.getSubscription() instanceof PrefetchSubscription subscription) {
-        BrokerTransactions.find(this, context, ack.getTransactionId())
-            .ifPresent(
-                open -> AmqpRedelivery.note(open, context, subscription, ack.getLastMessageId()));
-      }
+    if (ack.isInTransaction()
+        && ack.isIndividualAck()
+        && Protocols.isAmqp(context)
+        && consumer.getSubscription() instanceof PrefetchSubscription subscription) {
+      BrokerTransactions.find(next, context, ack.getTransactionId())
+          .ifPresent(
+              open -> AmqpRedelivery.note(open, context, subscription, ack.getLastMessageId()));
     }
   }
 
-  @Override
-  public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
-    requireComplete(context, id);
-    return super.prepareTransaction(context, id);
+  /** Adds the store's reason, if any, to the broker's error for a failed commit. */
+  public static Exception explainFailedCommit(TransactionId id, XAException failure) {
+    Optional<StoreException> refusal = Refusals.find(failure);
+    if (refusal.isEmpty()) {
+      return failure;
+    }
+    int code = failure.errorCode;
+    // The broker reports a failed post-commit step as XAER_RMERR, wrapped in a local transaction.
+    if (code == XAException.XAER_RMERR || failure.getCause() instanceof XAException) {
+      return Refusals.afterCommit(id, refusal.get());
+    }
+    boolean rolledBack = code >= XAException.XA_RBBASE && code <= XAException.XA_RBEND;
+    return rolledBack ? Refusals.rolledBack(id, refusal.get()) : failure;
   }
 
-  @Override
-  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
+  /** Waits for postponed sends. Returns the error if the transaction must roll back. */
+  public Optional<Exception> awaitAll(ConnectionContext context, TransactionId id)
       throws Exception {
-    requireComplete(context, id);
-    try {
-      super.commitTransaction(context, id, onePhase);
-    } catch (XAException e) {
-      StoreException refusal = Refusals.find(e).orElseThrow(() -> e);
-      // The broker reports a failed post-commit step as XAER_RMERR, wrapped in a local transaction.
-      if (e.errorCode == XAException.XAER_RMERR || e.getCause() instanceof XAException) {
-        throw Refusals.afterCommit(id, refusal);
-      }
-      boolean rolledBack =
-          e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;
-      throw rolledBack ? Refusals.rolledBack(id, refusal) : e;
-    }
-  }
-
-  private void requireComplete(ConnectionContext context, TransactionId id) throws Exception {
     Optional<Transaction> open = findUnprepared(context, id);
-    if (open.isEmpty()) {
-      return;
+    if (open.isPresent()) {
+      PostponedSends.await(open.get());
+      if (open.get().isRollbackOnly()) {
+        try {
+          open.get().prePrepare(); // throws, and is the only way to read the cause
+        } catch (XAException e) {
+          return Optional.of(explain(id, e));
+        }
+      }
     }
-    PostponedSends.await(open.get());
-    if (!open.get().isRollbackOnly()) {
-      return;
-    }
-    try {
-      open.get().prePrepare(); // throws, and is the only way to read the cause
-    } catch (XAException e) {
-      super.rollbackTransaction(context, id);
-      throw explain(id, e);
-    }
+    return Optional.empty();
   }
 
   private Optional<Transaction> findUnprepared(ConnectionContext context, TransactionId id) {
-    return BrokerTransactions.find(this, context, id).filter(open -> !open.isPrepared());
+    return BrokerTransactions.find(next, context, id).filter(open -> !open.isPrepared());
   }
 
   private static Exception explain(TransactionId id, XAException marked) {

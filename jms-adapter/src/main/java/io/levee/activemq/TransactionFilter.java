@@ -1,0 +1,242 @@
+package io.levee.activemq;
+
+import io.levee.activemq.atomicity.CompleteTransactions;
+import io.levee.activemq.failover.AcknowledgedRanges;
+import io.levee.activemq.failover.Client;
+import io.levee.activemq.failover.Clients;
+import io.levee.activemq.failover.ReplayedOutcomes;
+import io.levee.activemq.failover.ReplayedTransactions;
+import io.levee.activemq.failover.SendsOutsideBranches;
+import io.levee.activemq.failover.TransactionPart;
+import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.xa.OverlappingAcks;
+import io.levee.activemq.xa.XaOutcomes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.command.ConnectionInfo;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.SessionInfo;
+import org.apache.activemq.command.TransactionId;
+
+/**
+ * Lists what begin, send, acknowledge, prepare, commit and rollback do, in order. The rules are in
+ * the classes that it calls. Only this class rolls a transaction back.
+ *
+ * <p>A connection without {@code failover:} and XA has no {@link Client}, and skips those steps.
+ */
+final class TransactionFilter extends BrokerFilter {
+
+  private final Clients clients;
+  private final XaOutcomes outcomes;
+  private final ReplayedTransactions replays;
+  private final CompleteTransactions operations;
+  private final SendsOutsideBranches outside;
+  private final OverlappingAcks overlaps;
+  private final AcknowledgedRanges ranges;
+
+  TransactionFilter(Broker next, StoreHandle handle, Clients clients) {
+    super(next);
+    this.clients = clients;
+    outcomes = new XaOutcomes(next, handle);
+    replays = new ReplayedTransactions(next, clients);
+    operations = new CompleteTransactions(next);
+    outside = new SendsOutsideBranches(next, clients);
+    overlaps = new OverlappingAcks(next);
+    ranges = new AcknowledgedRanges(next, clients, overlaps);
+  }
+
+  @Override
+  public void beginTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    outcomes.requireUnused(id);
+    next.beginTransaction(context, id);
+    replays.begun(context, id);
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    Client client = clients.of(producer.getConnectionContext());
+    if (client != null) {
+      if (client.hasReconnected() && !replays.admit(client, producer, message)) {
+        return;
+      }
+      outside.check(client, producer, message);
+    }
+    operations.send(producer, message);
+  }
+
+  @Override
+  public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    Client client = clients.of(consumer.getConnectionContext());
+    if (client != null) {
+      outside.acknowledging(client, ack);
+    }
+    try {
+      if (client != null && client.hasReconnected()) {
+        ranges.acknowledge(consumer, ack); // passes ranges in the broker's order to the next step
+      } else {
+        overlaps.acknowledge(consumer, ack);
+      }
+    } finally {
+      operations.acknowledged(consumer, ack);
+    }
+  }
+
+  @Override
+  public int prepareTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    return outcomes.inTurn(
+        id,
+        () -> {
+          try {
+            int vote =
+                replays.isReplayOfPrepared(context, id) ? XAResource.XA_OK : prepare(context, id);
+            outcomes.prepared(context, id);
+            return vote;
+          } catch (XAException e) {
+            outcomes.forgetPrepare(context, id);
+            throw e;
+          }
+        });
+  }
+
+  private int prepare(ConnectionContext context, TransactionId id) throws Exception {
+    List<TransactionPart> parts = replays.close(id);
+    try {
+      requireWhole(context, id, parts);
+      int vote = next.prepareTransaction(context, id);
+      replays.voted(parts, vote);
+      return vote;
+    } catch (Exception e) {
+      replays.failedToPrepare(parts);
+      Optional<XAException> refusal = XaOutcomes.refusedPrepare(e);
+      if (refusal.isPresent()) {
+        rollBack(context, id, parts); // its transaction manager will not
+        throw refusal.get();
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void commitTransaction(ConnectionContext context, TransactionId id, boolean onePhase)
+      throws Exception {
+    ReplayedOutcomes replay = ReplayedOutcomes.take(clients.of(context), id);
+    try {
+      outcomes.inTurn(id, () -> commit(context, id, onePhase));
+    } catch (XAException e) {
+      if (onePhase || !replay.confirmsCommit(e)) {
+        throw e;
+      }
+    }
+  }
+
+  private Void commit(ConnectionContext context, TransactionId id, boolean onePhase)
+      throws Exception {
+    List<TransactionPart> parts = replays.close(id);
+    outcomes.commitInStore(context, id, onePhase);
+    requireWhole(context, id, parts);
+    try {
+      next.commitTransaction(context, id, onePhase);
+    } catch (XAException e) {
+      throw CompleteTransactions.explainFailedCommit(id, e);
+    }
+    return null;
+  }
+
+  @Override
+  public void rollbackTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    ReplayedOutcomes replay = ReplayedOutcomes.take(clients.of(context), id);
+    try {
+      outcomes.inTurn(
+          id,
+          () -> {
+            List<TransactionPart> parts = replays.close(id);
+            outcomes.rollBackInStore(context, id);
+            rollBack(context, id, parts);
+            return null;
+          });
+    } catch (XAException e) {
+      if (!replay.confirmsRollback(e)) {
+        throw e;
+      }
+    }
+  }
+
+  /** Rolls back and throws if a reconnect lost an operation, or if one was refused. */
+  private void requireWhole(
+      ConnectionContext context, TransactionId id, List<TransactionPart> parts) throws Exception {
+    Optional<Exception> refusal = replays.findLoss(context, parts);
+    if (refusal.isEmpty()) {
+      refusal = operations.awaitAll(context, id);
+    }
+    if (refusal.isPresent()) {
+      rollBack(context, id, parts);
+      throw refusal.get();
+    }
+  }
+
+  private void rollBack(ConnectionContext context, TransactionId id, List<TransactionPart> parts)
+      throws Exception {
+    try {
+      next.rollbackTransaction(context, id);
+    } finally {
+      outside.rolledBack(parts);
+    }
+  }
+
+  @Override
+  public void forgetTransaction(ConnectionContext context, TransactionId id) throws Exception {
+    outcomes.forget(context, id);
+  }
+
+  @Override
+  public TransactionId[] getPreparedTransactions(ConnectionContext context) throws Exception {
+    return outcomes.withHeuristic(next.getPreparedTransactions(context));
+  }
+
+  @Override
+  public void preProcessDispatch(MessageDispatch dispatch) {
+    ranges.dispatching(dispatch);
+    next.preProcessDispatch(dispatch);
+  }
+
+  @Override
+  public void addConnection(ConnectionContext context, ConnectionInfo info) throws Exception {
+    next.addConnection(context, info);
+    operations.watchConnector(context);
+    try {
+      clients.addIfFailover(context, info);
+    } catch (IOException e) {
+      next.removeConnection(context, info, e); // the broker would keep the client id reserved
+      throw e;
+    }
+  }
+
+  @Override
+  public void removeSession(ConnectionContext context, SessionInfo info) throws Exception {
+    Client client = clients.of(context);
+    if (client != null) {
+      client.removeSession(info.getSessionId());
+    }
+    next.removeSession(context, info);
+  }
+
+  @Override
+  public void removeConnection(ConnectionContext context, ConnectionInfo info, Throwable error)
+      throws Exception {
+    try {
+      replays.disconnecting(context, info);
+    } finally {
+      next.removeConnection(context, info, error);
+    }
+  }
+}

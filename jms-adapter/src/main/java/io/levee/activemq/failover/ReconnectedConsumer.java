@@ -1,0 +1,28 @@
+package io.levee.activemq.failover;
+
+import org.apache.activemq.broker.region.Subscription;
+import org.apache.activemq.command.ConsumerId;
+
+/** A queue consumer or durable subscriber of a client that has reconnected. */
+final class ReconnectedConsumer {
+
+  final Client client;
+  final ConsumerId id;
+  final DeliveryAlias alias = new DeliveryAlias();
+
+  /** Null once client and broker are known to have the same order. */
+  volatile ClientOrder order = new ClientOrder();
+
+  /** Set while a consumer from before the reconnect has not shown that it acknowledges. */
+  volatile Subscription unproven;
+
+  /** When a branch was first refused because this consumer may be silent; null if none was. */
+  volatile Long firstSuspicion;
+
+  int refusalsInARow; // only the connection's thread uses it
+
+  ReconnectedConsumer(Client client, ConsumerId id) {
+    this.client = client;
+    this.id = id;
+  }
+}
