@@ -53,12 +53,7 @@ public final class Clients {
       Map<TransactionId, TransactionPart> open = new ConcurrentHashMap<>();
       FailoverClient failover =
           new FailoverClient(
-              connection.getTransport(),
-              context.getConnectionState(),
-              reconnect,
-              fence,
-              open,
-              checked);
+              connection, context.getConnectionState(), reconnect, fence, open, checked);
       failover.attach();
       clients.put(
           id.getValue(), new Client(context.getConnectionState(), failover, reconnect, open));

@@ -3,6 +3,7 @@ package io.levee.activemq.failover;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.command.Command;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.Message;
@@ -25,8 +26,12 @@ import org.apache.activemq.transport.TransportListener;
  */
 final class FailoverClient implements TransportListener {
 
+  /** The first OpenWire version whose message ids have a text of their own. */
+  private static final int ALIAS_VERSION = 10;
+
   final ReplayFence fence;
 
+  private final TransportConnection connection;
   private final Transport transport;
   private final TransportListener broker;
   private final ConnectionState state;
@@ -45,14 +50,15 @@ final class FailoverClient implements TransportListener {
 
   /** {@code checkedBefore} is the {@link #checked} of the previous connection, or empty. */
   FailoverClient(
-      Transport transport,
+      TransportConnection connection,
       ConnectionState state,
       boolean reconnected,
       ReplayFence fence,
       Map<TransactionId, TransactionPart> open,
       Map<TransactionId, Integer> checkedBefore) {
     this.checkedBefore = checkedBefore;
-    this.transport = transport;
+    this.connection = connection;
+    transport = connection.getTransport();
     this.state = state;
     this.fence = fence;
     this.open = open;
@@ -167,8 +173,17 @@ final class FailoverClient implements TransportListener {
     currentArrived = true;
   }
 
-  synchronized boolean mayBeReplaying() {
-    return mayBeReplaying;
+  /**
+   * An older client would show the alias as {@code JMSMessageID}. It would also fail the end of the
+   * interrupted branch, after which it cannot start another.
+   */
+  boolean supportsAliases() {
+    return connection.getProtocolVersion() >= ALIAS_VERSION;
+  }
+
+  /** Whether its consumers get their messages under a {@link DeliveryAlias}. */
+  boolean usesAliases() {
+    return fence.exists() && supportsAliases();
   }
 
   /** The client restores its consumers before it replays a transaction. */

@@ -1,7 +1,10 @@
 package io.levee.activemq.failover;
 
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerId;
+import org.apache.activemq.command.MessageId;
 
 /** A queue consumer or durable subscriber of a client that has reconnected. */
 final class ReconnectedConsumer {
@@ -19,7 +22,8 @@ final class ReconnectedConsumer {
   /** When a branch was first refused because this consumer may be silent; null if none was. */
   volatile Long firstSuspicion;
 
-  int refusalsInARow; // only the connection's thread uses it
+  /** How often each copy was refused. Only the connection's thread uses it. */
+  final Map<MessageId, Integer> refusals = new HashMap<>();
 
   ReconnectedConsumer(Client client, ConsumerId id) {
     this.client = client;

@@ -32,7 +32,7 @@ final class StaleMessages {
   }
 
   void applyAlias(ReconnectedConsumer consumer, MessageDispatch dispatch) {
-    if (consumer.client.failover.fence.exists()) {
+    if (consumer.client.failover.usesAliases()) {
       dispatch.setMessage(consumer.alias.apply(dispatch.getMessage()));
     }
   }
@@ -40,10 +40,12 @@ final class StaleMessages {
   void acknowledge(ReconnectedConsumer consumer, ConsumerBrokerExchange exchange, MessageAck ack)
       throws Exception {
     Client client = consumer.client;
-    boolean aliased = client.failover.fence.exists();
-    if (!aliased && mayHaveHiddenRedelivery(client, ack)) {
+    boolean aliased = client.failover.usesAliases();
+    if (!aliased && client.failover.supportsAliases() && mayHaveHiddenRedelivery(client, ack)) {
       throw disconnect(client, ack); // the next connection finds the fence
     }
+    MessageId copy =
+        ack.getFirstMessageId() != null ? ack.getFirstMessageId() : ack.getLastMessageId();
     boolean current = !aliased || resolve(consumer.alias, ack);
     TransactionPart part = client.part(ack.getTransactionId());
     if (part != null && (ack.isStandardAck() || ack.isIndividualAck())) {
@@ -51,14 +53,14 @@ final class StaleMessages {
       try {
         applied = current && apply(exchange, ack);
       } catch (JMSException e) {
-        countRefusal(consumer, part, ack);
+        countRefusal(consumer, part, copy, ack);
         throw e;
       }
       if (applied) {
-        consumer.refusalsInARow = 0;
+        consumer.refusals.remove(copy);
       } else {
         part.refuse(TransactionPart.LOST);
-        countRefusal(consumer, part, ack);
+        countRefusal(consumer, part, copy, ack);
       }
     } else if (current) {
       next.acknowledge(exchange, ack);
@@ -100,10 +102,15 @@ final class StaleMessages {
     return transaction.filter(open -> open.size() > before).isPresent();
   }
 
-  /** Without a redelivery limit, the client would retry the copy for ever. */
+  /**
+   * Without a redelivery limit, the client would retry the copy for ever. The count is per copy,
+   * because each session of a connection consumer can hold one, and drops it after one rollback.
+   */
   private static void countRefusal(
-      ReconnectedConsumer consumer, TransactionPart part, MessageAck ack) throws IOException {
-    if (part.id.isXATransaction() && ++consumer.refusalsInARow > MAX_REFUSALS) {
+      ReconnectedConsumer consumer, TransactionPart part, MessageId copy, MessageAck ack)
+      throws IOException {
+    if (part.id.isXATransaction()
+        && consumer.refusals.merge(copy, 1, Integer::sum) > MAX_REFUSALS) {
       part.refuse(TransactionPart.LOST);
       throw disconnect(consumer.client, ack);
     }
