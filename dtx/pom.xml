@@ -34,6 +34,13 @@
       <artifactId>jboss-transaction-spi</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- For NamedConnectionFactory alone. Its users have it from their JMS client. -->
+    <dependency>
+      <groupId>jakarta.jms</groupId>
+      <artifactId>jakarta.jms-api</artifactId>
+      <version>3.1.0</version>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>io.levee</groupId>
       <artifactId>levee-store-leveldb</artifactId>

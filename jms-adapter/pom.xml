@@ -84,6 +84,12 @@
       <artifactId>levee-store-ratis</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the tests of NamedConnectionFactory, which need a broker. -->
+    <dependency>
+      <groupId>org.jboss</groupId>
+      <artifactId>jboss-transaction-spi</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>

@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 /** Which module may know which, read from the class files of all of them. */
 class ModuleDirectionTest {
 
+  private static final String JMS_WRAPPERS =
+      "io\\.levee\\.dtx\\.narayana\\.(NamedConnectionFactory|JmsProxy)";
+
   private static final JavaClasses LEVEE =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -93,11 +96,30 @@ class ModuleDirectionTest {
     classes()
         .that()
         .resideInAPackage("io.levee.dtx.narayana..")
+        .and()
+        .haveNameNotMatching(JMS_WRAPPERS)
         .should()
         .onlyDependOnClassesThat()
         .resideInAnyPackage(
             "java..", "javax.transaction.xa..", "io.levee.dtx..", "com.arjuna..", "org.jboss.tm..")
         .because("whoever loads it needs Narayana on the class path, and nothing else")
+        .check(LEVEE);
+    classes()
+        .that()
+        .haveNameMatching(JMS_WRAPPERS)
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage("java..", "javax.transaction.xa..", "io.levee.dtx..", "jakarta.jms")
+        .check(LEVEE);
+    noClasses()
+        .that()
+        .resideInAPackage("io.levee.dtx..")
+        .and()
+        .haveNameNotMatching(JMS_WRAPPERS)
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(JMS_WRAPPERS)
+        .because("the others must load without the JMS API")
         .check(LEVEE);
   }
 

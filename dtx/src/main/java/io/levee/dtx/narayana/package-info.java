@@ -46,6 +46,7 @@
  * </pre>
  *
  * <p>This package needs {@code narayana-jta} and {@code jboss-transaction-spi}, which {@code
- * levee-dtx} does not bring in. {@code io.levee.dtx} works without them.
+ * levee-dtx} does not bring in. {@link io.levee.dtx.narayana.NamedConnectionFactory}, for the
+ * clients of a broker, also needs {@code jakarta.jms-api}. {@code io.levee.dtx} works without them.
  */
 package io.levee.dtx.narayana;

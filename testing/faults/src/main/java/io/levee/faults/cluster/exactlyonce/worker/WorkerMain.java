@@ -2,11 +2,13 @@ package io.levee.faults.cluster.exactlyonce.worker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.dtx.narayana.NamedConnectionFactory;
 import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
 import io.levee.faults.cluster.exactlyonce.journal.Journal;
 import io.levee.narayana.Narayana;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
+import jakarta.jms.XAConnectionFactory;
 import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.InputStreamReader;
@@ -42,7 +44,7 @@ final class WorkerMain {
   private static final long PAUSE_AFTER_FAILURE_MILLIS = 20;
 
   private final Manager manager;
-  private final ActiveMQXAConnectionFactory broker;
+  private final XAConnectionFactory broker;
   private final SplittableRandom random;
   private final TimeoutRequests timeouts = new TimeoutRequests();
   private final CountDownLatch stop = new CountDownLatch(1);
@@ -50,7 +52,7 @@ final class WorkerMain {
 
   private WorkerMain(Manager manager, String brokerUrl, long seed) {
     this.manager = manager;
-    broker = new ActiveMQXAConnectionFactory(brokerUrl);
+    broker = new NamedConnectionFactory("broker", new ActiveMQXAConnectionFactory(brokerUrl));
     random = new SplittableRandom(seed);
   }
 
