@@ -92,6 +92,10 @@
              or rollback all of them. It applies at every start, so set it back to keep after one. -->
         <!-- <property name="inDoubtAtStart" value="keep"/> -->
 
+        <!-- Refuse a plain send that may have escaped from any slow XA branch of its connection. This also
+             refuses some valid sends: see levee/docs/operate.md. -->
+        <!-- <property name="strictXaSends" value="false"/> -->
+
         <!-- Lock the directory. A second broker waits for the lock, and takes over when the first one stops. -->
         <!-- <property name="useLock" value="true"/> -->
 

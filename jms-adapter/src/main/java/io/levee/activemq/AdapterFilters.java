@@ -15,6 +15,7 @@ import io.levee.activemq.xa.InDoubtRemovalGuard;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
@@ -32,10 +33,14 @@ final class AdapterFilters {
   private AdapterFilters() {}
 
   /** Replaces an earlier installation. Takes effect when the broker builds its filter chain. */
-  static void install(BrokerService broker, StoreHandle handle, LeaderFence.Leader leader) {
+  static void install(
+      BrokerService broker,
+      StoreHandle handle,
+      LeaderFence.Leader leader,
+      BooleanSupplier strictXaSends) {
     Clients clients = new Clients(handle);
     List<BrokerPlugin> all = new ArrayList<>();
-    all.add((Own) next -> belowPlugins(next, handle, clients));
+    all.add((Own) next -> belowPlugins(next, handle, clients, strictXaSends));
     all.addAll(userPlugins(broker));
     all.add(
         (Own)
@@ -64,7 +69,8 @@ final class AdapterFilters {
   }
 
   /** These filters act on requests, so security plug-ins must see each request first. */
-  private static Broker belowPlugins(Broker next, StoreHandle handle, Clients clients) {
+  private static Broker belowPlugins(
+      Broker next, StoreHandle handle, Clients clients, BooleanSupplier strictXaSends) {
     Broker chain = new BrokerChain(new FanOutFilter(next, handle::transactions));
     // The broker has just added its scheduler to the chain by the same setting.
     if (next.getBrokerService().isSchedulerSupport()) {
@@ -73,7 +79,7 @@ final class AdapterFilters {
     }
     chain = new UnknownNoLocal(chain, handle::current);
     chain = new InDoubtRemovalGuard(chain, handle);
-    return new TransactionFilter(chain, handle, clients);
+    return new TransactionFilter(chain, handle, clients, strictXaSends);
   }
 
   /** These filters must see failures and events before plug-ins do, and hide aliases from them. */

@@ -38,6 +38,7 @@ abstract class AdapterSettings extends ReplicationSettings {
   private boolean subscriptionStatistics = true;
   private long maxMessageBytes = Long.MAX_VALUE;
   private boolean storeAndDispatch = true;
+  private volatile boolean strictXaSends;
   private Optional<MonitorAddress> monitorAddress = Optional.empty();
   private int monitorMaxDestinations = 500;
 
@@ -250,6 +251,19 @@ abstract class AdapterSettings extends ReplicationSettings {
    */
   public void setSkipDamagedMessages(boolean skip) {
     options = options.withSkipDamagedMessages(skip);
+  }
+
+  /**
+   * Sets whether the broker refuses a send without a transaction that may have escaped from any
+   * slow XA branch of its connection. This also refuses some valid sends of clients that mix XA and
+   * plain sends. By default, only an open branch of the sending session counts.
+   */
+  public void setStrictXaSends(boolean strict) {
+    strictXaSends = strict;
+  }
+
+  final boolean hasStrictXaSends() {
+    return strictXaSends;
   }
 
   /**

@@ -334,7 +334,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   public TransactionStore createTransactionStore() throws IOException {
     if (brokerService != null) {
       // The broker calls this just before it installs its plug-ins, whether it has started or not.
-      AdapterFilters.install(brokerService, handle, node);
+      AdapterFilters.install(brokerService, handle, node, this::hasStrictXaSends);
     }
     Optional<BrokerStores> open = handle.current();
     return open.isPresent() ? open.get().transactions() : new LazyTransactionStore(handle);

@@ -14,6 +14,7 @@ import io.levee.activemq.xa.XaOutcomes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.broker.Broker;
@@ -25,6 +26,7 @@ import org.apache.activemq.command.ConnectionInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
+import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.SessionInfo;
 import org.apache.activemq.command.TransactionId;
 
@@ -44,13 +46,14 @@ final class TransactionFilter extends BrokerFilter {
   private final OverlappingAcks overlaps;
   private final AcknowledgedRanges ranges;
 
-  TransactionFilter(Broker next, StoreHandle handle, Clients clients) {
+  TransactionFilter(
+      Broker next, StoreHandle handle, Clients clients, BooleanSupplier strictXaSends) {
     super(next);
     this.clients = clients;
     outcomes = new XaOutcomes(next, handle);
     replays = new ReplayedTransactions(next, clients);
     operations = new CompleteTransactions(next);
-    outside = new SendsOutsideBranches(next, clients);
+    outside = new SendsOutsideBranches(clients, strictXaSends);
     overlaps = new OverlappingAcks(next);
     ranges = new AcknowledgedRanges(next, clients, overlaps);
   }
@@ -69,16 +72,32 @@ final class TransactionFilter extends BrokerFilter {
       if (client.hasReconnected() && !replays.admit(client, producer, message)) {
         return;
       }
-      outside.check(client, producer, message);
+      if (isOwn(producer, message)) {
+        SessionId session = message.getProducerId().getParentId();
+        if (message.isInTransaction()) {
+          client.used(session, message.getTransactionId());
+        } else {
+          outside.check(client, session, message);
+        }
+      }
     }
     operations.send(producer, message);
+  }
+
+  /** Copies that the broker makes, such as dead letters, keep the id of the first producer. */
+  private static boolean isOwn(ProducerBrokerExchange exchange, Message message) {
+    return exchange.getConnectionContext().getConnectionState() != null
+        && exchange.getProducerState() != null
+        && message.getProducerId() != null
+        && message.getProducerId().equals(exchange.getProducerState().getInfo().getProducerId());
   }
 
   @Override
   public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
     Client client = clients.of(consumer.getConnectionContext());
-    if (client != null) {
-      outside.acknowledging(client, ack);
+    // A connection consumer is in session -1, and acknowledges through any session.
+    if (client != null && ack.getConsumerId() != null && ack.getConsumerId().getSessionId() >= 0) {
+      client.used(ack.getConsumerId().getParentId(), ack.getTransactionId());
     }
     try {
       if (client != null && client.hasReconnected()) {

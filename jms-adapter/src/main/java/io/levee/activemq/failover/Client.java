@@ -33,7 +33,10 @@ public final class Client {
   /** Empty unless the client has reconnected. */
   final Map<ConsumerId, ReconnectedConsumer> consumers = new ConcurrentHashMap<>();
 
-  final Set<SessionId> sessionsInBranches = ConcurrentHashMap.newKeySet();
+  /** The last XA branch in which each session has sent or acknowledged. */
+  final Map<SessionId, TransactionId> latestBranches = new ConcurrentHashMap<>();
+
+  /** The sessions that have shown that they may send without a transaction. */
   final Set<SessionId> sessionsOutsideBranches = ConcurrentHashMap.newKeySet();
 
   /** When its first XA branch began; null before that. */
@@ -82,8 +85,19 @@ public final class Client {
     return open.values();
   }
 
+  /** Records that the session works in transaction {@code id}, which may be null. */
+  public void used(SessionId session, TransactionId id) {
+    TransactionPart part = part(id);
+    if (part != null) {
+      part.sessions.add(session);
+      if (id.isXATransaction()) {
+        latestBranches.put(session, id);
+      }
+    }
+  }
+
   public void removeSession(SessionId id) {
-    sessionsInBranches.remove(id);
+    latestBranches.remove(id);
     sessionsOutsideBranches.remove(id);
   }
 }

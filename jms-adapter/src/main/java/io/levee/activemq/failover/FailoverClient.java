@@ -113,8 +113,11 @@ final class FailoverClient implements TransportListener {
       lastBegun = info.getTransactionId();
     }
     TransactionPart part = part(info.getTransactionId());
-    if (part != null && (begins || info.getType() == TransactionInfo.END)) {
-      part.end = begins ? null : Integer.valueOf(currentNumber);
+    if (part != null && begins) {
+      part.end = null;
+      part.starts.incrementAndGet();
+    } else if (part != null && info.getType() == TransactionInfo.END) {
+      part.end = currentNumber;
     }
   }
 
@@ -161,11 +164,6 @@ final class FailoverClient implements TransportListener {
       }
     }
     current = null;
-  }
-
-  /** Whether the client itself has just sent {@code message}. Plug-ins also use its context. */
-  synchronized boolean isSending(Message message) {
-    return current instanceof Message sent && sent.getMessageId().equals(message.getMessageId());
   }
 
   /** The current send has reached the broker's filters. */
@@ -231,7 +229,8 @@ final class FailoverClient implements TransportListener {
   synchronized Map<TransactionId, Integer> checked() {
     Map<TransactionId, Integer> checked = new HashMap<>();
     for (TransactionPart part : open.values()) {
-      if (!part.acknowledged && part.refusal == null) {
+      boolean fenced = part.id.isXATransaction() && part.mayBeReplay && fence.covers(part.begin);
+      if (!part.acknowledged && part.refusal == null && !fenced) {
         checked.put(part.id, received.firstMissing(part.firstUnchecked));
       }
     }

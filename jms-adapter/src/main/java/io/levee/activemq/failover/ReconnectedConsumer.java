@@ -2,6 +2,7 @@ package io.levee.activemq.failover;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.MessageId;
@@ -21,6 +22,9 @@ final class ReconnectedConsumer {
 
   /** When a branch was first refused because this consumer may be silent; null if none was. */
   volatile Long firstSuspicion;
+
+  /** How many of those branches were known to be of its session. */
+  final AtomicInteger ownRefusals = new AtomicInteger();
 
   /** How often each copy was refused. Only the connection's thread uses it. */
   final Map<MessageId, Integer> refusals = new HashMap<>();

@@ -56,16 +56,32 @@ public final class ReplayedTransactions {
 
   /** The broker rolls back what a connection began, but not a branch that it only joined. */
   private void leave(ConnectionContext context, TransactionPart part) {
+    Optional<Transaction> transaction = BrokerTransactions.find(broker, context, part.id);
+    if (part.id.isXATransaction() && transaction.isPresent()) {
+      boolean joined = isJoinedBy(context, transaction.get());
+      if (!joined || !isWhole(context, part)) {
+        transaction.get().setRollbackOnly(rolledBack(part)); // another connection may prepare it
+      }
+      if (joined) {
+        forgetPart(part);
+        return;
+      }
+    }
+    close(part.id);
+  }
+
+  private void forgetPart(TransactionPart part) {
     open.computeIfPresent(
         part.id,
         (id, parts) -> {
           List<TransactionPart> others = parts.stream().filter(p -> !p.equals(part)).toList();
           return others.isEmpty() ? null : others;
         });
-    if (part.id.isXATransaction() && !isWhole(context, part)) {
-      BrokerTransactions.find(broker, context, part.id)
-          .ifPresent(branch -> branch.setRollbackOnly(rolledBack(part)));
-    }
+  }
+
+  private static boolean isJoinedBy(ConnectionContext context, Transaction transaction) {
+    return transaction instanceof XATransaction branch
+        && !context.getConnectionId().equals(branch.getConnectionId());
   }
 
   /** Starts to track a transaction that the broker has begun. */
@@ -98,9 +114,7 @@ public final class ReplayedTransactions {
   /** After a restart, one connection could replay and prepare before the other is back. */
   private void fenceIfJoined(ConnectionContext context, TransactionId id) throws Exception {
     List<TransactionPart> parts = open.getOrDefault(id, List.of());
-    if (parts.isEmpty()
-        || (transaction(context, id) instanceof XATransaction branch
-            && context.getConnectionId().equals(branch.getConnectionId()))) {
+    if (parts.isEmpty() || !isJoinedBy(context, transaction(context, id))) {
       return;
     }
     for (TransactionPart part : parts) {
@@ -123,14 +137,7 @@ public final class ReplayedTransactions {
       return true;
     }
     client.failover.sendArrived();
-    TransactionPart part = client.part(id);
-    if (part == null) {
-      return !isReplayOfPrepared(producer.getConnectionContext(), id);
-    }
-    if (client.failover.isSending(message)) {
-      part.sender = message.getProducerId().getParentId();
-    }
-    return true;
+    return client.part(id) != null || !isReplayOfPrepared(producer.getConnectionContext(), id);
   }
 
   public void voted(List<TransactionPart> parts, int vote) {
@@ -166,8 +173,10 @@ public final class ReplayedTransactions {
   public Optional<Exception> findLoss(ConnectionContext context, List<TransactionPart> parts) {
     for (TransactionPart part : parts) {
       if (!isWhole(context, part)) {
+        Client asking = clients.of(context); // only its replay can go on to an outcome
         parts.stream()
-            .filter(each -> each.mayBeReplay && each.id.isXATransaction())
+            .filter(
+                each -> each.client.equals(asking) && each.mayBeReplay && each.id.isXATransaction())
             .forEach(each -> each.client.refused.put(each.id, each));
         return Optional.of(rolledBack(part));
       }

@@ -3,7 +3,7 @@ package io.levee.activemq.failover;
 import io.levee.activemq.access.AdapterLog;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
+import java.util.stream.Stream;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerControl;
@@ -16,8 +16,12 @@ import org.slf4j.LoggerFactory;
  * Rolls back the XA branches of a consumer that has stopped acknowledging, and then closes it.
  *
  * <p>After a reconnect, the client fails the end of a branch that had received a message. If no
- * rollback follows, its consumer goes on receiving, but never acknowledges again. Narayana sends
- * none unless the resource was delisted before the commit. Only a new consumer works again.
+ * rollback follows, its consumer goes on receiving, but never acknowledges again, and a close that
+ * waits for the outcome never happens. Narayana sends none unless the resource was delisted before
+ * the commit.
+ *
+ * <p>The evidence is an abandoned branch: one that ended after the consumer was created, and that
+ * has had no outcome during the whole of a later branch.
  */
 final class SilentConsumers {
 
@@ -25,6 +29,9 @@ final class SilentConsumers {
 
   /** Long enough for a working consumer to acknowledge, and for a rollback to arrive. */
   private static final Duration GRACE = Duration.ofSeconds(10);
+
+  /** The first refusal can hit a branch that ended just before a message arrived. */
+  private static final int MAX_OWN_REFUSALS = 3;
 
   private final Clients clients;
 
@@ -40,7 +47,11 @@ final class SilentConsumers {
   }
 
   void removing(ReconnectedConsumer consumer) {
-    consumer.client.parts().forEach(part -> refuseIfSuspect(part, consumer));
+    for (TransactionPart part : consumer.client.parts()) {
+      if (isSuspect(part, consumer)) {
+        part.closedSuspects.add(consumer.id);
+      }
+    }
     consumer.unproven = null;
   }
 
@@ -56,70 +67,86 @@ final class SilentConsumers {
   /** After another reconnect, the consumer might no longer show that it had a message. */
   void begun(TransactionPart part) throws IOException {
     if (part.client.consumers.values().stream()
-        .anyMatch(each -> each.unproven != null && !unfinished(part, each).isEmpty())) {
+        .anyMatch(each -> abandonedBefore(part, each).findAny().isPresent())) {
       part.client.failover.fence.raise(part.begin);
     }
   }
 
   /** Call before the branch is prepared or committed. */
   void check(ConnectionContext context, TransactionPart part) {
+    part.closedSuspects.stream()
+        .filter(id -> mayHaveReceived(part, id))
+        .forEach(id -> refuse(part, id));
     for (ReconnectedConsumer consumer : part.client.consumers.values()) {
-      if (refuseIfSuspect(part, consumer)
-          && isOlderThanGrace(consumer.firstSuspicion)
-          && unfinished(part, consumer).stream().anyMatch(other -> isOlderThanGrace(other.since))
-          && !mayBeBusy(part)) {
-        close(context, consumer.id);
+      if (isSuspect(part, consumer)) {
+        refuse(part, consumer.id);
+        if (staysSilent(part, consumer)) {
+          close(context, consumer.id);
+        }
+      } else if (!holdsMessages(consumer) || abandoned(consumer).findAny().isEmpty()) {
+        consumer.firstSuspicion = null;
+        consumer.ownRefusals.set(0);
       }
     }
   }
 
-  private boolean isOlderThanGrace(long since) {
-    return !clients.isWithin(GRACE, since);
+  /** Whether {@code part} may have received from the consumer without acknowledging. */
+  private static boolean isSuspect(TransactionPart part, ReconnectedConsumer consumer) {
+    return mayHaveReceived(part, consumer.id)
+        && holdsMessages(consumer)
+        && abandonedBefore(part, consumer).findAny().isPresent();
   }
 
-  /** Whether {@code part} may have received from the consumer without acknowledging. */
-  private boolean refuseIfSuspect(TransactionPart part, ReconnectedConsumer consumer) {
-    Subscription subscription = consumer.unproven;
-    if (subscription == null
-        || !part.id.isXATransaction()
-        || part.acknowledged
-        || !part.mayBelongTo(consumer.id.getParentId())) {
-      return false;
+  private static boolean mayHaveReceived(TransactionPart part, ConsumerId id) {
+    return part.id.isXATransaction() && !part.acknowledged && part.mayBelongTo(id.getParentId());
+  }
+
+  private static boolean holdsMessages(ReconnectedConsumer consumer) {
+    Subscription unproven = consumer.unproven;
+    return unproven != null && unproven.getDispatchedQueueSize() > 0;
+  }
+
+  private static Stream<TransactionPart> abandonedBefore(
+      TransactionPart part, ReconnectedConsumer consumer) {
+    return abandoned(consumer).filter(other -> other.endedBefore(part.begin));
+  }
+
+  /** The branches whose missing rollback can have silenced the consumer. */
+  private static Stream<TransactionPart> abandoned(ReconnectedConsumer consumer) {
+    Subscription unproven = consumer.unproven;
+    if (unproven == null) {
+      return Stream.empty();
     }
-    if (subscription.getDispatchedQueueSize() == 0 || unfinished(part, consumer).isEmpty()) {
-      consumer.firstSuspicion = null;
-      return false;
-    }
-    if (consumer.firstSuspicion == null) {
-      consumer.firstSuspicion = clients.now();
-    }
+    int created = unproven.getConsumerInfo().getCommandId();
+    return consumer.client.parts().stream()
+        .filter(part -> part.id.isXATransaction() && part.end != null && !part.endedBefore(created))
+        .filter(part -> part.mayBelongTo(consumer.id.getParentId()));
+  }
+
+  private static void refuse(TransactionPart part, ConsumerId id) {
     part.refuse(
         ("consumer %s may have stopped acknowledging, because an earlier branch had no outcome."
                 + " Create the consumer again, and delist the resource before each commit.")
-            .formatted(consumer.id));
-    return true;
+            .formatted(id));
   }
 
-  /** The other branches whose missing rollback can have silenced the consumer. */
-  private static List<TransactionPart> unfinished(
-      TransactionPart part, ReconnectedConsumer consumer) {
-    return others(part).stream()
-        .filter(other -> other.id.isXATransaction() && (other.mayBeReplay || other.end != null))
-        .filter(other -> other.mayBelongTo(consumer.id.getParentId()))
-        .toList();
-  }
-
-  /** A branch without sends can be another session's, while the consumer's own works for long. */
-  private boolean mayBeBusy(TransactionPart part) {
+  /**
+   * Counts a refusal. Branches of its own session show that the consumer is silent. Otherwise only
+   * time tells it from one that is waiting to be polled.
+   */
+  private boolean staysSilent(TransactionPart part, ReconnectedConsumer consumer) {
+    if (consumer.firstSuspicion == null) {
+      consumer.firstSuspicion = clients.now();
+    }
     int sessions = part.client.state.getSessionIds().size() - 1; // not session -1
-    return part.sender == null
-        && sessions > 1
-        && others(part).stream()
-            .anyMatch(other -> other.end == null && isOlderThanGrace(other.since));
-  }
-
-  private static List<TransactionPart> others(TransactionPart part) {
-    return part.client.parts().stream().filter(other -> !other.equals(part)).toList();
+    if (sessions == 1 || part.sessions.contains(consumer.id.getParentId())) {
+      return consumer.ownRefusals.incrementAndGet() >= MAX_OWN_REFUSALS;
+    }
+    boolean mayBeBusy =
+        part.client.parts().stream()
+            .filter(other -> !other.equals(part) && other.end == null)
+            .anyMatch(other -> !clients.isWithin(GRACE, other.since));
+    return !mayBeBusy && !clients.isWithin(GRACE, consumer.firstSuspicion);
   }
 
   private static void close(ConnectionContext context, ConsumerId id) {

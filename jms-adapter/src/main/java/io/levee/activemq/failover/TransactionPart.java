@@ -1,6 +1,10 @@
 package io.levee.activemq.failover;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.command.ConsumerId;
 import org.apache.activemq.command.SessionId;
 import org.apache.activemq.command.TransactionId;
 
@@ -30,8 +34,14 @@ public final class TransactionPart {
   /** The number of the command that ended it; null while the client can add to it. */
   volatile Integer end;
 
-  /** The session of its latest send; null if it has none. */
-  volatile SessionId sender;
+  /** The sessions that have sent or acknowledged in it. The broker learns of no others. */
+  final Set<SessionId> sessions = ConcurrentHashMap.newKeySet();
+
+  /** How often a session has started, joined or resumed it. */
+  final AtomicInteger starts = new AtomicInteger(1);
+
+  /** Consumers that may have delivered to it without acknowledging, and that are closed since. */
+  final Set<ConsumerId> closedSuspects = ConcurrentHashMap.newKeySet();
 
   /** Whether an acknowledgement has arrived whose message would be redelivered without it. */
   volatile boolean acknowledged;
@@ -66,8 +76,13 @@ public final class TransactionPart {
     refusal = reason;
   }
 
-  /** Only a send tells the session of a transaction. */
+  /** Whether it has ended, and before the command with this number. Numbers wrap. */
+  boolean endedBefore(int command) {
+    Integer ended = end;
+    return ended != null && command - ended > 0;
+  }
+
   boolean mayBelongTo(SessionId session) {
-    return sender == null || sender.equals(session);
+    return sessions.size() < starts.get() || sessions.contains(session);
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.FailoverCase;
 import io.levee.activemq.XaBrokerCase;
-import jakarta.jms.IllegalStateException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
@@ -156,60 +155,6 @@ final class ClientStateTest extends FailoverCase {
     client.rollback(branch);
     processUntil(client.session.createConsumer(A), "second");
     assertBookedOnce("first", "second");
-  }
-
-  @Test
-  void aSendBetweenTheEndAndTheRollbackOfATimeoutIsRefused() throws Exception {
-    client = new XaClient(this, broker.getTransportConnectors().get(0).getUri().toString());
-    client.begin(1);
-    client.send("in time");
-    Thread.sleep(600); // as long as a timeout
-    client.resource.end(XaBrokerCase.xid(1), XAResource.TMFAIL);
-    assertThatThrownBy(() -> client.send("too late"))
-        .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("outside its XA transaction");
-    client.rollback(1);
-    assertThat(stored(B)).isZero();
-  }
-
-  @Test
-  void aSessionWithAnAbandonedBranchCannotSendOutsideABranch() throws Exception {
-    client = new XaClient(this, url());
-    client.sendAndEnd(1, "abandoned");
-    reconnect(client.connection);
-    for (int attempt = 0; attempt < 2; attempt++) {
-      assertThatThrownBy(() -> send(client.session, B, "too late"))
-          .hasMessageContaining("outside its XA transaction");
-    }
-    assertThat(stored(B)).isZero();
-  }
-
-  @Test
-  void aSessionThatAllowsItSendsOutsideBranchesBesideAnXaSession() throws Exception {
-    client = new XaClient(this, url() + "&jms.xaAckMode=" + Session.AUTO_ACKNOWLEDGE);
-    client.sendAndEnd(1, "in a branch");
-    client.prepareAndCommit(1);
-    client.send("after the commit");
-    client.sendAndEnd(2, "rolled back");
-    send(client.connection.createXASession(), B, "by another session");
-    client.rollback(2);
-    client.begin(3);
-    Thread.sleep(600); // as long as a timeout
-    client.end(3);
-    client.rollback(3);
-    client.send("an error report");
-    assertThat(stored(B)).isEqualTo(4);
-  }
-
-  @Test
-  void aSessionThatAllowsItSendsOutsideBranchesRightAfterAReconnect() throws Exception {
-    client = new XaClient(this, url() + "&jms.xaAckMode=" + Session.AUTO_ACKNOWLEDGE);
-    Session plain = client.connection.createXASession();
-    reconnect(client.connection);
-    client.sendAndEnd(1, "in a branch");
-    client.prepareAndCommit(1);
-    send(plain, B, "outside");
-    assertThat(stored(B)).isEqualTo(2);
   }
 
   @Test

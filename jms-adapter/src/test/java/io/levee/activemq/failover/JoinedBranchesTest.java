@@ -1,0 +1,102 @@
+package io.levee.activemq.failover;
+
+import static io.levee.activemq.XaBrokerCase.xid;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.levee.activemq.FailoverCase;
+import jakarta.jms.Session;
+import java.util.List;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.broker.ConnectionContext;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** However a branch of two connections ends, neither connection's state keeps it. */
+final class JoinedBranchesTest extends FailoverCase {
+
+  private enum Ending {
+    ONE_PHASE,
+    TWO_PHASES,
+    ROLLBACK,
+    OWNER_CLOSES
+  }
+
+  private XaClient owner;
+  private XaClient joiner;
+
+  private void shareABranch(boolean failover) throws Exception {
+    start(Store.LEVEE);
+    String url = failover ? url() : broker.getTransportConnectors().get(0).getUri().toString();
+    owner = new XaClient(this, url);
+    joiner = new XaClient(this, url);
+    owner.sendAndEnd(1, "first half");
+    joiner.resource.start(xid(1), XAResource.TMJOIN);
+    joiner.send("second half");
+    joiner.end(1);
+  }
+
+  private Client stateOf(XaClient client) throws Exception {
+    return stateOf((ActiveMQConnection) client.connection);
+  }
+
+  private Client stateOf(ActiveMQConnection connection) throws Exception {
+    ConnectionContext context = new ConnectionContext();
+    context.setConnectionId(connection.getConnectionInfo().getConnectionId());
+    return RuleClock.clientsOf(broker).of(context);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, ONE_PHASE, 2",
+    "true, TWO_PHASES, 2",
+    "true, ROLLBACK, 0",
+    "true, OWNER_CLOSES, 0",
+    "false, TWO_PHASES, 2",
+    "false, OWNER_CLOSES, 0"
+  })
+  void theJoinerForgetsTheBranch(boolean failover, Ending ending, int sent) throws Exception {
+    shareABranch(failover);
+    assertThat(stateOf(joiner).open).hasSize(1);
+    switch (ending) {
+      case ONE_PHASE -> owner.resource.commit(xid(1), true);
+      case TWO_PHASES -> owner.prepareAndCommit(1);
+      case ROLLBACK -> owner.rollback(1);
+      case OWNER_CLOSES -> owner.connection.close();
+    }
+    assertThat(stateOf(joiner).open).isEmpty();
+    assertThat(stored(B)).isEqualTo(sent);
+    joiner.connection.close();
+    assertThat(stateOf(joiner)).isNull();
+  }
+
+  @Test
+  void neitherConnectionKeepsAReplayThatWasRefusedAndRolledBack() throws Exception {
+    shareABranch(true);
+    start(Store.LEVEE);
+    roundTrip(owner.connection);
+    roundTrip(joiner.connection);
+    assertThat(owner.failureOfPrepare(1)).isEqualTo(XAException.XA_RBCOMMFAIL);
+    owner.rollback(1);
+    for (XaClient client : List.of(owner, joiner)) {
+      assertThat(stateOf(client).open).isEmpty();
+      assertThat(stateOf(client).refused).isEmpty();
+    }
+  }
+
+  @Test
+  void aPlainClientWithoutXaHasNoState() throws Exception {
+    start(Store.LEVEE);
+    var plain =
+        (ActiveMQConnection)
+            connect(new ActiveMQConnectionFactory(broker.getTransportConnectors().get(0).getUri()));
+    var session = plain.createSession(Session.SESSION_TRANSACTED);
+    send(session, B, "local");
+    session.commit();
+    assertThat(stored(B)).isEqualTo(1);
+    assertThat(stateOf(plain)).isNull();
+  }
+}

@@ -1,0 +1,116 @@
+package io.levee.activemq.failover;
+
+import static io.levee.activemq.XaBrokerCase.codeOf;
+import static io.levee.activemq.XaBrokerCase.xid;
+import static javax.transaction.xa.XAException.XA_RBCOMMFAIL;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.levee.activemq.FailoverCase;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import java.time.Duration;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A branch is refused for a consumer's silence only if another branch was abandoned before it. */
+final class SilentConsumersTest extends FailoverCase {
+
+  private RuleClock clock;
+  private XaClient client;
+  private XAResource sibling;
+  private int branch = 100;
+
+  @BeforeEach
+  void startBroker() throws Exception {
+    start(Store.LEVEE);
+    clock = new RuleClock(broker);
+    client = new XaClient(this, url());
+    sibling = client.connection.createXASession().getXAResource();
+    put(A, "order");
+  }
+
+  /** Returns the vote or the error code for an empty branch of another session. */
+  private int emptyBranch() throws XAException {
+    sibling.start(xid(++branch), XAResource.TMNOFLAGS);
+    sibling.end(xid(branch), XAResource.TMSUCCESS);
+    try {
+      return sibling.prepare(xid(branch));
+    } catch (XAException e) {
+      return e.errorCode;
+    }
+  }
+
+  private MessageConsumer interruptAReceive() throws Exception {
+    MessageConsumer orders = client.session.createConsumer(A);
+    client.begin(1);
+    receive(orders, 1);
+    reconnect(client.connection);
+    awaitPrefetched(orders, 1);
+    return orders;
+  }
+
+  @Test
+  void otherSessionsCommitWhileAnInterruptedHandlerIsStillWorking() throws Exception {
+    interruptAReceive();
+    for (int minutes = 0; minutes < 3; minutes++) {
+      assertThat(emptyBranch()).isEqualTo(XAResource.XA_RDONLY);
+      clock.advance(Duration.ofMinutes(1));
+    }
+  }
+
+  @Test
+  void aBranchCommitsWhileOneThatEndedAfterItsBeginAwaitsTheRollback() throws Exception {
+    interruptAReceive();
+    sibling.start(xid(2), XAResource.TMNOFLAGS);
+    assertThatThrownBy(() -> client.end(1)).isInstanceOf(XAException.class);
+    sibling.end(xid(2), XAResource.TMSUCCESS);
+    assertThat(sibling.prepare(xid(2))).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  /** The client replays an abandoned branch after every later reconnect. */
+  @Test
+  void aConsumerThatIsYoungerThanTheAbandonedBranchIsNoSuspect() throws Exception {
+    client.sendAndEnd(1, "abandoned");
+    MessageConsumer orders = client.session.createConsumer(A);
+    awaitPrefetched(orders, 1);
+    reconnect(client.connection);
+    awaitPrefetched(orders, 1);
+    assertThat(emptyBranch()).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  /** Spring closes its consumer inside the transaction, and the client waits for the outcome. */
+  @Test
+  void theMessagesOfAConsumerWhoseCloseAwaitsAnAbandonedBranchGoToOthers() throws Exception {
+    interruptAReceive().close();
+    assertThatThrownBy(() -> client.end(1)).isInstanceOf(XAException.class);
+    MessageConsumer other = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
+
+    assertThat(emptyBranch()).isEqualTo(XA_RBCOMMFAIL);
+    clock.advance(Duration.ofSeconds(10));
+    assertThat(emptyBranch()).isEqualTo(XA_RBCOMMFAIL);
+    assertThat(receive(other, 1)).containsExactly("order");
+    assertThat(emptyBranch()).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  @Test
+  void theSessionOfASilentConsumerLosesThreeBranchesWithoutAnyWait() throws Exception {
+    interruptAReceive();
+    assertThatThrownBy(() -> client.end(1)).isInstanceOf(XAException.class);
+    for (int refused = 2; refused <= 4; refused++) {
+      client.sendAndEnd(refused, "refused");
+      int each = refused;
+      assertThat(codeOf(() -> client.prepare(each))).isEqualTo(XA_RBCOMMFAIL);
+    }
+    eventually(() -> broker.getDestination(A).getConsumers().isEmpty());
+
+    client.begin(5);
+    client.send(receive(client.session.createConsumer(A), 1).get(0));
+    client.end(5);
+    client.prepareAndCommit(5);
+    assertThat(stored(A)).isZero();
+    assertThat(stored(B)).isEqualTo(1);
+  }
+}
