@@ -56,6 +56,7 @@ public final class XaCampaign implements ClusterCampaign {
     SplittableRandom random = new SplittableRandom(run.seed());
     List<Attempt.Outcome> outcomes = new ArrayList<>();
     List<String> faults = new ArrayList<>();
+    int mostAttempts = 0;
     for (int number = 0; number < run.rounds(); number++) {
       int index = Math.floorMod(run.seed() + number, KILLS.size());
       XaRound round = new XaRound(cluster, database, recovery, KILLS.get(index), number);
@@ -66,17 +67,19 @@ public final class XaCampaign implements ClusterCampaign {
       }
       found.forEach(fault -> run.out().println("     FAILED: " + fault));
       faults.addAll(found);
+      mostAttempts = Math.max(mostAttempts, round.mostAttempts());
     }
     if (!faults.isEmpty()) {
       throw new CampaignFailure(String.join("\n", faults));
     }
     cluster.verify();
-    return "kills=%d transactions=%d committed=%d rolled-back=%d one-phase-unknown=%d"
+    return "kills=%d transactions=%d committed=%d rolled-back=%d one-phase-unknown=%d most-attempts=%d"
         .formatted(
             run.rounds(),
             outcomes.size(),
             Collections.frequency(outcomes, Attempt.Outcome.COMMITTED),
             Collections.frequency(outcomes, Attempt.Outcome.ROLLED_BACK),
-            Collections.frequency(outcomes, Attempt.Outcome.UNKNOWN));
+            Collections.frequency(outcomes, Attempt.Outcome.UNKNOWN),
+            mostAttempts);
   }
 }

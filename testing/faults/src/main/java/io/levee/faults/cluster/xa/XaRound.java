@@ -74,6 +74,11 @@ final class XaRound {
         .toList();
   }
 
+  /** Returns the most transactions that one client ran, including the one before the kill. */
+  int mostAttempts() {
+    return attempts.values().stream().mapToInt(List::size).max().orElse(0);
+  }
+
   private static void kill(BrokerProcess leader) {
     if (!leader.isActive()) {
       throw new CampaignFailure("Node " + leader + " lost the leadership before it was killed");
