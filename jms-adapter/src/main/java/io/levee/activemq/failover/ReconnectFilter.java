@@ -34,7 +34,7 @@ public final class ReconnectFilter extends BrokerFilter {
     if (client == null || !Clients.getsRedeliveries(info)) {
       return next.addConsumer(context, info);
     }
-    ReconnectedConsumer consumer = new ReconnectedConsumer(client, info.getConsumerId());
+    ReconnectedConsumer consumer = new ReconnectedConsumer(client, info);
     client.consumers.put(consumer.id, consumer); // first, because the broker dispatches at once
     try {
       Subscription subscription = next.addConsumer(context, info);

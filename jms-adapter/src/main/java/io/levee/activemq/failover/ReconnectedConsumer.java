@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.command.ConsumerId;
+import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.MessageId;
 
 /** A queue consumer or durable subscriber of a client that has reconnected. */
@@ -12,6 +13,10 @@ final class ReconnectedConsumer {
 
   final Client client;
   final ConsumerId id;
+
+  /** The number of the command that created it, which a replay keeps. */
+  final int created;
+
   final DeliveryAlias alias = new DeliveryAlias();
 
   /** Null once client and broker are known to have the same order. */
@@ -29,8 +34,9 @@ final class ReconnectedConsumer {
   /** How often each copy was refused. Only the connection's thread uses it. */
   final Map<MessageId, Integer> refusals = new HashMap<>();
 
-  ReconnectedConsumer(Client client, ConsumerId id) {
+  ReconnectedConsumer(Client client, ConsumerInfo info) {
     this.client = client;
-    this.id = id;
+    id = info.getConsumerId();
+    created = info.getCommandId();
   }
 }

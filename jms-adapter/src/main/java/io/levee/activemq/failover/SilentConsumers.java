@@ -78,16 +78,26 @@ final class SilentConsumers {
         .filter(id -> mayHaveReceived(part, id))
         .forEach(id -> refuse(part, id));
     for (ReconnectedConsumer consumer : part.client.consumers.values()) {
-      if (isSuspect(part, consumer)) {
+      boolean suspect = isSuspect(part, consumer);
+      if (suspect) {
         refuse(part, consumer.id);
-        if (staysSilent(part, consumer)) {
-          close(context, consumer.id);
-        }
       } else if (!holdsMessages(consumer) || abandoned(consumer).findAny().isEmpty()) {
         consumer.firstSuspicion = null;
         consumer.ownRefusals.set(0);
       }
+      if (wasCreatedInAbandonedBranch(part, consumer) || (suspect && staysSilent(part, consumer))) {
+        close(context, consumer.id);
+      }
     }
+  }
+
+  /** Spring creates a consumer for each branch, and its close then waits for the outcome. */
+  private static boolean wasCreatedInAbandonedBranch(
+      TransactionPart later, ReconnectedConsumer consumer) {
+    return holdsMessages(consumer)
+        && abandonedBefore(later, consumer).anyMatch(part -> part.beganBefore(consumer.created))
+        && consumer.client.parts().stream()
+            .noneMatch(part -> part.end == null && part.beganBefore(consumer.created));
   }
 
   /** Whether {@code part} may have received from the consumer without acknowledging. */
@@ -113,13 +123,15 @@ final class SilentConsumers {
 
   /** The branches whose missing rollback can have silenced the consumer. */
   private static Stream<TransactionPart> abandoned(ReconnectedConsumer consumer) {
-    Subscription unproven = consumer.unproven;
-    if (unproven == null) {
+    if (consumer.unproven == null) {
       return Stream.empty();
     }
-    int created = unproven.getConsumerInfo().getCommandId();
     return consumer.client.parts().stream()
-        .filter(part -> part.id.isXATransaction() && part.end != null && !part.endedBefore(created))
+        .filter(
+            part ->
+                part.id.isXATransaction()
+                    && part.end != null
+                    && !part.endedBefore(consumer.created))
         .filter(part -> part.mayBelongTo(consumer.id.getParentId()));
   }
 

@@ -76,7 +76,12 @@ public final class TransactionPart {
     refusal = reason;
   }
 
-  /** Whether it has ended, and before the command with this number. Numbers wrap. */
+  /** Compares command numbers, which wrap. */
+  boolean beganBefore(int command) {
+    return command - begin > 0;
+  }
+
+  /** False while it is active. */
   boolean endedBefore(int command) {
     Integer ended = end;
     return ended != null && command - ended > 0;

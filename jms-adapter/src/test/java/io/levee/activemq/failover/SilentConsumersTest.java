@@ -83,7 +83,36 @@ final class SilentConsumersTest extends FailoverCase {
 
   /** Spring closes its consumer inside the transaction, and the client waits for the outcome. */
   @Test
-  void theMessagesOfAConsumerWhoseCloseAwaitsAnAbandonedBranchGoToOthers() throws Exception {
+  void aConsumerThatWasCreatedInAnAbandonedBranchIsClosedAtOnce() throws Exception {
+    client.begin(1);
+    try (MessageConsumer orders = client.session.createConsumer(A)) {
+      receive(orders, 1);
+      reconnect(client.connection);
+      awaitPrefetched(orders, 1);
+    }
+    assertThatThrownBy(() -> client.end(1)).isInstanceOf(XAException.class);
+    MessageConsumer other = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
+
+    assertThat(emptyBranch()).isEqualTo(XA_RBCOMMFAIL);
+    assertThat(receive(other, 1)).containsExactly("order");
+    assertThat(emptyBranch()).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  @Test
+  void aConsumerThatWasCreatedBesideAnAbandonedBranchStaysWhileItsOwnIsActive() throws Exception {
+    sibling.start(xid(2), XAResource.TMNOFLAGS);
+    client.begin(1);
+    MessageConsumer orders = client.session.createConsumer(A);
+    sibling.end(xid(2), XAResource.TMSUCCESS);
+    reconnect(client.connection);
+    awaitPrefetched(orders, 1);
+    emptyBranch();
+    roundTrip(client.connection);
+    assertThat(receive(orders, 1)).containsExactly("order");
+  }
+
+  @Test
+  void anOlderConsumerWhoseSessionIsUnknownIsClosedAfterTenSeconds() throws Exception {
     interruptAReceive().close();
     assertThatThrownBy(() -> client.end(1)).isInstanceOf(XAException.class);
     MessageConsumer other = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
