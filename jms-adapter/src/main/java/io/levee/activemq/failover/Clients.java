@@ -26,7 +26,7 @@ public final class Clients {
   /** By the text of the connection id, which is all that a dispatch has. */
   private final Map<String, Client> clients = new ConcurrentHashMap<>();
 
-  private final Map<ConnectionId, Map<TransactionId, Integer>> lost =
+  private final Map<ConnectionId, Map<TransactionId, FailoverClient.Seen>> lost =
       Collections.synchronizedMap(new LRUCache<>(REMEMBERED_CONNECTIONS));
   private final FenceTable fences;
   private volatile LongSupplier nanoClock = System::nanoTime;
@@ -49,11 +49,12 @@ public final class Clients {
         && context.getConnection() instanceof TransportConnection connection) {
       ConnectionId id = info.getConnectionId();
       ReplayFence fence = new ReplayFence(fences, id, reconnect);
-      Map<TransactionId, Integer> checked = Objects.requireNonNullElse(lost.remove(id), Map.of());
+      Map<TransactionId, FailoverClient.Seen> seen =
+          Objects.requireNonNullElse(lost.remove(id), Map.of());
       Map<TransactionId, TransactionPart> open = new ConcurrentHashMap<>();
       FailoverClient failover =
           new FailoverClient(
-              connection, context.getConnectionState(), reconnect, fence, open, checked);
+              connection, context.getConnectionState(), reconnect, fence, open, seen);
       failover.attach();
       clients.put(
           id.getValue(), new Client(context.getConnectionState(), failover, reconnect, open));
@@ -78,9 +79,9 @@ public final class Clients {
       if (client.failover.isClosing()) {
         client.failover.fence.delete();
       }
-      Map<TransactionId, Integer> checked = client.failover.checked();
-      if (!checked.isEmpty()) {
-        lost.put(id, checked);
+      Map<TransactionId, FailoverClient.Seen> seen = client.failover.seen();
+      if (!seen.isEmpty()) {
+        lost.put(id, seen);
       }
     }
     return client;

@@ -26,6 +26,9 @@ import org.apache.activemq.transport.TransportListener;
  */
 final class FailoverClient implements TransportListener {
 
+  /** What a lost connection knew of a transaction: its begin, and the first number to check. */
+  record Seen(int begin, int firstUnchecked) {}
+
   /** The first OpenWire version whose message ids have a text of their own. */
   private static final int ALIAS_VERSION = 10;
 
@@ -37,7 +40,7 @@ final class FailoverClient implements TransportListener {
   private final ConnectionState state;
   private final CommandNumbers received = new CommandNumbers();
   private final Map<TransactionId, TransactionPart> open;
-  private final Map<TransactionId, Integer> checkedBefore;
+  private final Map<TransactionId, Seen> seenBefore;
 
   private Command current;
   private int currentNumber;
@@ -48,15 +51,15 @@ final class FailoverClient implements TransportListener {
   private volatile boolean disconnected;
   private TransactionId lastPrepared;
 
-  /** {@code checkedBefore} is the {@link #checked} of the previous connection, or empty. */
+  /** {@code seenBefore} is the {@link #seen} of the previous connection, or empty. */
   FailoverClient(
       TransportConnection connection,
       ConnectionState state,
       boolean reconnected,
       ReplayFence fence,
       Map<TransactionId, TransactionPart> open,
-      Map<TransactionId, Integer> checkedBefore) {
-    this.checkedBefore = checkedBefore;
+      Map<TransactionId, Seen> seenBefore) {
+    this.seenBefore = new HashMap<>(seenBefore);
     this.connection = connection;
     transport = connection.getTransport();
     this.state = state;
@@ -116,6 +119,7 @@ final class FailoverClient implements TransportListener {
     if (part != null && begins) {
       part.end = null;
       part.starts.incrementAndGet();
+      fence.raiseAsync(currentNumber); // the client now replays only from this command on
     } else if (part != null && info.getType() == TransactionInfo.END) {
       part.end = currentNumber;
     }
@@ -199,8 +203,16 @@ final class FailoverClient implements TransportListener {
   /** The part that the current command begins. */
   synchronized TransactionPart begin(Client client, TransactionId id, long now) {
     hasBegun = true;
-    int firstUnchecked = checkedBefore.getOrDefault(id, currentNumber);
-    return new TransactionPart(client, id, currentNumber, firstUnchecked, mayBeReplaying, now);
+    Seen seen = seenBefore.remove(id);
+    boolean resumed = seen != null && seen.begin() != currentNumber;
+    int firstUnchecked = seen == null || resumed ? currentNumber : seen.firstUnchecked();
+    TransactionPart part =
+        new TransactionPart(client, id, currentNumber, firstUnchecked, mayBeReplaying, now);
+    if (resumed) {
+      part.refuse(TransactionPart.LOST);
+      fence.raiseAsync(currentNumber);
+    }
+    return part;
   }
 
   private TransactionPart part(TransactionId id) {
@@ -225,16 +237,17 @@ final class FailoverClient implements TransportListener {
     return current instanceof RemoveInfo remove && remove.isConnectionRemove();
   }
 
-  /** For each open transaction that a replay can restore, the first command that did not arrive. */
-  synchronized Map<TransactionId, Integer> checked() {
-    Map<TransactionId, Integer> checked = new HashMap<>();
+  /** What the next connection must know of each open transaction that a replay can restore. */
+  synchronized Map<TransactionId, Seen> seen() {
+    Map<TransactionId, Seen> seen = new HashMap<>();
     for (TransactionPart part : open.values()) {
-      boolean fenced = part.id.isXATransaction() && part.mayBeReplay && fence.covers(part.begin);
-      if (!part.acknowledged && part.refusal == null && !fenced) {
-        checked.put(part.id, received.firstMissing(part.firstUnchecked));
+      if (!(part.id.isXATransaction() && part.mayBeReplay && fence.covers(part.begin))) {
+        boolean intact = !part.acknowledged && part.refusal == null;
+        int firstUnchecked = intact ? received.firstMissing(part.firstUnchecked) : part.begin;
+        seen.put(part.id, new Seen(part.begin, firstUnchecked));
       }
     }
-    return checked;
+    return seen;
   }
 
   /** This connection has prepared a branch that no earlier one had prepared. */

@@ -12,7 +12,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The command number up to which a client's XA branches must not be rebuilt from a replay. A replay
- * can be complete although its branch has committed, or has a part on another connection.
+ * can be complete although its branch has committed, was resumed, or has a part on another
+ * connection.
  *
  * <p>Thread-safe. Writes are submitted under the lock, so the stored number never falls.
  */
