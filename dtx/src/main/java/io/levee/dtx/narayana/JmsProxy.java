@@ -80,13 +80,12 @@ final class JmsProxy implements InvocationHandler {
     if (result == target) {
       return proxy; // the setters of a JMSProducer, and the session of an XASession
     }
+    if (target instanceof XAConnection && result instanceof XASession session) {
+      boolean sendsOutside = session.getAcknowledgeMode() != Session.SESSION_TRANSACTED;
+      SessionResource own = new SessionResource(name, session.getXAResource(), sendsOutside);
+      return wrap(name, session, () -> own);
+    }
     return switch (method.getName()) {
-      case "createXASession", "createXAQueueSession", "createXATopicSession" -> {
-        XASession session = (XASession) result;
-        boolean sendsOutside = session.getAcknowledgeMode() != Session.SESSION_TRANSACTED;
-        SessionResource own = new SessionResource(name, session.getXAResource(), sendsOutside);
-        yield wrap(name, session, () -> own);
-      }
       case "getSession", "getQueueSession", "getTopicSession", "getContext" ->
           wrap(name, result, resource);
       case "createProducer", "createSender", "createPublisher" -> wrap(name, result, resource);

@@ -13,15 +13,16 @@ import java.util.Objects;
  * <ul>
  *   <li>has a {@link NamedResource} with this factory's name as its {@code XAResource};
  *   <li>rejects a send while it is not enlisted, as after a transaction timeout. ActiveMQ's client
- *       alone can deliver such a message outside the transaction. The end of a branch waits for a
- *       send that is in progress. A session with {@code jms.xaAckMode} may send at any time, but
- *       not a context;
+ *       alone can deliver such a message outside the transaction. A session with {@code
+ *       jms.xaAckMode} rejects only the sends of a thread whose transaction has timed out. The end
+ *       of a branch waits up to a second for a send that is in progress;
  *   <li>rolls back a branch that a failover has interrupted, where Narayana would not. Its
  *       consumers would otherwise stop acknowledging, or never close.
  * </ul>
  *
- * <p>The connections, sessions and producers implement only the JMS interfaces, and cannot be cast
- * to ActiveMQ's classes. This class needs {@code jakarta.jms-api}, and is thread-safe.
+ * <p>The connections, sessions and producers implement only the JMS interfaces. They cannot be cast
+ * to ActiveMQ's classes, or serve a connection consumer. This class needs {@code jakarta.jms-api},
+ * and is thread-safe.
  */
 public final class NamedConnectionFactory implements XAConnectionFactory {
 

@@ -1,6 +1,8 @@
 package io.levee.dtx.narayana;
 
+import com.arjuna.ats.arjuna.coordinator.BasicAction;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -14,9 +16,16 @@ import javax.transaction.xa.Xid;
  */
 final class SessionResource extends NamedResource {
 
+  /** A send takes its transaction id at its start, and can then block under flow control. */
+  private static final long SEND_WAIT_MILLIS = 1_000;
+
+  /** The branch that the session was last in, and who started it. */
+  private record Association(Xid xid, Thread thread, BasicAction transaction) {}
+
   private final boolean sendsOutside;
-  private final ReadWriteLock association = new ReentrantReadWriteLock();
-  private volatile Xid active;
+  private final ReadWriteLock sends = new ReentrantReadWriteLock();
+  private volatile Association active;
+  private volatile BasicAction timedOut;
 
   SessionResource(String name, XAResource resource, boolean sendsOutside) {
     super(name, resource);
@@ -25,47 +34,56 @@ final class SessionResource extends NamedResource {
 
   /** Returns false if the session must not send now. Otherwise {@link #endSend} must follow. */
   boolean beginSend() {
-    if (sendsOutside) {
-      return true;
+    sends.readLock().lock();
+    boolean allowed = active != null || (sendsOutside && !isStillInTimedOutTransaction());
+    if (!allowed) {
+      endSend();
     }
-    association.readLock().lock();
-    if (active == null) {
-      association.readLock().unlock();
-      return false;
-    }
-    return true;
+    return allowed;
   }
 
   void endSend() {
-    if (!sendsOutside) {
-      association.readLock().unlock();
-    }
+    sends.readLock().unlock();
+  }
+
+  /** Narayana leaves such a transaction on its thread until the application ends it. */
+  private boolean isStillInTimedOutTransaction() {
+    BasicAction transaction = timedOut;
+    return transaction != null && transaction.equals(BasicAction.Current());
   }
 
   @Override
   public void start(Xid xid, int flags) throws XAException {
     super.start(xid, flags);
-    active = xid;
+    timedOut = null;
+    active =
+        new Association(xid, Thread.currentThread(), sendsOutside ? BasicAction.Current() : null);
   }
 
   @Override
   public void end(Xid xid, int flags) throws XAException {
-    Lock noSends = association.writeLock();
-    noSends.lock();
-    try {
-      if (isActive(xid)) {
-        active = null;
-      }
-    } finally {
-      noSends.unlock();
+    Association ending = active;
+    if (ending != null && isSame(ending.xid(), xid)) {
+      timedOut = ending.thread().equals(Thread.currentThread()) ? null : ending.transaction();
+      active = null;
+      awaitSends();
     }
     super.end(xid, flags);
   }
 
-  private boolean isActive(Xid xid) {
-    Xid current = active;
-    return current != null
-        && xid != null
+  private void awaitSends() {
+    Lock noSends = sends.writeLock();
+    try {
+      if (noSends.tryLock(SEND_WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+        noSends.unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // the branch must still end
+    }
+  }
+
+  private static boolean isSame(Xid current, Xid xid) {
+    return xid != null
         && current.getFormatId() == xid.getFormatId()
         && Arrays.equals(current.getGlobalTransactionId(), xid.getGlobalTransactionId())
         && Arrays.equals(current.getBranchQualifier(), xid.getBranchQualifier());

@@ -6,6 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.arjuna.ats.arjuna.common.CoordinatorEnvironmentBean;
+import com.arjuna.ats.arjuna.common.CoreEnvironmentBean;
+import com.arjuna.ats.arjuna.common.ObjectStoreEnvironmentBean;
+import com.arjuna.ats.internal.arjuna.utils.UuidProcessId;
+import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import io.levee.activemq.FailoverCase;
 import io.levee.dtx.narayana.NamedConnectionFactory;
 import io.levee.dtx.narayana.NamedResource;
@@ -21,6 +26,12 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XAJMSContext;
 import jakarta.jms.XAQueueSession;
 import jakarta.jms.XASession;
+import jakarta.transaction.Status;
+import jakarta.transaction.Transaction;
+import jakarta.transaction.TransactionManager;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import javax.transaction.xa.XAException;
@@ -31,6 +42,7 @@ import org.apache.activemq.TransactionContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The client's side of the rules, which {@code levee-dtx} provides. */
 final class NamedConnectionFactoryTest extends FailoverCase {
@@ -67,6 +79,8 @@ final class NamedConnectionFactoryTest extends FailoverCase {
     assertThat(session.getXAResource()).isSameAs(resource);
     assertThat(resource.isSameRM(connection.createXASession().getXAResource())).isTrue();
     assertThat(session.getSession()).isEqualTo(session);
+    assertThat(((XASession) connection.createSession(true, 0)).getXAResource())
+        .isInstanceOf(NamedResource.class);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new NamedConnectionFactory(" ", activeMq));
   }
@@ -109,10 +123,9 @@ final class NamedConnectionFactoryTest extends FailoverCase {
     assertThat(stored(B)).isEqualTo(1);
   }
 
-  @Test
-  void aTimeoutWaitsForASendThatHasPassedTheCheck() throws Exception {
+  /** Starts branch 1, and a send that stops before ActiveMQ's client reads the branch's id. */
+  private FutureTask<Void> holdASendUntil(CompletableFuture<Void> goOn) throws Exception {
     CompletableFuture<Void> sending = new CompletableFuture<>();
-    CompletableFuture<Void> goOn = new CompletableFuture<>();
     activeMq.setTransformer(
         new MessageTransformerSupport() {
           @Override
@@ -137,6 +150,13 @@ final class NamedConnectionFactoryTest extends FailoverCase {
             });
     new Thread(work).start();
     sending.join();
+    return work;
+  }
+
+  @Test
+  void aTimeoutWaitsForASendThatHasPassedTheCheck() throws Exception {
+    CompletableFuture<Void> goOn = new CompletableFuture<>();
+    FutureTask<Void> work = holdASendUntil(goOn);
     FutureTask<Void> timeout =
         new FutureTask<>(
             () -> {
@@ -145,7 +165,9 @@ final class NamedConnectionFactoryTest extends FailoverCase {
             });
     Thread reaper = new Thread(timeout);
     reaper.start();
-    eventually(() -> timeout.isDone() || reaper.getState() == Thread.State.WAITING);
+    while (!timeout.isDone() && !isWaitingForTheSend(reaper)) {
+      Thread.onSpinWait();
+    }
     goOn.complete(null);
     work.get();
     timeout.get();
@@ -153,12 +175,52 @@ final class NamedConnectionFactoryTest extends FailoverCase {
     assertThat(stored(B)).isZero();
   }
 
+  private static boolean isWaitingForTheSend(Thread thread) {
+    return Arrays.stream(thread.getStackTrace())
+        .anyMatch(frame -> frame.getMethodName().equals("awaitSends"));
+  }
+
   @Test
-  void aSessionWithAnAcknowledgementModeSendsAtAnyTime() throws Exception {
+  void aSendThatStaysBlockedDoesNotKeepATimeoutFromRollingBack() throws Exception {
+    CompletableFuture<Void> goOn = new CompletableFuture<>();
+    FutureTask<Void> work = holdASendUntil(goOn);
+    resource.end(xid(1), XAResource.TMFAIL);
+    resource.rollback(xid(1));
+    goOn.complete(null);
+    assertThatThrownBy(work::get).hasCauseInstanceOf(JMSException.class);
+    assertThat(stored(B)).isZero();
+  }
+
+  @Test
+  void aSessionWithAnAcknowledgementModeSendsAtAnyTimeButAfterATimeout(@TempDir Path log)
+      throws Exception {
+    TransactionManager narayana = narayana(log);
     activeMq.setXaAckMode(Session.AUTO_ACKNOWLEDGE);
     open();
-    send(session, B, "plain");
-    assertThat(stored(B)).isEqualTo(1);
+    send(session, B, "before");
+    narayana.setTransactionTimeout(1);
+    narayana.begin();
+    narayana.getTransaction().enlistResource(resource);
+    eventually(hasRolledBack(narayana.getTransaction()));
+    assertThatThrownBy(() -> send(session, B, "too late")).hasMessageContaining("not enlisted");
+    narayana.rollback();
+    send(session, B, "an error report");
+    assertThat(stored(B)).isEqualTo(2);
+  }
+
+  private static Callable<Boolean> hasRolledBack(Transaction transaction) {
+    return () -> transaction.getStatus() == Status.STATUS_ROLLEDBACK;
+  }
+
+  /** Its settings are static. No other test of this module uses it. */
+  private static TransactionManager narayana(Path log) {
+    BeanPopulator.getDefaultInstance(ObjectStoreEnvironmentBean.class)
+        .setObjectStoreDir(log.toString());
+    BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class)
+        .setProcessImplementationClassName(UuidProcessId.class.getName()); // others take a port
+    BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class)
+        .setTransactionStatusManagerEnable(false);
+    return com.arjuna.ats.jta.TransactionManager.transactionManager();
   }
 
   @Test
