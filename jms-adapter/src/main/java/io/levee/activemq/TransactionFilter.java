@@ -34,7 +34,7 @@ import org.apache.activemq.command.TransactionId;
  * Lists what begin, send, acknowledge, prepare, commit and rollback do, in order. The rules are in
  * the classes that it calls. Only this class rolls a transaction back.
  *
- * <p>A connection without {@code failover:} and XA has no {@link Client}, and skips those steps.
+ * <p>The steps for a replay run only for a {@link Client} that has reconnected.
  */
 final class TransactionFilter extends BrokerFilter {
 
@@ -152,6 +152,7 @@ final class TransactionFilter extends BrokerFilter {
     try {
       outcomes.inTurn(id, () -> commit(context, id, onePhase));
     } catch (XAException e) {
+      replays.closeIfUnknown(id, e);
       if (onePhase || !replay.confirmsCommit(e)) {
         throw e;
       }
@@ -160,8 +161,8 @@ final class TransactionFilter extends BrokerFilter {
 
   private Void commit(ConnectionContext context, TransactionId id, boolean onePhase)
       throws Exception {
-    List<TransactionPart> parts = replays.close(id);
     outcomes.commitInStore(context, id, onePhase);
+    List<TransactionPart> parts = replays.close(id);
     requireWhole(context, id, parts);
     try {
       next.commitTransaction(context, id, onePhase);
@@ -178,12 +179,12 @@ final class TransactionFilter extends BrokerFilter {
       outcomes.inTurn(
           id,
           () -> {
-            List<TransactionPart> parts = replays.close(id);
             outcomes.rollBackInStore(context, id);
-            rollBack(context, id, parts);
+            rollBack(context, id, replays.close(id));
             return null;
           });
     } catch (XAException e) {
+      replays.closeIfUnknown(id, e);
       if (!replay.confirmsRollback(e)) {
         throw e;
       }
@@ -233,7 +234,7 @@ final class TransactionFilter extends BrokerFilter {
     next.addConnection(context, info);
     operations.watchConnector(context);
     try {
-      clients.addIfFailover(context, info);
+      clients.add(context, info);
     } catch (IOException e) {
       next.removeConnection(context, info, e); // the broker would keep the client id reserved
       throw e;

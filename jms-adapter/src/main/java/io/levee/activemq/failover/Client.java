@@ -10,8 +10,8 @@ import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.state.ConnectionState;
 
 /**
- * All that the transaction rules know about one connection. Only a connection that uses {@code
- * failover:} or XA has one, and it is dropped with the connection. Thread-safe.
+ * All that the transaction rules know about one connection. It is dropped with the connection.
+ * Thread-safe.
  */
 public final class Client {
 
@@ -24,7 +24,9 @@ public final class Client {
   /** Whether an earlier connection of this client was lost. */
   final boolean reconnected;
 
-  /** Its transactions that are neither prepared nor complete. */
+  /**
+   * Its transactions that are neither prepared nor complete. Without failover, only XA branches.
+   */
   final Map<TransactionId, TransactionPart> open;
 
   /** Refused replays, whose outcome the client may still replay. */
@@ -79,6 +81,10 @@ public final class Client {
   /** Null if the transaction is not open on this connection, or if {@code id} is null. */
   TransactionPart part(TransactionId id) {
     return id == null ? null : open.get(id);
+  }
+
+  int sessionCount() {
+    return state.getSessionIds().size() - 1; // not session -1
   }
 
   Collection<TransactionPart> parts() {

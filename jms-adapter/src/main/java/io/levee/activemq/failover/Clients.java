@@ -17,7 +17,7 @@ import org.apache.activemq.command.ConsumerInfo;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.util.LRUCache;
 
-/** The connected {@code failover:} and XA clients, and the clock of their rules. Thread-safe. */
+/** The connected clients, and the clock of their rules. Thread-safe. */
 public final class Clients {
 
   /** Many clients never come back. One that is forgotten is treated as after a restart. */
@@ -43,7 +43,7 @@ public final class Clients {
   }
 
   /** Must run on the transport's thread, so that no command passes unseen. */
-  public void addIfFailover(ConnectionContext context, ConnectionInfo info) throws IOException {
+  public void add(ConnectionContext context, ConnectionInfo info) throws IOException {
     boolean reconnect = info.isFailoverReconnect();
     if ((info.isFaultTolerant() || reconnect)
         && context.getConnection() instanceof TransportConnection connection) {
@@ -58,16 +58,9 @@ public final class Clients {
       failover.attach();
       clients.put(
           id.getValue(), new Client(context.getConnectionState(), failover, reconnect, open));
+    } else if (info.getConnectionId() != null && context.getConnectionState() != null) {
+      clients.put(info.getConnectionId().getValue(), new Client(context.getConnectionState()));
     }
-  }
-
-  /** As {@link #of}, but adds a client that begins its first XA branch. */
-  Client beginning(ConnectionContext context, TransactionId id) {
-    ConnectionId connection = context.getConnectionId();
-    return id.isXATransaction() && connection != null && context.getConnectionState() != null
-        ? clients.computeIfAbsent(
-            connection.getValue(), any -> new Client(context.getConnectionState()))
-        : of(context);
   }
 
   /** Returns null if the connection had no state here. */
@@ -87,7 +80,7 @@ public final class Clients {
     return client;
   }
 
-  /** Null unless the connection uses {@code failover:} or has begun an XA branch. */
+  /** Null for the broker's own contexts. */
   public Client of(ConnectionContext context) {
     return context == null || context.getConnectionId() == null
         ? null

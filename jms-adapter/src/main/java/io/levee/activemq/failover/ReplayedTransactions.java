@@ -86,7 +86,7 @@ public final class ReplayedTransactions {
 
   /** Starts to track a transaction that the broker has begun. */
   public void begun(ConnectionContext context, TransactionId id) throws Exception {
-    Client client = clients.beginning(context, id);
+    Client client = clients.of(context);
     if (client != null
         && (id.isXATransaction() || (client.failover != null && !isInternal(context, id)))) {
       TransactionPart part = client.begin(id, clients.now());
@@ -234,6 +234,13 @@ public final class ReplayedTransactions {
     }
     parts.forEach(part -> part.client.open.remove(id));
     return parts;
+  }
+
+  /** The broker can roll a branch back by itself, as at its {@code maxUncommittedCount}. */
+  public void closeIfUnknown(TransactionId id, XAException failure) {
+    if (failure.errorCode == XAException.XAER_NOTA) {
+      close(id);
+    }
   }
 
   private Transaction transaction(ConnectionContext context, TransactionId id) throws Exception {

@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.SessionId;
+import org.apache.activemq.command.TransactionId;
 
 /**
  * Refuses a send that has escaped its XA branch, as when the work outlasts a timeout.
@@ -16,8 +17,9 @@ import org.apache.activemq.command.SessionId;
  *
  * <p>Some sessions may send outside branches, and the broker is not told which. So it refuses a
  * send only while a branch of the same session is open and old enough to have timed out. It spares
- * a session that has sent outside a branch before, and a send whose caller would not see the error.
- * The strict mode also refuses sends that can have escaped from any branch of the connection.
+ * a session that has sent outside a branch when none was slow, and a send whose caller would not
+ * see the error. The strict mode also refuses sends that can have escaped from any branch of the
+ * connection.
  */
 public final class SendsOutsideBranches {
 
@@ -41,11 +43,10 @@ public final class SendsOutsideBranches {
     if (client.sessionsOutsideBranches.contains(session)) {
       return;
     }
-    boolean escaped =
-        strict.getAsBoolean() ? mayHaveEscaped(client, session) : isInSlowBranch(client, session);
-    if (!escaped) {
+    if (!mayHaveEscaped(client, session)) {
       client.sessionsOutsideBranches.add(session);
-    } else if (message.isResponseRequired()) {
+    } else if (message.isResponseRequired()
+        && (strict.getAsBoolean() || isInSlowBranch(client, session))) {
       throw new IllegalStateException(
           ("Session %s sent a message outside its XA transaction, which may have timed out."
                   + " The message was not stored. Enlist the session, or use another one.")
@@ -55,8 +56,11 @@ public final class SendsOutsideBranches {
 
   /** A branch that a failover interrupted may never get an outcome, although its work is over. */
   private boolean isInSlowBranch(Client client, SessionId session) {
-    TransactionPart branch = client.part(client.latestBranches.get(session));
-    return branch != null && !branch.mayBeReplay && isSlow(branch);
+    TransactionId latest = client.latestBranches.get(session);
+    boolean isOnlySession = latest != null && client.sessionCount() == 1;
+    return client.parts().stream()
+        .filter(part -> part.id.equals(latest) || (isOnlySession && part.id.isXATransaction()))
+        .anyMatch(part -> !part.mayBeReplay && isSlow(part));
   }
 
   public void rolledBack(List<TransactionPart> parts) {

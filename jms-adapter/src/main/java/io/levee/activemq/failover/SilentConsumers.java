@@ -150,8 +150,7 @@ final class SilentConsumers {
     if (consumer.firstSuspicion == null) {
       consumer.firstSuspicion = clients.now();
     }
-    int sessions = part.client.state.getSessionIds().size() - 1; // not session -1
-    if (sessions == 1 || part.sessions.contains(consumer.id.getParentId())) {
+    if (part.client.sessionCount() == 1 || part.sessions.contains(consumer.id.getParentId())) {
       return consumer.ownRefusals.incrementAndGet() >= MAX_OWN_REFUSALS;
     }
     boolean mayBeBusy =

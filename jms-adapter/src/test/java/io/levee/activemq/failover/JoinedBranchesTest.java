@@ -88,15 +88,17 @@ final class JoinedBranchesTest extends FailoverCase {
   }
 
   @Test
-  void aPlainClientWithoutXaHasNoState() throws Exception {
+  void theTransactionsOfAPlainClientWithoutXaAreNotFollowed() throws Exception {
     start(Store.LEVEE);
     var plain =
         (ActiveMQConnection)
             connect(new ActiveMQConnectionFactory(broker.getTransportConnectors().get(0).getUri()));
     var session = plain.createSession(Session.SESSION_TRANSACTED);
     send(session, B, "local");
+    roundTrip(plain);
+    assertThat(stateOf(plain).failover).isNull();
+    assertThat(stateOf(plain).open).isEmpty();
     session.commit();
     assertThat(stored(B)).isEqualTo(1);
-    assertThat(stateOf(plain)).isNull();
   }
 }

@@ -83,6 +83,38 @@ final class SendsOutsideBranchesTest extends FailoverCase {
   }
 
   @Test
+  void aSendThatMayHaveEscapedDoesNotExemptItsSession() throws Exception {
+    XaClient client = mixedClient();
+    failSlowly(client, 1);
+    client.rollback(1);
+    client.send("plain, or escaped");
+    failSlowly(client, 2);
+    assertRefused(() -> client.send("too late"));
+  }
+
+  @Test
+  void aBranchWithoutWorkBelongsToTheOnlySession() throws Exception {
+    XaClient client = new XaClient(this, url());
+    client.sendAndEnd(1, "committed");
+    client.prepareAndCommit(1);
+    client.begin(2);
+    client.resource.end(xid(2), XAResource.TMFAIL);
+    clock.advance(TIMEOUT);
+    assertRefused(() -> client.send("too late"));
+  }
+
+  @Test
+  void aSessionThatSentBeforeTheFirstBranchSendsWhileItsBranchIsSuspended() throws Exception {
+    String plainTcp = broker.getTransportConnectors().get(0).getUri() + "?jms.xaAckMode=1";
+    XaClient client = new XaClient(this, plainTcp);
+    client.send("before");
+    client.sendAndEnd(1, "suspended");
+    clock.advance(TIMEOUT);
+    client.send("meanwhile");
+    assertThat(stored(B)).isEqualTo(2);
+  }
+
+  @Test
   void aSessionSendsBesideTheSlowBranchOfAnother() throws Exception {
     XaClient client = mixedClient();
     client.sendAndEnd(1, "committed");
