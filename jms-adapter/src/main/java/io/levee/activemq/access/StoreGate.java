@@ -30,6 +30,7 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
 
   private final Consumer<IOException> whenFailed;
   private final boolean skipDamaged;
+  private final RemovalLocks removalLocks = new RemovalLocks();
   private volatile MessageStore store;
   private volatile Optional<StoreMetrics> beforeResuming = Optional.empty();
   private boolean closed;
@@ -57,6 +58,10 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
     } catch (StoreException e) {
       throw translated(e);
     }
+  }
+
+  public RemovalLocks removalLocks() {
+    return removalLocks;
   }
 
   /** The store itself, for a reader whose failures must not stop the broker. */

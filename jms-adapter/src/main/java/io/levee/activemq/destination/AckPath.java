@@ -83,7 +83,7 @@ public final class AckPath {
 
   private void commitRemoval(Position position, MessageAck ack) throws IOException {
     try {
-      commit(ack, tx -> tx.remove(position));
+      commit(ack, tx -> tx.remove(store, position));
     } catch (IOException e) {
       if (ack.getConsumerId() != null || !isHeld(e)) {
         throw e;
@@ -106,13 +106,13 @@ public final class AckPath {
   public void settle(SubscriptionKey subscription, Bytes name, long sequence, MessageAck ack)
       throws IOException {
     if (isOneWay(ack)) {
-      oneWay.take(tx -> tx.settle(store.place(), name, sequence));
+      store.writeUnlessRemoved(() -> oneWay.take(tx -> tx.settle(store.place(), name, sequence)));
       return;
     }
     commit(
         ack,
         tx -> {
-          tx.settle(store.place(), name, sequence);
+          tx.settle(store, name, sequence);
           if (ack != null && ack.isInTransaction()) {
             tx.note(new DurableAck(store.getDestination(), subscription, ack.getConsumerId()));
           }

@@ -1,5 +1,7 @@
 package io.levee.activemq.destination;
 
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.codec.HeaderIds;
 import io.levee.activemq.codec.JmsMessages;
@@ -19,6 +21,8 @@ import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQDestination;
@@ -29,6 +33,8 @@ import org.apache.activemq.store.AbstractMessageStore;
 import org.apache.activemq.store.MessageRecoveryContext;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStoreStatistics;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The broker's {@code MessageStore} for one destination, as far as queues and topics share it.
@@ -37,10 +43,17 @@ import org.apache.activemq.store.MessageStoreStatistics;
 @SuppressWarnings("this-escape") // its parts call back only after construction
 public abstract class DestinationStore extends AbstractMessageStore implements SendTarget {
 
+  /** A write that names the destination. */
+  public interface Write {
+    void run() throws IOException;
+  }
+
   /** The sequence assigned to a duplicate, which tells the broker not to dispatch it. */
   public static final long SEQUENCE_OF_DUPLICATE = -1L;
 
-  private static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  protected static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
 
   private final DestinationInfo declared;
   private final StoreSession session;
@@ -51,6 +64,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   private final CursorFeed feed = new CursorFeed(this::getIndexListener);
   private final Renumbering renumbering = new Renumbering();
   private final MessageStoreStatistics statistics = new LiveStatistics(this::figuresIfAny);
+  private final AtomicBoolean skipWasLogged = new AtomicBoolean();
+  private volatile boolean removed;
 
   public DestinationStore(
       ActiveMQDestination destination, DestinationInfo declared, StoreSession session) {
@@ -121,6 +136,57 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     delayedWrites.startAll();
     acks.writeDropped();
     return inFlight.ask(question);
+  }
+
+  /** Like {@link #read}, for a query by name, which a later destination may have taken. */
+  protected final <T> T readByName(Function<io.levee.store.MessageStore, T> question, T whenRemoved)
+      throws IOException {
+    return locked(() -> removed ? whenRemoved : read(question));
+  }
+
+  /** Runs {@code write} before any removal of this destination, or not at all and returns false. */
+  public final boolean writeUnlessRemoved(Write write) throws IOException {
+    return locked(
+        () -> {
+          if (skipsWrites()) {
+            return false;
+          }
+          write.run();
+          return true;
+        });
+  }
+
+  private <T> T locked(RemovalLocks.Step<T, IOException> step) throws IOException {
+    return gate().removalLocks().using(Set.of(place()), false, step);
+  }
+
+  @Override
+  public final boolean skipsWrites() {
+    if (removed && !skipWasLogged.getAndSet(true)) {
+      LOG.warn(
+          "{} was removed while in use. Its unfinished sends and acknowledgements are left out.",
+          place());
+    }
+    return removed;
+  }
+
+  public final boolean isRemoved() {
+    return removed;
+  }
+
+  /** Removes the destination from the store, after the writes that it has already accepted. */
+  public final void remove() throws IOException {
+    gate()
+        .removalLocks()
+        .removingFromStore(
+            place(),
+            () -> {
+              if (!removed) {
+                read(store -> store.remove(place()));
+                removed = true;
+              }
+              return null;
+            });
   }
 
   public final StoreGate gate() {
@@ -200,7 +266,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   /** The broker calls this only when it removes the destination. */
   @Override
   public final void removeAllMessages(ConnectionContext context) throws IOException {
-    gate().ask(store -> store.remove(place()));
+    remove();
   }
 
   @Override
@@ -266,7 +332,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   public final Page<StoredMessage> page(PageRequest request) throws IOException {
-    return read(store -> store.find(place()).isEmpty() ? NOTHING : store.browse(place(), request));
+    return readByName(
+        store -> store.find(place()).isEmpty() ? NOTHING : store.browse(place(), request), NOTHING);
   }
 
   /**
@@ -282,7 +349,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
         && position.destinationId() == declared.id()) {
       return Optional.of(position);
     }
-    return read(store -> store.locate(place(), JmsMessages.identity(id)));
+    return readByName(store -> store.locate(place(), JmsMessages.identity(id)), Optional.empty());
   }
 
   private Optional<StoredMessage> find(MessageId id) throws IOException {
@@ -318,7 +385,8 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
   }
 
   private DestinationInfo figures() throws IOException {
-    return read(store -> store.find(place())).orElseGet(this::removed);
+    return readByName(store -> store.find(place()), Optional.<DestinationInfo>empty())
+        .orElseGet(this::noFigures);
   }
 
   /**
@@ -333,7 +401,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
     }
   }
 
-  private DestinationInfo removed() {
+  private DestinationInfo noFigures() {
     return new DestinationInfo(place(), declared.id(), declared.options(), 0, 0, 0, 0, 0);
   }
 

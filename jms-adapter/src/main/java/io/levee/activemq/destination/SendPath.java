@@ -146,9 +146,9 @@ public final class SendPath {
     } else if (DeadLetterSends.isUnderWay()) {
       storeDeadLetter(context, message, also);
     } else if (sharesSync && message.isResponseRequired() && isSmall(message) && store.isNeeded()) {
-      return Optional.of(submit(context, message));
+      return submit(context, message);
     } else if (store.getIndexListener() instanceof Queue queue && mayPipeline(context, message)) {
-      pipeline(queue, context, message);
+      submit(context, message).ifPresent(send -> pipeline(queue, context, message, send));
     } else {
       store(message.getTransactionId(), requested(message), context, message, also);
     }
@@ -306,16 +306,16 @@ public final class SendPath {
     StoreTransaction transaction = enqueuing(stored);
     PendingSend send = pending(message, stored, transaction);
     transaction.beforeVisible(receipt -> notePosition(id, receipt.outcomes().get(0), send, entry));
-    id.setEntryLocator(send);
-    id.setFutureOrSequenceLong(send.position());
-    store
-        .delayedWrites()
-        .add(
-            send,
-            () -> {
-              session.sends().add(id.getProducerId(), send);
-              entry.announce(context, message);
-            });
+    Runnable announce =
+        () -> {
+          id.setEntryLocator(send);
+          id.setFutureOrSequenceLong(send.position());
+          session.sends().add(id.getProducerId(), send);
+          entry.announce(context, message);
+        };
+    if (!store.writeUnlessRemoved(() -> store.delayedWrites().add(send, announce))) {
+      return Optional.empty();
+    }
     if (!message.isResponseRequired()) { // the broker does not wait for it
       send.whenDone(failure -> RefusalFilter.report(context, failure));
       send.endDelay();
@@ -344,15 +344,24 @@ public final class SendPath {
 
   // Start the commit, and dispatch after it.
 
-  /** Starts a commit of only this message. The producers of a topic share syncs in this way. */
-  private PendingSend submit(ConnectionContext context, Message message) throws IOException {
+  /**
+   * Starts a commit of only this message. The producers of a topic share syncs in this way.
+   *
+   * @return empty if the destination was removed
+   */
+  private Optional<PendingSend> submit(ConnectionContext context, Message message)
+      throws IOException {
     io.levee.store.Message stored = store.toStored(message);
-    store.beforeStoring();
     StoreTransaction transaction = enqueuing(stored);
     transaction.beforeVisible(receipt -> announce(context, message, receipt.outcomes().get(0)));
     PendingSend send = pending(message, stored, transaction);
-    send.start();
-    return send;
+    boolean started =
+        store.writeUnlessRemoved(
+            () -> {
+              store.beforeStoring();
+              send.start();
+            });
+    return started ? Optional.of(send) : Optional.empty();
   }
 
   private boolean isAlone(ProducerId producer) {
@@ -375,10 +384,8 @@ public final class SendPath {
   }
 
   /** Lets the asynchronous sends of one producer share Raft round trips. */
-  private void pipeline(Queue queue, ConnectionContext context, Message message)
-      throws IOException {
+  private void pipeline(Queue queue, ConnectionContext context, Message message, PendingSend send) {
     int bytes = message.getSize();
-    PendingSend send = submit(context, message);
     pipelinedBytes.addAndGet(bytes);
     send.whenDone(
         failure -> {

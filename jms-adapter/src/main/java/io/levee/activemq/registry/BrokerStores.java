@@ -68,7 +68,7 @@ public final class BrokerStores implements AutoCloseable {
   public synchronized QueueStoreAdapter queue(ActiveMQQueue queue) throws IOException {
     Destination place = Destination.queue(queue.getPhysicalName());
     QueueStoreAdapter known = (QueueStoreAdapter) stores.get(place);
-    if (known != null) {
+    if (known != null && !known.isRemoved()) {
       return known;
     }
     DestinationInfo declared = declare(place, QueueStoreAdapter.OPTIONS);
@@ -80,13 +80,17 @@ public final class BrokerStores implements AutoCloseable {
   public synchronized TopicStoreAdapter topic(ActiveMQTopic topic) throws IOException {
     Destination place = Destination.topic(topic.getPhysicalName());
     TopicStoreAdapter known = (TopicStoreAdapter) stores.get(place);
-    if (known != null) {
+    if (known != null && !known.isRemoved()) {
       return known;
     }
     DestinationInfo declared = declare(place, TopicStoreAdapter.OPTIONS);
-    TopicStoreAdapter created = new TopicStoreAdapter(topic, declared, session);
+    TopicStoreAdapter created = new TopicStoreAdapter(topic, declared, session, () -> find(place));
     stores.put(place, created);
     return created;
+  }
+
+  private synchronized Optional<DestinationStore> find(Destination place) {
+    return Optional.ofNullable(stores.get(place));
   }
 
   /**
@@ -122,10 +126,13 @@ public final class BrokerStores implements AutoCloseable {
 
   /** Removes a destination with all that is stored for it, if it is there. */
   public synchronized void remove(Destination place) throws IOException {
-    session.gate().ask(store -> store.remove(place));
-    DestinationStore removed = stores.remove(place);
-    if (removed != null) {
-      session.cursors().remove(removed.id());
+    DestinationStore known = stores.get(place);
+    if (known == null) {
+      session.gate().ask(store -> store.remove(place));
+    } else {
+      known.remove();
+      stores.remove(place);
+      session.cursors().remove(known.id());
     }
   }
 

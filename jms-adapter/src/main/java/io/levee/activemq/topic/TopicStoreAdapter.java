@@ -12,6 +12,7 @@ import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
+import io.levee.store.MessageStore;
 import io.levee.store.Position;
 import io.levee.store.Subscriptions.Start;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Message;
@@ -52,9 +54,16 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private final UndispatchedMessages undispatched = new UndispatchedMessages();
   private final CursorAudits audits = new CursorAudits();
   private final DispatchOrder order = new DispatchOrder(gate());
+  private final Supplier<Optional<DestinationStore>> current;
 
-  public TopicStoreAdapter(ActiveMQTopic topic, DestinationInfo declared, StoreSession session) {
+  /** {@code current} finds the store that has the topic's name now. */
+  public TopicStoreAdapter(
+      ActiveMQTopic topic,
+      DestinationInfo declared,
+      StoreSession session,
+      Supplier<Optional<DestinationStore>> current) {
     super(topic, declared, session);
+    this.current = current;
   }
 
   @Override
@@ -72,6 +81,12 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     return known.isPresent() ? known.get() : lookForSubscriptions();
   }
 
+  /** The last subscription can go between a send and its commit. */
+  @Override
+  public boolean hasReaders(MessageStore store) {
+    return subscribed.orElseGet(() -> !store.subscriptions().list(place()).isEmpty());
+  }
+
   private synchronized boolean lookForSubscriptions() throws IOException {
     boolean any = !gate().ask(store -> store.subscriptions().list(place())).isEmpty();
     subscribed = Optional.of(any);
@@ -81,6 +96,12 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   @Override
   public ListenableFuture<Object> asyncAddTopicMessage(
       ConnectionContext context, Message message, boolean canOptimize) throws IOException {
+    // A mirrored queue sends to its first mirror for ever, even if that is removed and recreated.
+    Optional<DestinationStore> successor = isRemoved() ? current.get() : Optional.empty();
+    if (successor.isPresent()) {
+      successor.get().addMessage(context, message);
+      return FUTURE;
+    }
     if (!DispatchBarrier.prepare(context, message)) {
       return addForDispatch(context, message, tx -> {});
     }
@@ -125,7 +146,8 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       return;
     }
     Start start = retroactive ? Start.AT_FIRST : Start.AFTER_LAST;
-    gate().ask(store -> store.subscriptions().resubscribe(place(), name, data, start));
+    writeUnlessRemoved(
+        () -> gate().ask(store -> store.subscriptions().resubscribe(place(), name, data, start)));
     subscribed = Optional.of(true);
     cursors.remove(name);
   }
@@ -134,7 +156,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   public synchronized void deleteSubscription(String clientId, String subscriptionName)
       throws IOException {
     Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
-    gate().ask(store -> store.subscriptions().unsubscribe(place(), name));
+    writeUnlessRemoved(() -> gate().ask(store -> store.subscriptions().unsubscribe(place(), name)));
     subscribed = Optional.empty();
     cursors.remove(name);
     // The broker deletes a subscription from all of its topics, or from none.
@@ -176,7 +198,6 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     }
     Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
     Optional<Position> position = locate(id);
-    // A settlement on a topic that is gone would refuse the whole transaction.
     if (position.isEmpty()
         || !isSubscribed(name)
         || dropsOnlyACopy(ack, name, id, position.get().sequence())) {
@@ -239,7 +260,9 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   /** What a subscription waits for behind the message of the sequence {@code after}. */
   public LaneScan pending(Bytes subscription, long after) {
     return new LaneScan(
-        request -> read(store -> store.subscriptions().browse(place(), subscription, request)),
+        request ->
+            readByName(
+                store -> store.subscriptions().browse(place(), subscription, request), NOTHING),
         LANE,
         after);
   }
@@ -278,11 +301,11 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   }
 
   private Optional<io.levee.store.SubscriptionInfo> find(Bytes name) throws IOException {
-    return read(store -> store.subscriptions().find(place(), name));
+    return readByName(store -> store.subscriptions().find(place(), name), Optional.empty());
   }
 
   private List<io.levee.store.SubscriptionInfo> list() throws IOException {
-    return read(store -> store.subscriptions().list(place()));
+    return readByName(store -> store.subscriptions().list(place()), List.of());
   }
 
   /** For those who only look, as with the figures of the topic itself. */

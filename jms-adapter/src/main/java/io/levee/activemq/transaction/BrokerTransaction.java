@@ -1,6 +1,6 @@
 package io.levee.activemq.transaction;
 
-import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.xa.BranchParts;
 import io.levee.activemq.xa.BranchWork;
@@ -24,36 +24,35 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.command.TransactionId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends and acknowledgements that commit atomically, with the callbacks that announce the sends
  * before readers can see them. Represents a JMS transaction, or a single send or acknowledgement.
+ * Operations on a destination that was removed before the commit or prepare are left out.
  */
 public final class BrokerTransaction implements BranchWork {
 
   private record Addition(
       SendTarget destination, int operation, Consumer<Receipt.Outcome> announcement) {}
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
-
   /** A part of this many operations is smaller than an ordinary group commit. */
   private static final int PART_OPERATIONS = 2_000;
 
   private final TransactionId id; // null for a single send or acknowledgement
   private final MessageStore store;
+  private final RemovalLocks locks;
   private final TransactionLimits limits;
   private final WriteAheadBodies messages;
   private final List<Addition> additions = new ArrayList<>();
   private final Set<DurableAck> durableAcks = new HashSet<>();
-  private final Set<Destination> removed = new HashSet<>();
+  private final Set<Object> names = ConcurrentHashMap.newKeySet(); // locked against removal
 
   // Applied at the end, because a message changes when its body is written ahead.
   private final Queue<Consumer<StoreTransaction>> steps = new ArrayDeque<>(2);
@@ -66,9 +65,14 @@ public final class BrokerTransaction implements BranchWork {
   private long batchBytes;
 
   BrokerTransaction(
-      TransactionId id, MessageStore store, TransactionLimits limits, LongAdder unwrittenBytes) {
+      TransactionId id,
+      MessageStore store,
+      RemovalLocks locks,
+      TransactionLimits limits,
+      LongAdder unwrittenBytes) {
     this.id = id;
     this.store = store;
+    this.locks = locks;
     this.limits = limits;
     this.messages = new WriteAheadBodies(store, limits.maxBodyBytes(), unwrittenBytes);
   }
@@ -85,10 +89,11 @@ public final class BrokerTransaction implements BranchWork {
       Consumer<Receipt.Outcome> announcement) {
     int index = messages.size();
     messages.add(messageId, message);
+    names.add(destination.place());
     steps.add(
         tx -> {
           appliedMessages++;
-          if (isRemoved(destination.place())) {
+          if (destination.skipsWrites() || !destination.hasReaders(store)) {
             messages.discard(index);
             return;
           }
@@ -105,34 +110,28 @@ public final class BrokerTransaction implements BranchWork {
     joined.add(more);
   }
 
-  public synchronized void remove(Position position) {
-    steps.add(tx -> tx.acknowledge(position));
+  public synchronized void remove(SendTarget queue, Position position) {
+    unlessRemoved(queue, tx -> tx.acknowledge(position));
   }
 
-  public synchronized void settle(Destination topic, Bytes subscription, long sequence) {
+  public synchronized void settle(SendTarget topic, Bytes subscription, long sequence) {
+    names.add(subscription);
+    unlessRemoved(topic, tx -> tx.settle(topic.place(), subscription, sequence));
+  }
+
+  private void unlessRemoved(SendTarget destination, Consumer<StoreTransaction> step) {
+    names.add(destination.place());
     steps.add(
         tx -> {
-          if (!isRemoved(topic)) {
-            tx.settle(topic, subscription, sequence);
+          if (!destination.skipsWrites()) {
+            step.accept(tx);
           }
         });
   }
 
-  /**
-   * Removing a destination also removes what open transactions have sent to it, as on KahaDB. A
-   * single send to a removed destination fails instead.
-   */
-  private boolean isRemoved(Destination place) {
-    if (id == null || store.find(place).isPresent()) {
-      return false;
-    }
-    if (removed.add(place)) {
-      LOG.warn(
-          "{} was removed during transaction {}. The transaction's operations on it are skipped.",
-          place,
-          id);
-    }
-    return true;
+  /** Does not wait for a running commit. */
+  boolean uses(Destination place) {
+    return names.contains(place);
   }
 
   /** Records which consumer acknowledged a message for a durable subscription. */
@@ -178,6 +177,12 @@ public final class BrokerTransaction implements BranchWork {
   }
 
   private <T> T end(
+      boolean twoPhase, Supplier<BranchParts> parts, Function<StoreTransaction, T> write) {
+    boolean mayPrepare = twoPhase || steps.size() > PART_OPERATIONS;
+    return locks.using(names, mayPrepare, () -> endLocked(twoPhase, parts, write));
+  }
+
+  private <T> T endLocked(
       boolean twoPhase, Supplier<BranchParts> parts, Function<StoreTransaction, T> write) {
     try {
       int sends = messages.size();

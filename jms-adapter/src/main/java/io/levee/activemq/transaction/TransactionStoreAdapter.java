@@ -93,7 +93,8 @@ public final class TransactionStoreAdapter implements TransactionStore {
   }
 
   private BrokerTransaction fresh(TransactionId id) throws IOException {
-    return gate.ask(store -> new BrokerTransaction(id, store, limits, unwrittenBytes));
+    return gate.ask(
+        store -> new BrokerTransaction(id, store, gate.removalLocks(), limits, unwrittenBytes));
   }
 
   /** Durably prepares the transaction's work. Writes nothing if there is nothing to store. */

@@ -1,5 +1,6 @@
 package io.levee.activemq.xa;
 
+import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.codec.JmsSubscriptions;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;
@@ -23,9 +24,14 @@ import org.apache.activemq.command.RemoveSubscriptionInfo;
  * Rejects the removal of a destination or subscription that an in-doubt branch uses, before the
  * broker changes anything. Otherwise the broker would purge and unregister the queue before the
  * store refuses the removal, leaving the queue unusable until a restart. This also covers the
- * broker's automatic removal of inactive queues.
+ * broker's automatic removal of inactive queues. A branch that would be prepared during a removal
+ * waits for its end.
  */
 public final class InDoubtRemovalGuard extends BrokerFilter {
+
+  private interface Removal {
+    void run() throws Exception;
+  }
 
   private final BranchAccess branches;
 
@@ -37,24 +43,38 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
   @Override
   public void removeDestination(
       ConnectionContext context, ActiveMQDestination destination, long timeout) throws Exception {
-    requireNotNeeded(destination);
-    super.removeDestination(context, destination, timeout);
+    remove(destination, () -> super.removeDestination(context, destination, timeout));
   }
 
   @Override
   public void removeDestinationInfo(
       ConnectionContext context, org.apache.activemq.command.DestinationInfo info)
       throws Exception {
-    requireNotNeeded(info.getDestination());
-    super.removeDestinationInfo(context, info);
+    remove(info.getDestination(), () -> super.removeDestinationInfo(context, info));
   }
 
-  private void requireNotNeeded(ActiveMQDestination destination) throws Exception {
+  private void remove(ActiveMQDestination destination, Removal removal) throws Exception {
     if (destination.isTemporary()) {
+      removal.run();
       return;
     }
     String name = destination.getPhysicalName();
     Destination place = destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
+    withoutPrepares(
+        place,
+        () -> {
+          requireNotNeeded(place);
+          removal.run();
+          return null;
+        });
+  }
+
+  private <T> T withoutPrepares(Object name, RemovalLocks.Step<T, Exception> removal)
+      throws Exception {
+    return branches.gate().removalLocks().removingFromBroker(name, removal);
+  }
+
+  private void requireNotNeeded(Destination place) throws Exception {
     Optional<BranchInfo> needing = branches.gate().ask(store -> store.dtx().needing(place));
     if (needing.isPresent()) {
       throw new JMSException(
@@ -66,17 +86,28 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
   @Override
   public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
       throws Exception {
-    requireSubscriptionNotNeeded(info.getClientId(), info.getSubscriptionName(), "removed");
-    super.removeSubscription(context, info);
+    withoutPrepares(
+        JmsSubscriptions.name(info.getClientId(), info.getSubscriptionName()),
+        () -> {
+          requireSubscriptionNotNeeded(info.getClientId(), info.getSubscriptionName(), "removed");
+          super.removeSubscription(context, info);
+          return null;
+        });
   }
 
   /** To change a durable subscription, the broker first removes it. */
   @Override
   public Subscription addConsumer(ConnectionContext context, ConsumerInfo info) throws Exception {
-    if (info.isDurable() && !branches.prepared().isEmpty() && changesSubscription(context, info)) {
-      requireSubscriptionNotNeeded(context.getClientId(), info.getSubscriptionName(), "changed");
+    if (!info.isDurable() || !changesSubscription(context, info)) {
+      return super.addConsumer(context, info);
     }
-    return super.addConsumer(context, info);
+    return withoutPrepares(
+        JmsSubscriptions.name(context.getClientId(), info.getSubscriptionName()),
+        () -> {
+          requireSubscriptionNotNeeded(
+              context.getClientId(), info.getSubscriptionName(), "changed");
+          return super.addConsumer(context, info);
+        });
   }
 
   private boolean changesSubscription(ConnectionContext context, ConsumerInfo wanted) {

@@ -2,6 +2,7 @@ package io.levee.activemq.transaction;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
@@ -28,6 +29,11 @@ final class PartsInAClusterTest {
 
   private record Orders(Destination place) implements SendTarget {
     @Override
+    public boolean skipsWrites() {
+      return false;
+    }
+
+    @Override
     public void beforeStoring() {}
   }
 
@@ -53,7 +59,7 @@ final class PartsInAClusterTest {
     Message message = new Message(header, new Content(1, 0, 1), Optional.empty(), 0, 0);
     TransactionLimits limits = new TransactionLimits(Long.MAX_VALUE, Long.MAX_VALUE, () -> 0);
     BrokerTransaction transaction =
-        new BrokerTransaction(null, storeOf(format), limits, new LongAdder());
+        new BrokerTransaction(null, storeOf(format), new RemovalLocks(), limits, new LongAdder());
     SendTarget orders = new Orders(Destination.queue("orders"));
     for (int i = 0; i < SENDS; i++) {
       transaction.add(orders, new MessageId("producer:1:1", i), message, outcome -> {});
