@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.reflect.ReplyInterceptor;
+import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.TransactionRolledBackException;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * A send in a transaction that producer flow control may postpone. A full destination then returns
  * at once and runs the send later, outside the filter chain. Its reply to the client is the only
  * sign of the outcome, so this class intercepts the reply of every postponed copy. It replies once
- * for all copies, and marks the transaction for rollback if one has failed.
+ * for all copies, and marks the transaction for rollback if one has failed. A copy that its virtual
+ * topic may drop does not fail at a limit.
  */
 public final class PostponableSend {
 
@@ -38,6 +40,7 @@ public final class PostponableSend {
 
   private volatile boolean returned;
   private volatile int postponedCopies; // changed under the monitor
+  private long dropAfterMillis;
   private boolean wasPostponed;
   private boolean replied;
   private Throwable failure;
@@ -131,23 +134,27 @@ public final class PostponableSend {
     return transaction.getState() == Transaction.FINISHED_STATE;
   }
 
-  synchronized void copyPostponed() {
+  /** {@code timeoutMillis} is when the copy will be dropped, or 0 if never. */
+  synchronized void copyPostponed(long timeoutMillis) {
+    dropAfterMillis = Math.max(dropAfterMillis, timeoutMillis);
     wasPostponed = true;
     postponedCopies++;
   }
 
   /** Returns a proxy of the client's connection that passes replies to this send. */
-  Connection replyInterceptor() {
+  Connection replyInterceptor(boolean droppable) {
     return ReplyInterceptor.of(
         context.getConnection(),
         reply -> {
-          copyFinished(reply);
+          copyFinished(reply, droppable);
           replyIfFinished();
         });
   }
 
-  private synchronized void copyFinished(Response reply) {
-    if (reply instanceof ExceptionResponse error && failure == null) {
+  private synchronized void copyFinished(Response reply, boolean droppable) {
+    if (reply instanceof ExceptionResponse error
+        && failure == null
+        && !(droppable && error.getException() instanceof ResourceAllocationException)) {
       failure = error.getException();
       markForRollback(failure);
     }
@@ -185,7 +192,8 @@ public final class PostponableSend {
   }
 
   /** Waits for the postponed copies, and marks the transaction for rollback if one is left. */
-  synchronized void await(Duration limit) throws InterruptedException {
+  synchronized void await(Duration patience) throws InterruptedException {
+    Duration limit = patience.plusMillis(dropAfterMillis);
     long deadline = System.nanoTime() + limit.toNanos();
     while (hasPostponedCopies() && !transaction.isRollbackOnly()) {
       long left = deadline - System.nanoTime();

@@ -1,6 +1,7 @@
 package io.levee.activemq.atomicity;
 
 import io.levee.activemq.limit.DerivedContext;
+import io.levee.activemq.limit.DestinationSettings;
 import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.transaction.Transaction;
@@ -37,13 +38,15 @@ final class SendContext extends DerivedContext {
   @Override
   public void setDontSendReponse(boolean postponed) {
     if (postponed) {
-      send.copyPostponed();
+      send.copyPostponed(droppableIn().map(DestinationSettings::timeoutMillis).orElse(0L));
     }
   }
 
   @Override
   public Connection getConnection() {
-    return send.hasPostponedCopies() ? send.replyInterceptor() : super.getConnection();
+    return send.hasPostponedCopies()
+        ? send.replyInterceptor(droppableIn().isPresent())
+        : super.getConnection();
   }
 
   @Override

@@ -46,8 +46,9 @@ final class BlockedSends {
 
   void send(ProducerBrokerExchange producer, Message message) throws Exception {
     ConnectionContext context = producer.getConnectionContext();
+    long since = System.currentTimeMillis();
     if (!context.isProducerFlowControl()) { // the broker's own send, which is stored on return
-      fanOuts.begin(message, FanOut.WhenFull.ACCEPT).send(next, producer, message);
+      fanOuts.begin(message, FanOut.WhenFull.ACCEPT, since).send(next, producer, message);
       return;
     }
     MessageKey key = new MessageKey(message.getDestination(), message.getMessageId());
@@ -57,12 +58,13 @@ final class BlockedSends {
       CompletableFuture<Void> previous = lastOfProducer.get(sender);
       outcome =
           previous == null
-              ? attempt(producer, message, FanOut.WhenFull.POSTPONE)
+              ? attempt(producer, message, FanOut.WhenFull.POSTPONE, since)
               : attemptAfter(
                   previous.exceptionally(hasItsOwnReply -> null),
                   producer,
                   message,
-                  FanOut.WhenFull.POSTPONE);
+                  FanOut.WhenFull.POSTPONE,
+                  since);
       if (outcome.isDone() && !outcome.isCompletedExceptionally()) {
         return;
       }
@@ -75,18 +77,20 @@ final class BlockedSends {
   }
 
   private CompletableFuture<Void> attempt(
-      ProducerBrokerExchange producer, Message message, FanOut.WhenFull whenFull) throws Exception {
-    FanOut fanOut = fanOuts.begin(message, whenFull);
+      ProducerBrokerExchange producer, Message message, FanOut.WhenFull whenFull, long since)
+      throws Exception {
+    FanOut fanOut = fanOuts.begin(message, whenFull, since);
     return fanOut.send(next, producer, message)
         ? CompletableFuture.completedFuture(null)
-        : attemptAfter(fanOut.room(), producer, message, FanOut.WhenFull.ACCEPT);
+        : attemptAfter(fanOut.room(), producer, message, FanOut.WhenFull.ACCEPT, since);
   }
 
   private CompletableFuture<Void> attemptAfter(
       CompletableFuture<Void> turn,
       ProducerBrokerExchange producer,
       Message message,
-      FanOut.WhenFull whenFull) {
+      FanOut.WhenFull whenFull,
+      long since) {
     ProducerBrokerExchange own = producer.copy(); // the connection reuses its exchange
     own.getConnectionContext()
         .setConnectionState(producer.getConnectionContext().getConnectionState());
@@ -95,7 +99,7 @@ final class BlockedSends {
         turn,
         (unused, failure) ->
             failure == null
-                ? OomSafeFuture.composeAsync(executor, () -> attempt(own, message, whenFull))
+                ? OomSafeFuture.composeAsync(executor, () -> attempt(own, message, whenFull, since))
                 : turn);
   }
 

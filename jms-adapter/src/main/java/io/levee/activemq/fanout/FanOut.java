@@ -1,12 +1,16 @@
 package io.levee.activemq.fanout;
 
+import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.ReportedSize;
+import jakarta.jms.ResourceAllocationException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.transaction.Transaction;
 import org.apache.activemq.usage.SystemUsage;
@@ -14,7 +18,7 @@ import org.apache.activemq.usage.SystemUsage;
 /**
  * One attempt to send a message to all of its destinations in one transaction. If a destination is
  * full, the attempt is rolled back: copies that waited uncommitted would hold the memory that they
- * wait for.
+ * wait for. A full queue whose copy may be dropped is left out once its timeout has passed.
  */
 final class FanOut {
 
@@ -32,14 +36,23 @@ final class FanOut {
   private final WhenFull whenFull;
   private final FanOutTransaction transaction;
   private final PostponedCopies postponed;
+  private final StalledQueues stalled;
+  private final long sinceMillis;
   private final boolean brokerWasFull;
   private volatile boolean full;
 
-  FanOut(BrokerService broker, FanOutTransaction transaction, WhenFull whenFull) {
+  FanOut(
+      BrokerService broker,
+      FanOutTransaction transaction,
+      WhenFull whenFull,
+      StalledQueues stalled,
+      long sinceMillis) {
+    this.stalled = stalled;
+    this.sinceMillis = sinceMillis;
     this.usage = broker.getProducerSystemUsage();
     this.whenFull = whenFull;
     this.transaction = transaction;
-    this.postponed = new PostponedCopies(broker);
+    this.postponed = new PostponedCopies(broker, stalled);
     this.brokerWasFull = usage.getMemoryUsage().isFull();
   }
 
@@ -71,7 +84,9 @@ final class FanOut {
     }
   }
 
-  /** Completes when the full destinations have room, and fails if one has stopped waiting. */
+  /**
+   * Completes when the full destinations have room or may be left out. Fails at any other timeout.
+   */
   CompletableFuture<Void> room() {
     return postponed.room();
   }
@@ -80,12 +95,28 @@ final class FanOut {
     return transaction;
   }
 
-  /**
-   * Called by a full destination to decide whether to apply flow control. Memory that the send's
-   * own copies use must not block its other copies.
-   */
+  /** Called before a droppable copy. The virtual topic catches the exception, and goes on. */
+  void requireRoom(Destination queue) throws ResourceAllocationException {
+    if (!queue.getMemoryUsage().isFull()) {
+      stalled.hasRoom(queue);
+    } else if (queue.isProducerFlowControl()
+        && !hasFilledTheBroker()
+        && (stalled.isOverdue(queue, sinceMillis)
+            || (whenFull == WhenFull.ACCEPT && DestinationSettings.failsAtOnce(queue)))) {
+      throw new ResourceAllocationException(
+          queue.getActiveMQDestination()
+              + " is at its memory limit. Consume its messages, or raise the limit.");
+    }
+  }
+
+  /** Memory that the send's own copies use must not block its other copies. */
+  private boolean hasFilledTheBroker() {
+    return !brokerWasFull && usage.getMemoryUsage().isFull();
+  }
+
+  /** Called by a full destination to decide whether to apply flow control. */
   boolean appliesFlowControl(ConnectionContext context) {
-    if (whenFull == WhenFull.ACCEPT || (!brokerWasFull && usage.getMemoryUsage().isFull())) {
+    if (whenFull == WhenFull.ACCEPT || hasFilledTheBroker()) {
       return false;
     }
     if (whenFull == WhenFull.POSTPONE
@@ -107,7 +138,9 @@ final class FanOut {
   }
 
   /** The connection to which destinations reply. */
-  Connection replyTo(Connection client) {
-    return full && whenFull == WhenFull.POSTPONE ? postponed.interceptReplies(client) : client;
+  Connection replyTo(Connection client, Optional<Destination> droppableIn) {
+    return full && whenFull == WhenFull.POSTPONE
+        ? postponed.interceptReplies(client, droppableIn)
+        : client;
   }
 }

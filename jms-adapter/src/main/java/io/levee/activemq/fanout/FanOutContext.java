@@ -1,10 +1,12 @@
 package io.levee.activemq.fanout;
 
 import io.levee.activemq.limit.DerivedContext;
+import jakarta.jms.ResourceAllocationException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.broker.Connection;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.transaction.Transaction;
 
 /**
@@ -49,6 +51,14 @@ final class FanOutContext extends DerivedContext {
   }
 
   @Override
+  protected void beforeDroppableCopy(Destination queue) throws ResourceAllocationException {
+    super.beforeDroppableCopy(queue);
+    if (super.isProducerFlowControl() && !isNetworkConnection()) {
+      fanOut.requireRoom(queue);
+    }
+  }
+
+  @Override
   public void setDontSendReponse(boolean postponed) {
     if (postponed) {
       fanOut.copyPostponed();
@@ -57,7 +67,7 @@ final class FanOutContext extends DerivedContext {
 
   @Override
   public Connection getConnection() {
-    return fanOut.replyTo(super.getConnection());
+    return fanOut.replyTo(super.getConnection(), droppableIn());
   }
 
   /** A composite destination with {@code concurrentSend} copies the context for each target. */

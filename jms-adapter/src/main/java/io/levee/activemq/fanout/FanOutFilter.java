@@ -54,7 +54,7 @@ public final class FanOutFilter extends BrokerFilter {
     } else if (message.isResponseRequired()) {
       blocked.send(producer, message);
     } else if (!fanOuts
-        .begin(message, FanOut.WhenFull.GIVE_UP)
+        .begin(message, FanOut.WhenFull.GIVE_UP, System.currentTimeMillis())
         .send(getNext(), producer, message)) {
       super.send(producer, message); // only the destinations can throttle an asynchronous producer
     }

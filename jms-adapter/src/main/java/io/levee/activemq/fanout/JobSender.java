@@ -63,7 +63,8 @@ final class JobSender extends BrokerFilter {
       FanOut fanOut =
           fanOuts.begin(
               message,
-              job.delivery().isAdmitted() ? FanOut.WhenFull.ACCEPT : FanOut.WhenFull.POSTPONE);
+              job.delivery().isAdmitted() ? FanOut.WhenFull.ACCEPT : FanOut.WhenFull.POSTPONE,
+              job.dueAtMillis());
       if (!fanOut.send(getNext(), producer, message)) {
         job.delivery().waitFor(fanOut.room());
       }

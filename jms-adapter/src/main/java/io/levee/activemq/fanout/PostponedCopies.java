@@ -3,6 +3,7 @@ package io.levee.activemq.fanout;
 import io.levee.activemq.reflect.ReplyInterceptor;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -10,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.Connection;
+import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.command.ExceptionResponse;
 import org.apache.activemq.command.Response;
@@ -24,10 +26,12 @@ final class PostponedCopies {
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
   private final BrokerService broker;
+  private final StalledQueues stalled;
   private final AtomicInteger outstanding = new AtomicInteger(1); // one for the running attempt
   private final CompletableFuture<Void> room = new CompletableFuture<>();
 
-  PostponedCopies(BrokerService broker) {
+  PostponedCopies(BrokerService broker, StalledQueues stalled) {
+    this.stalled = stalled;
     this.broker = broker;
   }
 
@@ -48,7 +52,7 @@ final class PostponedCopies {
     }
   }
 
-  /** A destination that is removed or stopped never replies. */
+  /** A stopped destination never replies, nor does one that was removed just before the send. */
   private void checkForLostReplies() {
     if (room.isDone()) {
       return;
@@ -74,17 +78,16 @@ final class PostponedCopies {
   }
 
   /** Returns a view of {@code client} that intercepts the destinations' replies. */
-  Connection interceptReplies(Connection client) {
-    return ReplyInterceptor.of(client, this::onReply);
+  Connection interceptReplies(Connection client, Optional<Destination> droppableIn) {
+    return ReplyInterceptor.of(client, reply -> onReply(reply, droppableIn));
   }
 
   /** Any reply but that of {@code sendFailIfNoSpaceAfterTimeout} means that there is room. */
-  private void onReply(Response reply) {
+  private void onReply(Response reply, Optional<Destination> droppableIn) {
     if (reply instanceof ExceptionResponse failed
         && failed.getException() instanceof ResourceAllocationException timeout) {
-      room.completeExceptionally(timeout);
-    } else {
-      countDown();
+      droppableIn.ifPresentOrElse(stalled::timedOut, () -> room.completeExceptionally(timeout));
     }
+    countDown();
   }
 }

@@ -1,7 +1,11 @@
 package io.levee.activemq.limit;
 
+import jakarta.jms.ResourceAllocationException;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.transaction.Transaction;
 
 /**
@@ -12,6 +16,7 @@ import org.apache.activemq.transaction.Transaction;
 public abstract class DerivedContext extends ConnectionContext {
 
   private final ConnectionContext original;
+  private volatile Destination droppableIn;
 
   protected DerivedContext(ConnectionContext original, Transaction transaction) {
     super(original.getMessageEvaluationContext());
@@ -40,6 +45,25 @@ public abstract class DerivedContext extends ConnectionContext {
 
   protected final ConnectionContext original() {
     return original;
+  }
+
+  @Override
+  public final Broker getBroker() {
+    return new VirtualTopicQueues(super.getBroker());
+  }
+
+  /**
+   * Dedicates this context to a copy that its virtual topic may drop if {@code queue} is full.
+   *
+   * @throws ResourceAllocationException to drop the copy now
+   */
+  protected void beforeDroppableCopy(Destination queue) throws ResourceAllocationException {
+    droppableIn = queue;
+  }
+
+  /** The queue of this context's copy, if that may be dropped. */
+  protected final Optional<Destination> droppableIn() {
+    return Optional.ofNullable(droppableIn);
   }
 
   /** Follows a subclass's {@link #getTransaction}; the inherited method reads the field. */

@@ -62,6 +62,10 @@ public final class FiredJob {
     return delivery;
   }
 
+  public long dueAtMillis() {
+    return key.dueAtMillis();
+  }
+
   /** The job that the calling thread fires, or empty when it fires none. */
   public static Optional<FiredJob> current() {
     return Optional.ofNullable(CURRENT.get());

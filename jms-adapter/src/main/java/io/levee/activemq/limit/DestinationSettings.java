@@ -1,0 +1,63 @@
+package io.levee.activemq.limit;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.BaseDestination;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
+import org.apache.activemq.broker.region.virtual.VirtualTopic;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.usage.SystemUsage;
+
+/** Reads the broker's settings for its destinations. They can change while it runs. */
+public final class DestinationSettings {
+
+  private DestinationSettings() {}
+
+  public static Stream<VirtualTopic> virtualTopics(BrokerService broker) {
+    return Stream.ofNullable(broker.getDestinationInterceptors())
+        .flatMap(Stream::of)
+        .filter(VirtualDestinationInterceptor.class::isInstance)
+        .map(each -> ((VirtualDestinationInterceptor) each).getVirtualDestinations())
+        .filter(Objects::nonNull)
+        .flatMap(Stream::of)
+        .filter(VirtualTopic.class::isInstance)
+        .map(VirtualTopic.class::cast);
+  }
+
+  public static boolean covers(VirtualTopic topic, ActiveMQDestination name) {
+    return org.apache.activemq.filter.DestinationFilter.parseFilter(topic.getVirtualDestination())
+        .matches(name);
+  }
+
+  /** The queue or topic behind the interceptors, unless a plug-in has replaced it. */
+  private static Optional<BaseDestination> base(Destination destination) {
+    if (destination instanceof DestinationFilter filter) {
+      return base(filter.getNext());
+    }
+    return destination instanceof BaseDestination base ? Optional.of(base) : Optional.empty();
+  }
+
+  public static boolean isRemovedWhenInactive(Destination destination) {
+    return base(destination).filter(BaseDestination::isGcIfInactive).isPresent();
+  }
+
+  /** Its {@code sendFailIfNoSpace}, which a policy entry can override. */
+  public static boolean failsAtOnce(Destination queue) {
+    return base(queue)
+        .map(BaseDestination::getSystemUsage)
+        .filter(SystemUsage::isSendFailIfNoSpace)
+        .isPresent();
+  }
+
+  /** Its {@code sendFailIfNoSpaceAfterTimeout}, or 0 if a send waits without a limit. */
+  public static long timeoutMillis(Destination queue) {
+    return base(queue)
+        .map(BaseDestination::getSystemUsage)
+        .map(SystemUsage::getSendFailIfNoSpaceAfterTimeout)
+        .orElse(0L);
+  }
+}
