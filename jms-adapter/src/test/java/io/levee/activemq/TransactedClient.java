@@ -58,7 +58,7 @@ public final class TransactedClient implements AutoCloseable {
     }
   }
 
-  void prepare() throws XAException {
+  public void prepare() throws XAException {
     resource().end(xid(), XAResource.TMSUCCESS);
     resource().prepare(xid());
   }
@@ -72,9 +72,13 @@ public final class TransactedClient implements AutoCloseable {
       }
       case XA_TWO_PHASE -> {
         prepare();
-        resource().commit(xid(), false);
+        commitPrepared();
       }
     }
+  }
+
+  public void commitPrepared() throws XAException {
+    resource().commit(xid(), false);
   }
 
   public void rollback() throws JMSException, XAException {

@@ -8,8 +8,10 @@ import io.levee.activemq.xa.InDoubt;
 import io.levee.activemq.xa.PreparedBranches;
 import io.levee.store.BranchId;
 import io.levee.store.CommitDurability;
+import io.levee.store.Destination;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -30,6 +32,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
   private final InDoubt inDoubt;
   private final TransactionLimits limits;
   private final Map<TransactionId, BrokerTransaction> open = new ConcurrentHashMap<>();
+  private final Set<BrokerTransaction> ending = ConcurrentHashMap.newKeySet();
   private final LongAdder unwrittenBytes = new LongAdder();
 
   public TransactionStoreAdapter(
@@ -100,10 +103,33 @@ public final class TransactionStoreAdapter implements TransactionStore {
   /** Durably prepares the transaction's work. Writes nothing if there is nothing to store. */
   @Override
   public void prepare(TransactionId id) throws IOException {
-    BrokerTransaction ended = open.remove(id);
-    if (ended != null) {
-      prepared.prepare(BrokerXid.branch(id), ended);
+    end(id, ended -> prepared.prepare(BrokerXid.branch(id), ended));
+  }
+
+  private interface Write {
+    void write(BrokerTransaction ended) throws IOException;
+  }
+
+  /** Writes what {@code id} has collected, if anything. {@link #uses} sees it until then. */
+  private void end(TransactionId id, Write write) throws IOException {
+    BrokerTransaction ended = open.get(id);
+    if (ended == null) {
+      return;
     }
+    ending.add(ended);
+    try {
+      if (open.remove(id, ended)) {
+        write.write(ended);
+      }
+    } finally {
+      ending.remove(ended);
+    }
+  }
+
+  /** Whether a transaction that is not yet committed or prepared uses {@code place}. */
+  public boolean uses(Destination place) {
+    return open.values().stream().anyMatch(each -> each.uses(place))
+        || ending.stream().anyMatch(each -> each.uses(place));
   }
 
   /**
@@ -148,10 +174,7 @@ public final class TransactionStoreAdapter implements TransactionStore {
 
   /** Commits in one phase what transaction {@code id} has collected, if anything. */
   public void commitCollected(TransactionId id, CommitDurability durability) throws IOException {
-    BrokerTransaction ended = open.remove(id);
-    if (ended != null) {
-      gate.tell(store -> ended.commit(durability));
-    }
+    end(id, ended -> gate.tell(store -> ended.commit(durability)));
   }
 
   @Override

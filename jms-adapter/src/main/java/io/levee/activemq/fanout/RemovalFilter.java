@@ -1,0 +1,70 @@
+package io.levee.activemq.fanout;
+
+import io.levee.activemq.limit.DestinationSettings;
+import io.levee.activemq.limit.StrandedSends;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerFilter;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.DestinationInfo;
+
+/** Looks after the sends that are under way when the broker removes their destination. */
+final class RemovalFilter extends BrokerFilter {
+
+  private final FanOuts.Store store;
+
+  RemovalFilter(Broker next, FanOuts.Store store) {
+    super(next);
+    this.store = store;
+  }
+
+  @Override
+  public void removeDestination(ConnectionContext context, ActiveMQDestination name, long timeout)
+      throws Exception {
+    Destination destination = getDestinationMap(name).get(name);
+    if (destination != null && isInactivitySweep(context, destination) && hasSends(destination)) {
+      throw new JMSException(
+          name
+              + " is not inactive: it has new messages or an open transaction. The broker will check it again; no action is needed.");
+    }
+    super.removeDestination(context, name, timeout);
+    releaseBlockedSends(destination);
+  }
+
+  @Override
+  public void removeDestinationInfo(ConnectionContext context, DestinationInfo info)
+      throws Exception {
+    Destination destination = getDestinationMap(info.getDestination()).get(info.getDestination());
+    super.removeDestinationInfo(context, info);
+    releaseBlockedSends(destination);
+  }
+
+  /** Only the sweep's context has the region broker instead of the whole chain. */
+  private static boolean isInactivitySweep(ConnectionContext context, Destination destination) {
+    return context != null
+        && context.getBroker() instanceof RegionBroker
+        && DestinationSettings.isRemovedWhenInactive(destination);
+  }
+
+  /**
+   * The sweep sees no uncommitted sends, and chooses all destinations before it removes the first.
+   * The checks are in the order in which a message passes them.
+   */
+  private boolean hasSends(Destination destination) throws IOException {
+    boolean inQueue =
+        destination.getMessageStore() instanceof QueueStoreAdapter queue
+            && (store.transactions().uses(queue.place()) || queue.getMessageCount() > 0);
+    return inQueue || !destination.canGC();
+  }
+
+  private void releaseBlockedSends(Destination removed) {
+    if (removed != null) {
+      StrandedSends.release(getBrokerService(), removed);
+    }
+  }
+}
