@@ -63,6 +63,7 @@ public final class BrokerTransaction implements BranchWork {
   private int appliedMessages;
   private int batchOperations;
   private long batchBytes;
+  private boolean preparing;
 
   BrokerTransaction(
       TransactionId id,
@@ -93,7 +94,8 @@ public final class BrokerTransaction implements BranchWork {
     steps.add(
         tx -> {
           appliedMessages++;
-          if (destination.skipsWrites() || !destination.hasReaders(store)) {
+          // A subscription can still be created between a prepare and its commit.
+          if (destination.skipsWrites() || !(preparing || destination.hasReaders(store))) {
             messages.discard(index);
             return;
           }
@@ -178,6 +180,7 @@ public final class BrokerTransaction implements BranchWork {
 
   private <T> T end(
       boolean twoPhase, Supplier<BranchParts> parts, Function<StoreTransaction, T> write) {
+    preparing = twoPhase;
     boolean mayPrepare = twoPhase || steps.size() > PART_OPERATIONS;
     return locks.using(names, mayPrepare, () -> endLocked(twoPhase, parts, write));
   }

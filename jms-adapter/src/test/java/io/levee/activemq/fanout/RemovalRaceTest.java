@@ -20,6 +20,7 @@ import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -347,7 +348,7 @@ final class RemovalRaceTest extends FanOutCase {
     Session session = session();
     int sent = 0;
 
-    for (Kind kind : Kind.values()) {
+    for (Kind kind : EnumSet.complementOf(EnumSet.of(Kind.XA_TWO_PHASE))) {
       sent++;
       session.createDurableSubscriber(NEWS, "reader").close();
       try (TransactedClient client = begin(kind)) {
@@ -360,6 +361,22 @@ final class RemovalRaceTest extends FanOutCase {
       assertThat(stored(QUEUE)).isEqualTo(sent);
       assertThat(stored(NEWS)).as("%s", kind).isZero();
     }
+  }
+
+  @Test
+  void aPreparedSendReachesASubscriptionThatIsCreatedAgainBeforeTheCommit() throws Exception {
+    startWithQueues();
+    Session session = session();
+    session.createDurableSubscriber(NEWS, "reader").close();
+    try (TransactedClient client = begin(Kind.XA_TWO_PHASE)) {
+      client.send(NEWS, 1, 10, 0);
+      session.unsubscribe("reader");
+      client.prepare();
+      session.createDurableSubscriber(NEWS, "reader").close();
+      client.commitPrepared();
+    }
+
+    TransactedClient.expect(session.createDurableSubscriber(NEWS, "reader"), 1, 10, 0);
   }
 
   @Test
