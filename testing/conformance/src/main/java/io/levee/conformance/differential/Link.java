@@ -45,7 +45,7 @@ final class Link {
           @Override
           public void onCommand(Object command) {
             if (command instanceof ConnectionError error) {
-              trace.observe(clientId + " is notified of", error.getException());
+              trace.notified(clientId + " is notified of", error.getException());
             }
           }
 

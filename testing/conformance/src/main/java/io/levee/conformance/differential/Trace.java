@@ -3,6 +3,7 @@ package io.levee.conformance.differential;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,17 @@ final class Trace {
             + " "
             + failure.getClass().getSimpleName()
             + (failure instanceof XAException xa ? " " + xa.errorCode : ""));
+  }
+
+  /**
+   * As {@link #observe(String, Throwable)}, for an error that arrives on another thread. It comes
+   * first in its step, because it races with the step's own results.
+   */
+  synchronized void notified(String source, Throwable failure) {
+    observe(source, failure);
+    if (!aborted) {
+      Collections.rotate(steps.get(steps.size() - 1), 1);
+    }
   }
 
   /** Adds context to the current step that is not compared, but may explain a difference. */
