@@ -1,42 +1,72 @@
 package io.levee.faults.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
+import java.io.BufferedReader;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
+import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.util.IntrospectionSupport;
 import org.slf4j.LoggerFactory;
 
 /**
  * The process of one broker. It prints a line whenever the broker becomes active or stops.
  *
- * <p>Arguments: broker name, directory, client URL, and adapter properties as {@code name=value}.
+ * <p>Arguments: broker name, directory, the connectors' URLs separated by commas, and adapter
+ * properties as {@code name=value}.
  */
 final class BrokerMain {
 
   static final String CUSTOMIZER_PROPERTY = "levee.faults.customizer";
+  static final String ADAPTER_PROPERTY = "levee.faults.adapter";
+  static final String DROP_CONNECTIONS = "drop-connections";
+  static final String DROPPED = "connections dropped: ";
   static final String ACTIVE = "broker-state: active";
   static final String INACTIVE = "broker-state: inactive";
+
+  private static volatile BrokerService latest;
 
   private BrokerMain() {}
 
   public static void main(String[] arguments) throws Exception {
     Thread.currentThread().setUncaughtExceptionHandler(BrokerMain::fail);
-    startDaemon("parent-watcher", BrokerMain::haltWithParent);
-    BrokerSupervisor supervisor = BrokerSupervisor.start(() -> create(List.of(arguments)));
+    startDaemon("parent-watcher", BrokerMain::readCommands);
+    String otherAdapter = System.getProperty(ADAPTER_PROPERTY);
+    if (otherAdapter == null) {
+      runSupervised(List.of(arguments));
+    } else {
+      runOnce(create(instantiate(otherAdapter, PersistenceAdapter.class), List.of(arguments)));
+    }
+    System.exit(0);
+  }
+
+  private static void runSupervised(List<String> arguments) throws Exception {
+    BrokerSupervisor supervisor =
+        BrokerSupervisor.start(() -> create(new LeveePersistenceAdapter(), arguments));
     Runtime.getRuntime().addShutdownHook(new Thread(supervisor::close));
     startDaemon("state-reporter", () -> reportStates(supervisor));
     supervisor.awaitTermination();
-    System.exit(0);
+  }
+
+  /** The supervisor accepts only Levee's adapter. A standby waits in {@code start}. */
+  private static void runOnce(BrokerService broker) throws Exception {
+    broker.setUseShutdownHook(true);
+    broker.start();
+    System.out.println(ACTIVE);
+    broker.waitUntilStopped();
+    System.out.println(INACTIVE);
   }
 
   private static Void reportStates(BrokerSupervisor supervisor) throws InterruptedException {
@@ -50,9 +80,9 @@ final class BrokerMain {
     }
   }
 
-  private static BrokerService create(List<String> arguments) throws Exception {
+  private static BrokerService create(PersistenceAdapter adapter, List<String> arguments)
+      throws Exception {
     Path directory = Path.of(arguments.get(1));
-    LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
     adapter.setDirectory(directory.resolve(BrokerProcess.ADAPTER_DIRECTORY).toFile());
     configure(adapter, arguments.subList(3, arguments.size()));
 
@@ -63,24 +93,33 @@ final class BrokerMain {
     broker.setUseJmx(false);
     broker.setUseShutdownHook(false);
     broker.getSystemUsage().getMemoryUsage().setPercentOfJvmHeap(50);
-    // A connector added by URL would listen while the broker is still a standby.
-    TransportConnector connector = new TransportConnector();
-    connector.setName("clients");
-    connector.setUri(URI.create(arguments.get(2)));
-    broker.setTransportConnectors(List.of(connector));
+    broker.setTransportConnectors(
+        Stream.of(arguments.get(2).split(","))
+            .map(URI::create)
+            .map(BrokerMain::connector)
+            .toList());
 
     String customizer = System.getProperty(CUSTOMIZER_PROPERTY);
     if (customizer != null) {
-      Class.forName(customizer)
-          .asSubclass(BrokerCustomizer.class)
-          .getConstructor()
-          .newInstance()
-          .customize(broker);
+      instantiate(customizer, BrokerCustomizer.class).customize(broker);
     }
+    latest = broker;
     return broker;
   }
 
-  private static void configure(LeveePersistenceAdapter adapter, List<String> settings) {
+  /** A connector added by URL would listen while the broker is still a standby. */
+  private static TransportConnector connector(URI uri) {
+    TransportConnector connector = new TransportConnector();
+    connector.setName(uri.getScheme().equals("tcp") ? "clients" : uri.getScheme());
+    connector.setUri(uri);
+    return connector;
+  }
+
+  private static <T> T instantiate(String name, Class<T> type) throws ReflectiveOperationException {
+    return Class.forName(name).asSubclass(type).getConstructor().newInstance();
+  }
+
+  private static void configure(PersistenceAdapter adapter, List<String> settings) {
     for (String setting : settings) {
       String[] parts = setting.split("=", 2);
       if (!IntrospectionSupport.setProperty(adapter, parts[0], parts[1])) {
@@ -91,8 +130,14 @@ final class BrokerMain {
   }
 
   /** Standard input ends when the parent process dies. */
-  private static Void haltWithParent() throws IOException {
-    System.in.transferTo(OutputStream.nullOutputStream());
+  private static Void readCommands() throws IOException {
+    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    for (String line = input.readLine(); line != null; line = input.readLine()) {
+      if (!line.equals(DROP_CONNECTIONS)) {
+        throw new IOException("Unknown command: " + line);
+      }
+      System.out.println(DROPPED + ConnectionResets.resetAll(latest));
+    }
     throw new EOFException("The parent process has ended");
   }
 

@@ -11,7 +11,10 @@ import java.nio.file.StandardOpenOption;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** One node of a {@link BrokerCluster}. It can be killed and started again. Thread-safe. */
@@ -22,7 +25,7 @@ public final class BrokerProcess {
   private static final AtomicLong ACTIVATIONS = new AtomicLong();
 
   private final String id;
-  private final String url;
+  private final Map<String, String> urls;
   private final Path directory;
   private final Path log;
   private final Launcher launcher;
@@ -31,10 +34,11 @@ public final class BrokerProcess {
   private CompletableFuture<Void> output;
   private boolean paused;
   private volatile long activation;
+  private volatile CompletableFuture<Void> dropped = new CompletableFuture<>();
 
-  BrokerProcess(String id, String url, Path directory, Path log, Launcher launcher) {
+  BrokerProcess(String id, Map<String, String> urls, Path directory, Path log, Launcher launcher) {
     this.id = id;
-    this.url = url;
+    this.urls = Map.copyOf(urls);
     this.directory = directory;
     this.log = log;
     this.launcher = launcher.errorsTo(log);
@@ -47,7 +51,12 @@ public final class BrokerProcess {
 
   /** Returns the {@code tcp://} URL for clients. It is the same after a restart. */
   public String url() {
-    return url;
+    return url("tcp");
+  }
+
+  /** Returns the URL of a connector that {@link ClusterBuilder#connectors} has added. */
+  public String url(String scheme) {
+    return Objects.requireNonNull(urls.get(scheme), scheme);
   }
 
   /** Returns the adapter's directory. */
@@ -76,6 +85,8 @@ public final class BrokerProcess {
       activation = ACTIVATIONS.incrementAndGet();
     } else if (line.equals(BrokerMain.INACTIVE)) {
       activation = 0;
+    } else if (line.startsWith(BrokerMain.DROPPED)) {
+      dropped.complete(null);
     }
     note(line);
   }
@@ -120,6 +131,13 @@ public final class BrokerProcess {
     note("SIGCONT");
     Signals.resume(handle());
     paused = false;
+  }
+
+  /** Resets the sockets of all clients, as a network fault does, and waits until that is done. */
+  public synchronized void dropConnections() throws IOException {
+    dropped = new CompletableFuture<>();
+    process.sendLine(BrokerMain.DROP_CONNECTIONS);
+    dropped.orTimeout(BrokerCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   /** Sends SIGKILL and waits for the end. Does nothing if the node is not started. */

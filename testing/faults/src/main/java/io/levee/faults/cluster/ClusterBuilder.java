@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.activemq.store.PersistenceAdapter;
 
 /** The settings of a {@link BrokerCluster}. By default it has three nodes on loopback. */
 public final class ClusterBuilder {
@@ -32,6 +33,7 @@ public final class ClusterBuilder {
   private final Path directory;
   private final Map<String, String> adapter = new LinkedHashMap<>(Map.of("diskReserve", "0"));
   private final List<String> jvmOptions = new ArrayList<>();
+  private final List<String> schemes = new ArrayList<>(List.of("tcp"));
   private List<String> ids = NODE_IDS;
   private boolean replicated = true;
   private boolean quickStart = true;
@@ -75,6 +77,18 @@ public final class ClusterBuilder {
   /** Runs the brokers from another class path, which must include this module. */
   public ClusterBuilder classPath(String path) {
     classPath = path;
+    return this;
+  }
+
+  /** Runs the brokers on a store other than Levee. It cannot be replicated. */
+  public ClusterBuilder otherAdapter(Class<? extends PersistenceAdapter> type) {
+    adapter.remove("diskReserve");
+    return jvmOptions("-D" + BrokerMain.ADAPTER_PROPERTY + "=" + type.getName());
+  }
+
+  /** Adds connectors for other protocols, such as {@code amqp}, whose jars the brokers need. */
+  public ClusterBuilder connectors(String... more) {
+    schemes.addAll(List.of(more));
     return this;
   }
 
@@ -129,16 +143,19 @@ public final class ClusterBuilder {
     List<BrokerProcess> nodes = new ArrayList<>();
     for (Peer peer : peers) {
       String id = peer.id();
-      String url = "tcp://" + peer.host() + ":" + Ports.free();
+      Map<String, String> urls = new LinkedHashMap<>();
+      schemes.forEach(
+          scheme -> urls.put(scheme, scheme + "://" + peer.host() + ":" + Ports.free()));
       Path data = directories.apply(id);
-      Launcher launcher = java(id).arguments(brokerName, data.toString(), url);
+      Launcher launcher =
+          java(id).arguments(brokerName, data.toString(), String.join(",", urls.values()));
       if (replicated) {
         launcher.arguments("nodeId=" + id);
         launcher.arguments(
             "peers=" + peers.stream().map(Peer::toString).collect(Collectors.joining(",")));
       }
       adapter.forEach((property, value) -> launcher.arguments(property + "=" + value));
-      nodes.add(new BrokerProcess(id, url, data, directory.resolve(id + ".log"), launcher));
+      nodes.add(new BrokerProcess(id, urls, data, directory.resolve(id + ".log"), launcher));
     }
     return new BrokerCluster(nodes, peers);
   }

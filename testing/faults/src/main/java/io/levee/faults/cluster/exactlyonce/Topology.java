@@ -3,7 +3,7 @@ package io.levee.faults.cluster.exactlyonce;
 import io.levee.faults.cluster.ClusterBuilder;
 
 /** The ways to run a broker that survives a kill. */
-enum Topology {
+public enum Topology {
   /** One broker, which is restarted. */
   SINGLE,
   /** An active and a standby broker on a shared directory. */
@@ -12,7 +12,7 @@ enum Topology {
   CLUSTER;
 
   /** The timers are half their defaults or less, to keep rounds short. */
-  ClusterBuilder configure(ClusterBuilder brokers) {
+  public ClusterBuilder configure(ClusterBuilder brokers) {
     return switch (this) {
       case SINGLE -> brokers.unreplicated();
       case STANDBY -> brokers.sharedDirectory().adapter("databaseLockedWaitDelay", 100);

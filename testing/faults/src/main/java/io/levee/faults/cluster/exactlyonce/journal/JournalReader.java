@@ -1,12 +1,6 @@
 package io.levee.faults.cluster.exactlyonce.journal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayOutputStream;
-import java.io.FileInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,8 +11,7 @@ import java.util.Optional;
 /** Follows the growing journal. Each query first reads the new entries. Thread-safe. */
 public final class JournalReader implements AutoCloseable {
 
-  private final InputStream in;
-  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+  private final JournalTail tail;
   private final Map<String, Attempt> attempts = new LinkedHashMap<>();
   private final Map<String, Long> commits = new HashMap<>();
   private final Map<String, Long> timeouts = new HashMap<>();
@@ -26,7 +19,7 @@ public final class JournalReader implements AutoCloseable {
 
   /** Starts at the beginning of {@code file}. */
   public JournalReader(Path file) throws IOException {
-    in = new FileInputStream(file.toFile());
+    tail = new JournalTail(file);
   }
 
   /** Returns all transactions that received an order, oldest first. */
@@ -60,18 +53,7 @@ public final class JournalReader implements AutoCloseable {
   }
 
   private void readNewEntries() {
-    try {
-      for (byte next : in.readNBytes(in.available())) {
-        if (next == '\n') {
-          apply(Entry.parse(line.toString(UTF_8)));
-          line.reset();
-        } else {
-          line.write(next);
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("Cannot read the journal", e);
-    }
+    tail.read().forEach(this::apply);
   }
 
   private void apply(Entry entry) {
@@ -83,7 +65,7 @@ public final class JournalReader implements AutoCloseable {
       }
       case TIMED_OUT -> attempts.put(id, attempts.get(id).withTimeout());
       case COMMITTED, ROLLED_BACK, UNKNOWN -> end(id, entry.event());
-      case FAULT, STEP -> {}
+      default -> {}
     }
   }
 
@@ -104,6 +86,6 @@ public final class JournalReader implements AutoCloseable {
 
   @Override
   public synchronized void close() throws IOException {
-    in.close();
+    tail.close();
   }
 }

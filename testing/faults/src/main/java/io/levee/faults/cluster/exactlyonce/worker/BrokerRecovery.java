@@ -4,7 +4,7 @@ import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import javax.transaction.xa.XAResource;
 
 /** Gives Narayana's recovery a resource of the broker. */
-record BrokerRecovery(XAResource resource) implements XAResourceRecoveryHelper {
+public record BrokerRecovery(XAResource resource) implements XAResourceRecoveryHelper {
 
   @Override
   public boolean initialise(String parameter) {
