@@ -973,9 +973,19 @@
         <maven.javadoc.skip>false</maven.javadoc.skip>
       </properties>
     </profile>
+    <!-- Not in the default build, which would have to download every client library. -->
+    <profile>
+      <id>client-matrix</id>
+      <modules>
+        <module>testing/clients</module>
+      </modules>
+    </profile>
     <!-- Adds the slow tests, Error Prone, the format check and Javadoc. jms-adapter also adds some of ActiveMQ's classes by name. -->
     <profile>
       <id>ci</id>
+      <modules>
+        <module>testing/clients</module>
+      </modules>
       <properties>
         <levee.test.excludedTags />
         <levee.test.skipSlow>false</levee.test.skipSlow>

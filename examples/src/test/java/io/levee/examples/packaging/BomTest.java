@@ -22,6 +22,7 @@ final class BomTest {
           "levee-activemq",
           "levee-cli",
           "perf-tests",
+          "testing/clients",
           "testing/compatibility",
           "testing/conformance",
           "testing/faults");

@@ -1,0 +1,108 @@
+package io.levee.faults.clients;
+
+import io.levee.faults.clients.model.Address;
+import io.levee.faults.clients.model.Round;
+import io.levee.faults.clients.oracle.History;
+import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.exactlyonce.journal.Event;
+import io.levee.faults.cluster.exactlyonce.journal.Journal;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.Topic;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.command.ActiveMQQueue;
+
+/** A subscriber that keeps joining and leaving, and deletes what it has used. */
+final class Deleter {
+
+  private interface Deletion {
+    void run() throws JMSException;
+  }
+
+  private static final Duration DURATION = Duration.ofSeconds(4);
+  private static final Duration RETRY_LIMIT = DURATION.plusSeconds(15);
+  private static final int RECEIVE_MILLIS = 20;
+  private static final int RETRY_MILLIS = 20;
+
+  /** Levee refuses to delete what a prepared branch needs, which the manual lists. */
+  private static final String INTENDED_REFUSAL = "XA branch";
+
+  private final Round round;
+  private final Journal journal;
+  private final List<Deletion> open = new ArrayList<>();
+  private int deletions;
+  private int postponed;
+
+  Deleter(Round round, Journal journal) {
+    this.round = round;
+    this.journal = journal;
+  }
+
+  /** Deletes subscribers' queues, durable subscriptions and the scratch queue, in turn. */
+  void run(BrokerProcess broker, SplittableRandom random)
+      throws JMSException, InterruptedException {
+    try (ActiveMQConnection connection =
+        (ActiveMQConnection) new ActiveMQConnectionFactory(broker.url()).createConnection()) {
+      connection.setClientID("deleter");
+      connection.start();
+      Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+      Topic events = session.createTopic(Address.EVENTS.name());
+      long start = System.nanoTime();
+      for (int i = 0; System.nanoTime() - start < DURATION.toNanos(); i++) {
+        String name = "r" + round.number() + "n" + i;
+        if (i % 4 == 2) {
+          useAndClose(session.createDurableSubscriber(events, name), random);
+          open.add(() -> session.unsubscribe(name));
+        } else {
+          Address address = i % 4 == 3 ? Address.SCRATCH : Address.subscriberQueue(name);
+          ActiveMQQueue queue = new ActiveMQQueue(address.name());
+          useAndClose(session.createConsumer(queue), random);
+          open.add(() -> connection.destroyDestination(queue));
+        }
+        deleteOpen(false);
+      }
+
+      while (!open.isEmpty()) {
+        Thread.sleep(RETRY_MILLIS);
+        deleteOpen(System.nanoTime() - start > RETRY_LIMIT.toNanos());
+      }
+    }
+  }
+
+  private static void useAndClose(MessageConsumer consumer, SplittableRandom random)
+      throws JMSException, InterruptedException {
+    try (consumer) {
+      consumer.receive(RECEIVE_MILLIS);
+    }
+    Thread.sleep(random.nextInt(10));
+  }
+
+  /** Tries the open deletions. A prepared branch may postpone one, unless this is the last try. */
+  private void deleteOpen(boolean last) {
+    for (Deletion deletion : List.copyOf(open)) {
+      try {
+        deletion.run();
+        deletions++;
+      } catch (JMSException e) {
+        String error = Journal.describe(e);
+        if (error.contains(INTENDED_REFUSAL) && !last) {
+          postponed++;
+          continue;
+        }
+        journal.write(History.CAMPAIGN, Integer.toString(round.number()), Event.REFUSED, error);
+      }
+      open.remove(deletion);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "%d deletions, %d retries for a prepared branch".formatted(deletions, postponed);
+  }
+}

@@ -1,0 +1,68 @@
+package io.levee.faults.clients.container;
+
+import jakarta.resource.spi.work.ExecutionContext;
+import jakarta.resource.spi.work.Work;
+import jakarta.resource.spi.work.WorkListener;
+import jakarta.resource.spi.work.WorkManager;
+import jakarta.transaction.SystemException;
+import jakarta.transaction.TransactionManager;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Runs an adapter's work on pooled threads. ActiveMQ's adapter only schedules work. */
+final class ThreadWorkManager implements WorkManager {
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final TransactionManager manager;
+
+  ThreadWorkManager(TransactionManager manager) {
+    this.manager = manager;
+  }
+
+  @Override
+  public void scheduleWork(Work work) {
+    threads.execute(() -> doWork(work));
+  }
+
+  @Override
+  public void scheduleWork(
+      Work work, long timeout, ExecutionContext context, WorkListener listener) {
+    scheduleWork(work);
+  }
+
+  @Override
+  public void doWork(Work work) {
+    try {
+      work.run();
+    } finally {
+      rollBackOpenTransaction();
+    }
+  }
+
+  /** The adapter skips {@code afterDelivery} if it has released the endpoint meanwhile. */
+  private void rollBackOpenTransaction() {
+    try {
+      if (manager.getTransaction() != null) {
+        manager.rollback();
+      }
+    } catch (SystemException e) {
+      throw new IllegalStateException("Cannot roll back what the adapter left open", e);
+    }
+  }
+
+  @Override
+  public void doWork(Work work, long timeout, ExecutionContext context, WorkListener listener) {
+    doWork(work);
+  }
+
+  @Override
+  public long startWork(Work work) {
+    scheduleWork(work);
+    return UNKNOWN;
+  }
+
+  @Override
+  public long startWork(Work work, long timeout, ExecutionContext context, WorkListener listener) {
+    return startWork(work);
+  }
+}

@@ -1,0 +1,27 @@
+package io.levee.faults.clients.model;
+
+import java.util.Locale;
+
+/** The events: the columns of the matrix. */
+public enum Disruption {
+  /** The sockets of all clients are reset. */
+  DROP,
+  /** SIGTERM and a new start. */
+  RESTART,
+  /** SIGKILL and a new start. */
+  KILL,
+  /** Queues and subscriptions are deleted while the clients send to them. */
+  DELETE,
+  /** Another broker takes over: after SIGKILL for an odd seed, and SIGTERM for an even one. */
+  LEADER;
+
+  /** Returns whether clients lose their connections, which excuses a rollback. */
+  public boolean interrupts() {
+    return this != DELETE;
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,77 @@
+package io.levee.faults.clients.stack;
+
+import io.levee.faults.clients.model.Item;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.MessageListener;
+import jakarta.transaction.TransactionManager;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.jms.listener.DefaultMessageListenerContainer;
+import org.springframework.transaction.jta.JtaTransactionManager;
+
+/** Spring's listener container and {@code JmsTemplate} on one connection factory. */
+final class SpringClient implements Client {
+
+  private final DefaultMessageListenerContainer container = new DefaultMessageListenerContainer();
+  private final Sender plain;
+  private final Runnable closeFactory;
+
+  private SpringClient(Application application, ConnectionFactory factory, Runnable closeFactory) {
+    this.closeFactory = closeFactory;
+    plain = templates(factory, false);
+    container.setConnectionFactory(factory);
+    container.setDestinationName(application.lane().orders().name());
+    container.setConcurrentConsumers(application.lane().stack().sessions());
+    container.setErrorHandler(application::failed);
+  }
+
+  /** Receives each order and sends its result in a local transaction. */
+  static Client local(Application application, ConnectionFactory factory, Runnable closeFactory) {
+    SpringClient client = new SpringClient(application, factory, closeFactory);
+    Sender results = templates(factory, true);
+    client.container.setSessionTransacted(true);
+    return client.start(order -> application.handle(JmsMessages.text(order), results));
+  }
+
+  /** The factory must enlist its sessions with {@code manager}, and also allow plain sends. */
+  static Client xa(
+      Application application,
+      ConnectionFactory factory,
+      TransactionManager manager,
+      Runnable closeFactory) {
+    SpringClient client = new SpringClient(application, factory, closeFactory);
+    Sender results = client.plain;
+    JtaTransactionManager jta = new JtaTransactionManager(manager);
+    jta.afterPropertiesSet();
+    client.container.setTransactionManager(jta);
+    return client.start(order -> application.handleInXa(JmsMessages.text(order), manager, results));
+  }
+
+  private Client start(MessageListener listener) {
+    container.setMessageListener(listener);
+    container.afterPropertiesSet();
+    container.start();
+    return this;
+  }
+
+  private static Sender templates(ConnectionFactory factory, boolean transacted) {
+    JmsTemplate queues = new JmsTemplate(factory);
+    JmsTemplate topics = new JmsTemplate(factory);
+    queues.setSessionTransacted(transacted);
+    topics.setSessionTransacted(transacted);
+    topics.setPubSubDomain(true);
+    return item ->
+        (item.address().topic() ? topics : queues)
+            .convertAndSend(item.address().name(), item.toString());
+  }
+
+  @Override
+  public void send(Item item) throws Exception {
+    plain.send(item);
+  }
+
+  @Override
+  public void close() {
+    container.shutdown();
+    closeFactory.run();
+  }
+}

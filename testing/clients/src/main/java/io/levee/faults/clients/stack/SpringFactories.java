@@ -1,0 +1,35 @@
+package io.levee.faults.clients.stack;
+
+import jakarta.transaction.TransactionManager;
+import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.messaginghub.pooled.jms.JmsPoolConnectionFactory;
+import org.messaginghub.pooled.jms.JmsPoolXAConnectionFactory;
+import org.springframework.jms.connection.CachingConnectionFactory;
+
+/** The connection factories below a {@link SpringClient}. Each has one connection by default. */
+final class SpringFactories {
+
+  private SpringFactories() {}
+
+  static Client caching(Application application, Brokers brokers) {
+    CachingConnectionFactory factory =
+        new CachingConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
+    // As in Spring Boot. A cached consumer that the container has dropped keeps its messages.
+    factory.setCacheConsumers(false);
+    return SpringClient.local(application, factory, factory::destroy);
+  }
+
+  static Client pooled(Application application, Brokers brokers) {
+    JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
+    pool.setConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
+    return SpringClient.local(application, pool, pool::stop);
+  }
+
+  static Client pooledXa(Application application, Brokers brokers, TransactionManager manager) {
+    JmsPoolXAConnectionFactory pool = new JmsPoolXAConnectionFactory();
+    pool.setConnectionFactory(new ActiveMQXAConnectionFactory(brokers.openWireWithPlainSends()));
+    pool.setTransactionManager(manager);
+    return SpringClient.xa(application, pool, manager, pool::stop);
+  }
+}

@@ -1,0 +1,63 @@
+package io.levee.faults.clients.stack;
+
+import io.levee.faults.clients.model.Stack;
+import io.levee.faults.cluster.exactlyonce.worker.BrokerRecovery;
+import io.levee.narayana.Narayana;
+import jakarta.transaction.TransactionManager;
+import java.nio.file.Path;
+import javax.transaction.xa.XAResource;
+
+/** Opens the stacks of one process, which share its transaction managers. Thread-safe. */
+public final class Stacks {
+
+  private final Brokers brokers;
+  private final Path directory;
+  private final XAResource secondResource;
+  private Narayana narayana;
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param directory receives the transaction logs; its name is the managers' node identifier
+   * @param secondResource stands for the resource manager of {@link Application#book}
+   */
+  public Stacks(Brokers brokers, Path directory, XAResource secondResource) {
+    this.brokers = brokers;
+    this.directory = directory;
+    this.secondResource = secondResource;
+  }
+
+  /** Connects the stack of the application's lane, and starts its consumers. */
+  public Client open(Application application) throws Exception {
+    Stack stack = application.lane().stack();
+    return switch (stack) {
+      case RA_10, RA_30 -> ResourceAdapterClient.inbound(application, brokers, narayana(stack));
+      case RA_OUTBOUND -> ResourceAdapterClient.outbound(application, brokers, narayana(stack));
+      case SPRING_CACHING -> SpringFactories.caching(application, brokers);
+      case SPRING_POOLED -> SpringFactories.pooled(application, brokers);
+      case SPRING_XA -> SpringFactories.pooledXa(application, brokers, narayana(stack));
+      case QPID -> new QpidClient(application, brokers);
+      case ATOMIKOS -> Atomikos.open(application, brokers, directory, secondResource);
+      case CAMEL -> new CamelClient(application, brokers);
+      case STOMP -> new StompClient(application, brokers);
+      case MQTT -> new PahoClient(application, brokers);
+      case CLIENT_5_15, CLIENT_5_18 -> JavaxClient.local(application, brokers);
+      case CLIENT_5_15_XA, CLIENT_5_18_XA -> JavaxClient.xa(application, brokers, narayana(stack));
+    };
+  }
+
+  /** The stacks enlist ActiveMQ's resources as they are, without Levee's {@code NamedResource}. */
+  private synchronized TransactionManager narayana(Stack stack) throws Exception {
+    if (narayana == null) {
+      XAResource recovery =
+          stack.clientVersion().equals(Stack.CURRENT_CLIENT)
+              ? ResourceAdapterClient.recoveryResource(brokers)
+              : JavaxClient.recoveryResource(brokers);
+      narayana =
+          Narayana.builder(directory.resolve("narayana"), directory.getFileName().toString())
+              .recoverWith(new BrokerRecovery(recovery))
+              .start();
+    }
+    return narayana.transactionManager();
+  }
+}

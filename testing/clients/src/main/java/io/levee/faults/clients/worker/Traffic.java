@@ -1,0 +1,132 @@
+package io.levee.faults.clients.worker;
+
+import io.levee.faults.clients.model.Item;
+import io.levee.faults.clients.model.Lane;
+import io.levee.faults.clients.model.Stack;
+import io.levee.faults.clients.stack.ConnectionLostException;
+import io.levee.faults.clients.stack.Sender;
+import io.levee.faults.cluster.exactlyonce.journal.Event;
+import io.levee.faults.cluster.exactlyonce.journal.Journal;
+import jakarta.transaction.RollbackException;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the messages of one lane, at the pace of the current {@link Phase}. Used by one thread. */
+final class Traffic {
+
+  private static final Logger log = LoggerFactory.getLogger(Traffic.class);
+
+  private static final int SLOW_MILLIS = 2000;
+  private static final int FAST_MILLIS = 10;
+  private static final int STEADY_PAUSE_MILLIS = 500;
+  private static final int BURST_PAUSE_MILLIS = 20;
+  private static final int BURST_NOTICE_PAUSE_MILLIS = 100;
+  private static final int PAUSE_AFTER_FAILURE_MILLIS = 100;
+
+  /** Shared, so that a lane that is opened again repeats no number. */
+  private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+  private final Lane lane;
+  private final Jobs jobs;
+  private final Sender client;
+  private final Supplier<Phase> phase;
+  private final long started = System.nanoTime();
+  private SplittableRandom random;
+  private int round = -1;
+  private boolean idle;
+  private long lastOrder;
+  private long lastNotice;
+  private int notices;
+
+  Traffic(Jobs jobs, Sender client, Supplier<Phase> phase) {
+    this.lane = jobs.lane();
+    this.jobs = jobs;
+    this.client = client;
+    this.phase = phase;
+  }
+
+  /** Waits briefly, and sends what is due. */
+  void step() throws InterruptedException {
+    Item report = jobs.nextReport(BURST_PAUSE_MILLIS);
+    if (report != null) {
+      send(report);
+    }
+    Phase now = phase.get();
+    if (now.round() != round) {
+      round = now.round();
+      random = new SplittableRandom(now.seed() * 31 + lane.toString().hashCode());
+      idle = false;
+      jobs.forgetPlans();
+    }
+    if (now.load() != Phase.Load.FINISH) {
+      sendLoad(now.load() == Phase.Load.BURST);
+    } else if (!idle && send(next(Item.Kind.ORDER))) {
+      idle = true;
+      jobs.record(round, Event.IDLE, "");
+    }
+  }
+
+  private void sendLoad(boolean busy) throws InterruptedException {
+    long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
+    // Slow orders are spread over one handler's time, so that the sessions are out of step.
+    int orderPause = lane.slow() ? SLOW_MILLIS / window() : busy ? 0 : STEADY_PAUSE_MILLIS;
+    if (jobs.backlog() < window() && millis - lastOrder >= orderPause) {
+      lastOrder = millis;
+      sendOrder();
+    }
+    if (millis - lastNotice >= (busy ? BURST_NOTICE_PAUSE_MILLIS : STEADY_PAUSE_MILLIS)) {
+      lastNotice = millis;
+      boolean scratch = ++notices % 3 == 0 && !lane.orders().topic();
+      send(next(scratch ? Item.Kind.SCRATCH : Item.Kind.NOTICE));
+    }
+  }
+
+  /** More orders than handlers, so that some wait in the client's prefetch buffer. */
+  private int window() {
+    int sessions = lane.stack().sessions();
+    return lane.slow() ? sessions + (sessions + 1) / 2 : 2 * sessions + 2;
+  }
+
+  private void sendOrder() throws InterruptedException {
+    Item order = next(Item.Kind.ORDER);
+    int millis =
+        lane.slow()
+            ? random.nextInt(SLOW_MILLIS * 3 / 4, SLOW_MILLIS * 5 / 4)
+            : random.nextInt(FAST_MILLIS);
+    // A failure stops a session for its redelivery delay, which would leave a fast lane idle.
+    boolean transacted = lane.stack().transactions() != Stack.Transactions.NONE;
+    boolean fails = transacted && random.nextInt(lane.slow() ? 5 : 25) == 0;
+    int before = random.nextInt(millis + 1);
+    jobs.plan(
+        order, new Jobs.Plan(before, millis - before, transacted && random.nextBoolean(), fails));
+    if (!send(order)) {
+      jobs.doNotAwait(order);
+    }
+  }
+
+  private Item next(Item.Kind kind) {
+    return new Item(lane, round, kind, NUMBERS.incrementAndGet());
+  }
+
+  /** Never repeats a failed send, which could double it. */
+  private boolean send(Item item) throws InterruptedException {
+    try {
+      client.send(item);
+      jobs.record(item, Event.SENT, "");
+      return true;
+    } catch (ConnectionLostException e) {
+      jobs.record(item, Event.UNKNOWN, Journal.describe(e));
+    } catch (RollbackException e) {
+      jobs.record(item, Event.ROLLED_BACK, Journal.describe(e));
+    } catch (Exception e) {
+      log.warn("Cannot send {}", item, e);
+      jobs.record(item, Event.REFUSED, Journal.describe(e));
+    }
+    Thread.sleep(PAUSE_AFTER_FAILURE_MILLIS);
+    return false;
+  }
+}
