@@ -21,12 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code scripts/client-matrix}, whose header explains the options. */
 public final class ClientMatrixCommand implements CampaignCommand {
 
-  private static final int PRINTED_WIDTH = 240;
+  private static final int PRINTED_WIDTH = 200;
 
   private final Map<Store, Outcome> outcomes = new EnumMap<>(Store.class);
   private Settings settings;
@@ -118,13 +119,17 @@ public final class ClientMatrixCommand implements CampaignCommand {
     return outcome.findings().isEmpty();
   }
 
-  private static void printFirstOfEachCell(
+  private void printFirstOfEachCell(
       Store store, Outcome outcome, List<Finding> counting, PrintStream out) {
     Set<List<Object>> printed = new HashSet<>();
     for (Finding finding : outcome.findings()) {
       if (printed.add(List.of(finding.client(), finding.round().event(), finding.kind()))) {
         String mark = store == Store.LEVEE && counting.contains(finding) ? "! " : "  ";
-        String line = mark + store + ": " + finding;
+        String rounds =
+            outcomes.entrySet().stream()
+                .map(other -> other.getKey() + " " + Verdict.badRounds(other.getValue(), finding))
+                .collect(Collectors.joining(", "));
+        String line = "%s%s [bad rounds: %s] %s".formatted(mark, store, rounds, finding);
         out.println(line.substring(0, Math.min(line.length(), PRINTED_WIDTH)));
       }
     }

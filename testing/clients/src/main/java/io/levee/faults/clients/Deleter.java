@@ -25,8 +25,10 @@ final class Deleter {
     void run() throws JMSException;
   }
 
-  private static final Duration DURATION = Duration.ofSeconds(4);
-  private static final Duration RETRY_LIMIT = DURATION.plusSeconds(15);
+  private static final int ENOUGH_DELETIONS = 24;
+  private static final Duration MIN_DURATION = Duration.ofSeconds(3);
+  private static final Duration MAX_DURATION = Duration.ofSeconds(8);
+  private static final Duration RETRY_LIMIT = MAX_DURATION.plusSeconds(15);
   private static final int RECEIVE_MILLIS = 20;
   private static final int RETRY_MILLIS = 20;
 
@@ -54,7 +56,7 @@ final class Deleter {
       Session session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
       Topic events = session.createTopic(Address.EVENTS.name());
       long start = System.nanoTime();
-      for (int i = 0; System.nanoTime() - start < DURATION.toNanos(); i++) {
+      for (int i = 0; goesOn(i, System.nanoTime() - start); i++) {
         String name = "r" + round.number() + "n" + i;
         if (i % 4 == 2) {
           useAndClose(session.createDurableSubscriber(events, name), random);
@@ -73,6 +75,10 @@ final class Deleter {
         deleteOpen(System.nanoTime() - start > RETRY_LIMIT.toNanos());
       }
     }
+  }
+
+  private static boolean goesOn(int begun, long nanos) {
+    return nanos < (begun < ENOUGH_DELETIONS ? MAX_DURATION : MIN_DURATION).toNanos();
   }
 
   private static void useAndClose(MessageConsumer consumer, SplittableRandom random)

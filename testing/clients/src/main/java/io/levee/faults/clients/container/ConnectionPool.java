@@ -14,6 +14,7 @@ import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Predicate;
 import javax.transaction.xa.XAResource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,10 +30,15 @@ public final class ConnectionPool implements ConnectionManager {
   private static final Logger log = LoggerFactory.getLogger(ConnectionPool.class);
 
   private final TransactionManager manager;
+  private final Predicate<ManagedConnection> valid;
   private final Deque<Pooled> idle = new ConcurrentLinkedDeque<>();
 
-  /** Starts without connections, and grows to the number that are used at once. */
-  public ConnectionPool(TransactionManager manager) {
+  /**
+   * Starts without connections, and grows to the number that are used at once. It destroys a
+   * connection that is not {@code valid}.
+   */
+  public ConnectionPool(TransactionManager manager, Predicate<ManagedConnection> valid) {
+    this.valid = valid;
     this.manager = manager;
   }
 
@@ -40,7 +46,7 @@ public final class ConnectionPool implements ConnectionManager {
   public Object allocateConnection(ManagedConnectionFactory factory, ConnectionRequestInfo info)
       throws ResourceException {
     Pooled pooled = idle.poll();
-    while (pooled != null && pooled.broken) {
+    while (pooled != null && (pooled.broken || !valid.test(pooled.connection))) {
       pooled.connection.destroy();
       pooled = idle.poll();
     }

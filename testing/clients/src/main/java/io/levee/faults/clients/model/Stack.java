@@ -8,6 +8,7 @@ public enum Stack {
   SPRING_CACHING("spring-caching", Transactions.LOCAL, 3),
   SPRING_POOLED("spring-pooled", Transactions.LOCAL, 3),
   SPRING_XA("spring-xa", Transactions.XA, 3),
+  SPRING_XA_NAMED("spring-xa-named", Transactions.XA, 3),
   ATOMIKOS("atomikos", Transactions.XA, 3),
   CAMEL("camel", Transactions.LOCAL, 3),
   QPID("qpid", Transactions.LOCAL, 3),

@@ -21,7 +21,8 @@ public final class Verdict {
         .toList();
   }
 
-  private static long badRounds(Outcome outcome, Finding like) {
+  /** Counts the rounds of a cell in which a store has such a finding, or one that excuses it. */
+  public static long badRounds(Outcome outcome, Finding like) {
     return outcome.findings().stream()
         .filter(finding -> finding.client().equals(like.client()))
         .filter(finding -> finding.round().event() == like.round().event())

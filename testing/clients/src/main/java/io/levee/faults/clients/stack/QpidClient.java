@@ -15,11 +15,10 @@ final class QpidClient implements Client {
   private final Application application;
   private final Connection connection;
   private final Sender plain;
-  private final Pollers pollers;
 
   QpidClient(Application application, Brokers brokers) throws JMSException {
     this.application = application;
-    pollers = new Pollers(application);
+
     connection = new JmsConnectionFactory(brokers.amqp()).createConnection();
     connection.start();
     plain = sender(connection.createSession(Session.AUTO_ACKNOWLEDGE));
@@ -28,22 +27,23 @@ final class QpidClient implements Client {
       MessageConsumer orders =
           session.createConsumer(JmsMessages.destination(session, application.lane().orders()));
       Sender results = sender(session);
-      pollers.start(() -> poll(session, orders, results));
+      orders.setMessageListener(order -> process(order, session, results));
     }
   }
 
-  private void poll(Session session, MessageConsumer orders, Sender results) throws JMSException {
-    Message order = orders.receive(Pollers.RECEIVE_MILLIS);
-    if (order == null) {
-      return;
-    }
+  private void process(Message order, Session session, Sender results) {
     try {
-      application.handle(JmsMessages.text(order), results);
-    } catch (RuntimeException e) {
-      session.rollback();
-      throw e;
+      try {
+        application.handle(JmsMessages.text(order), results);
+      } catch (RuntimeException e) {
+        application.failed(e);
+        session.rollback();
+        return;
+      }
+      session.commit();
+    } catch (JMSException e) {
+      application.failed(e);
     }
-    session.commit();
   }
 
   private static Sender sender(Session session) throws JMSException {
@@ -60,8 +60,7 @@ final class QpidClient implements Client {
   }
 
   @Override
-  public void close() throws JMSException, InterruptedException {
-    pollers.stop();
+  public void close() throws JMSException {
     connection.close();
   }
 }

@@ -14,10 +14,12 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
 import jakarta.jms.Session;
 import jakarta.resource.ResourceException;
+import jakarta.resource.spi.ManagedConnection;
 import jakarta.transaction.TransactionManager;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
 import org.apache.activemq.ra.ActiveMQActivationSpec;
+import org.apache.activemq.ra.ActiveMQManagedConnection;
 import org.apache.activemq.ra.ActiveMQManagedConnectionFactory;
 import org.apache.activemq.ra.ActiveMQResourceAdapter;
 
@@ -41,11 +43,16 @@ final class ResourceAdapterClient implements Client {
     this.manager = manager;
     adapter.setServerUrl(brokers.openWire());
     adapter.start(new Bootstrap(manager));
-    pool = new ConnectionPool(manager);
+    pool = new ConnectionPool(manager, ResourceAdapterClient::canSend);
     pollers = new Pollers(application);
     ActiveMQManagedConnectionFactory factory = new ActiveMQManagedConnectionFactory();
     factory.setResourceAdapter(adapter);
     outbound = (ConnectionFactory) factory.createConnectionFactory(pool);
+  }
+
+  /** After a failed branch, the adapter itself can refuse plain sends until the next branch. */
+  private static boolean canSend(ManagedConnection connection) {
+    return !((ActiveMQManagedConnection) connection).getTransactionContext().isRollbackOnly();
   }
 
   /** Its connection stays open until the process ends. */

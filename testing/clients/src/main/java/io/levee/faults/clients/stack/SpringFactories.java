@@ -1,5 +1,8 @@
 package io.levee.faults.clients.stack;
 
+import io.levee.dtx.narayana.NamedConnectionFactory;
+import io.levee.faults.clients.model.Stack;
+import jakarta.jms.XAConnectionFactory;
 import jakarta.transaction.TransactionManager;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
@@ -28,7 +31,10 @@ final class SpringFactories {
 
   static Client pooledXa(Application application, Brokers brokers, TransactionManager manager) {
     JmsPoolXAConnectionFactory pool = new JmsPoolXAConnectionFactory();
-    pool.setConnectionFactory(new ActiveMQXAConnectionFactory(brokers.openWireWithPlainSends()));
+    XAConnectionFactory factory = new ActiveMQXAConnectionFactory(brokers.openWireWithPlainSends());
+    // All other stacks are free of Levee's client code.
+    boolean named = application.lane().stack() == Stack.SPRING_XA_NAMED;
+    pool.setConnectionFactory(named ? new NamedConnectionFactory("broker", factory) : factory);
     pool.setTransactionManager(manager);
     return SpringClient.xa(application, pool, manager, pool::stop);
   }

@@ -35,7 +35,8 @@ public final class Stacks {
       case RA_OUTBOUND -> ResourceAdapterClient.outbound(application, brokers, narayana(stack));
       case SPRING_CACHING -> SpringFactories.caching(application, brokers);
       case SPRING_POOLED -> SpringFactories.pooled(application, brokers);
-      case SPRING_XA -> SpringFactories.pooledXa(application, brokers, narayana(stack));
+      case SPRING_XA, SPRING_XA_NAMED ->
+          SpringFactories.pooledXa(application, brokers, narayana(stack));
       case QPID -> new QpidClient(application, brokers);
       case ATOMIKOS -> Atomikos.open(application, brokers, directory, secondResource);
       case CAMEL -> new CamelClient(application, brokers);
@@ -46,7 +47,6 @@ public final class Stacks {
     };
   }
 
-  /** The stacks enlist ActiveMQ's resources as they are, without Levee's {@code NamedResource}. */
   private synchronized TransactionManager narayana(Stack stack) throws Exception {
     if (narayana == null) {
       XAResource recovery =

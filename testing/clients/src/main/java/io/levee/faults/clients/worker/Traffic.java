@@ -22,9 +22,10 @@ final class Traffic {
 
   private static final int SLOW_MILLIS = 2000;
   private static final int FAST_MILLIS = 10;
-  private static final int STEADY_PAUSE_MILLIS = 500;
-  private static final int BURST_PAUSE_MILLIS = 20;
-  private static final int BURST_NOTICE_PAUSE_MILLIS = 100;
+  private static final int STEADY_PAUSE_MILLIS = 1000;
+  private static final int STEP_MILLIS = 30;
+  private static final int BURST_ORDER_PAUSE_MILLIS = 60;
+  private static final int BURST_NOTICE_PAUSE_MILLIS = 250;
   private static final int PAUSE_AFTER_FAILURE_MILLIS = 100;
 
   /** Shared, so that a lane that is opened again repeats no number. */
@@ -51,7 +52,7 @@ final class Traffic {
 
   /** Waits briefly, and sends what is due. */
   void step() throws InterruptedException {
-    Item report = jobs.nextReport(BURST_PAUSE_MILLIS);
+    Item report = jobs.nextReport(STEP_MILLIS);
     if (report != null) {
       send(report);
     }
@@ -73,7 +74,10 @@ final class Traffic {
   private void sendLoad(boolean busy) throws InterruptedException {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started);
     // Slow orders are spread over one handler's time, so that the sessions are out of step.
-    int orderPause = lane.slow() ? SLOW_MILLIS / window() : busy ? 0 : STEADY_PAUSE_MILLIS;
+    int orderPause =
+        lane.slow()
+            ? SLOW_MILLIS / window()
+            : busy ? BURST_ORDER_PAUSE_MILLIS : STEADY_PAUSE_MILLIS;
     if (jobs.backlog() < window() && millis - lastOrder >= orderPause) {
       lastOrder = millis;
       sendOrder();
