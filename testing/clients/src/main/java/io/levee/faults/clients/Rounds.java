@@ -52,7 +52,8 @@ final class Rounds {
 
   /** Runs a round, and returns a description of it. */
   String run(Round round) throws Exception {
-    SplittableRandom random = new SplittableRandom(round.seed() * 31 + round.event().ordinal());
+    SplittableRandom random =
+        new SplittableRandom(round.seed() * 31 + round.event().name().hashCode());
     long loadSeed = random.nextLong();
     boolean hold = round.event().interrupts();
     workers.enter(new Phase(round.number(), loadSeed, Load.STEADY, hold));
