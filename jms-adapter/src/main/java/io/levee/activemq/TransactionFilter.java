@@ -81,7 +81,12 @@ final class TransactionFilter extends BrokerFilter {
         }
       }
     }
-    operations.send(producer, message);
+    try {
+      operations.send(producer, message);
+    } finally {
+      // A send can block, so it must not hold up a rollback as an acknowledgement does.
+      outcomes.discardIfRolledBack(producer.getConnectionContext(), message.getTransactionId());
+    }
   }
 
   /** Copies that the broker makes, such as dead letters, keep the id of the first producer. */
@@ -92,8 +97,18 @@ final class TransactionFilter extends BrokerFilter {
         && message.getProducerId().equals(exchange.getProducerState().getInfo().getProducerId());
   }
 
+  /** If another connection rolled the branch back meanwhile, the message would stay locked. */
   @Override
   public void acknowledge(ConsumerBrokerExchange consumer, MessageAck ack) throws Exception {
+    if (ack.isInTransaction()) {
+      outcomes.inTurn(ack.getTransactionId(), () -> applyAcknowledgement(consumer, ack));
+    } else {
+      applyAcknowledgement(consumer, ack);
+    }
+  }
+
+  private Void applyAcknowledgement(ConsumerBrokerExchange consumer, MessageAck ack)
+      throws Exception {
     Client client = clients.of(consumer.getConnectionContext());
     // A connection consumer is in session -1, and acknowledges through any session.
     if (client != null && ack.getConsumerId() != null && ack.getConsumerId().getSessionId() >= 0) {
@@ -108,6 +123,7 @@ final class TransactionFilter extends BrokerFilter {
     } finally {
       operations.acknowledged(consumer, ack);
     }
+    return null;
   }
 
   @Override
@@ -255,8 +271,19 @@ final class TransactionFilter extends BrokerFilter {
       throws Exception {
     try {
       replays.disconnecting(context, info);
+      for (TransactionId id : outcomes.begunBy(context)) {
+        outcomes.inTurn(id, () -> rollBackIfOwn(context, id));
+      }
     } finally {
       next.removeConnection(context, info, error);
     }
+  }
+
+  /** The broker would do this too, but while another connection acknowledges or prepares. */
+  private Void rollBackIfOwn(ConnectionContext context, TransactionId id) throws Exception {
+    if (outcomes.isOpenBranchOf(context, id)) {
+      rollBack(context, id, replays.close(id));
+    }
+    return null;
   }
 }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.activemq.command.TransactionId;
 
 /**
  * Holds the stores while the adapter is started. Broker filters, plug-ins and the MBean are created
@@ -86,6 +87,11 @@ public final class StoreHandle implements StoreAccess, BranchAccess {
   @Override
   public PreparedBranches prepared() throws IOException {
     return transactions().prepared();
+  }
+
+  @Override
+  public void discardCollected(TransactionId id) throws IOException {
+    transactions().discardCollected(id);
   }
 
   /** The store's metrics; empty while the adapter is stopped. */

@@ -179,12 +179,17 @@ public final class TransactionStoreAdapter implements TransactionStore {
 
   @Override
   public void rollback(TransactionId id) throws IOException {
+    discardCollected(id);
+    if (id.isXATransaction()) {
+      endForOperator(id, PreparedBranches::forceRollback);
+    }
+  }
+
+  /** Drops what transaction {@code id} has collected, if anything. A prepared branch stays. */
+  public void discardCollected(TransactionId id) {
     BrokerTransaction ended = open.remove(id);
     if (ended != null) {
       ended.discardBodies();
-    }
-    if (id.isXATransaction()) {
-      endForOperator(id, PreparedBranches::forceRollback);
     }
   }
 

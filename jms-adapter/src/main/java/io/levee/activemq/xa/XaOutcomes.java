@@ -16,13 +16,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.command.TransactionId;
 import org.apache.activemq.state.ConnectionState;
+import org.apache.activemq.state.TransactionState;
 import org.apache.activemq.transaction.Transaction;
+import org.apache.activemq.transaction.XATransaction;
 
 /**
  * Reports the XA outcomes that the broker itself cannot: heuristic completion by an operator, and a
@@ -76,9 +79,40 @@ public final class XaOutcomes {
     }
   }
 
-  /** Runs one of the steps that prepare or complete a branch, never two at a time. */
+  /** Runs a step that acknowledges in a branch, prepares or completes it, never two at a time. */
   public <T> T inTurn(TransactionId id, BranchTurns.Step<T, Exception> step) throws Exception {
     return id.isXATransaction() ? branches.prepared().inTurn(named(id), step) : step.run();
+  }
+
+  /** The unprepared branches that the connection began. Others may have joined them. */
+  public List<TransactionId> begunBy(ConnectionContext context) {
+    return Stream.ofNullable(context.getConnectionState())
+        .flatMap(connection -> connection.getTransactionStates().stream())
+        .map(TransactionState::getId)
+        .filter(id -> id.isXATransaction() && isOpenBranchOf(context, id))
+        .toList();
+  }
+
+  public boolean isOpenBranchOf(ConnectionContext context, TransactionId id) {
+    return BrokerTransactions.find(broker, context, id).orElse(null) instanceof XATransaction branch
+        && !branch.isPrepared()
+        && context.getConnectionId().equals(branch.getConnectionId());
+  }
+
+  /** Drops what a send added to a branch after another connection had rolled that back. */
+  public void discardIfRolledBack(ConnectionContext context, TransactionId id) throws Exception {
+    if (id != null
+        && id.isXATransaction()
+        && BrokerTransactions.find(broker, context, id).isEmpty()) {
+      inTurn(
+          id,
+          () -> {
+            if (BrokerTransactions.find(broker, context, id).isEmpty()) {
+              branches.discardCollected(id);
+            }
+            return null;
+          });
+    }
   }
 
   /** Arranges that a rollback redelivers what the branch took from durable subscriptions. */

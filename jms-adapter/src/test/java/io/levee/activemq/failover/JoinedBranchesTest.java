@@ -2,15 +2,24 @@ package io.levee.activemq.failover;
 
 import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.levee.activemq.FailoverCase;
+import io.levee.dtx.BranchTurns;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import java.lang.reflect.Field;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
 import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -85,6 +94,42 @@ final class JoinedBranchesTest extends FailoverCase {
       assertThat(stateOf(client).open).isEmpty();
       assertThat(stateOf(client).refused).isEmpty();
     }
+  }
+
+  /** The owner is the connection whose start arrives first, so it can be a pool's. */
+  @Test
+  void anAcknowledgementThatRacesWithTheOwnersCloseDoesNotLockItsMessage() throws Exception {
+    shareABranch(false);
+    put(A, "order");
+    joiner.resource.start(xid(1), XAResource.TMJOIN);
+    receive(joiner.session.createConsumer(A), 1);
+    Field lock = PrefetchSubscription.class.getDeclaredField("dispatchLock");
+    lock.setAccessible(true);
+    ExecutorService threads = Executors.newCachedThreadPool();
+    Future<?> ended;
+    Future<?> closed;
+    synchronized (lock.get(broker.getDestination(A).getConsumers().get(0))) {
+      ended = threads.submit(() -> assertDoesNotThrow(() -> joiner.end(1)));
+      eventually(() -> threadsAreIn(PrefetchSubscription.class, "acknowledge", 1));
+      closed = threads.submit(() -> assertDoesNotThrow(() -> owner.connection.close()));
+      eventually(() -> closed.isDone() || threadsAreIn(BranchTurns.class, "take", 2));
+    }
+    threads.shutdown();
+    ended.get();
+    closed.get();
+    joiner.connection.close();
+
+    MessageConsumer next = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
+    assertThat(receive(next, 1)).containsExactly("order");
+  }
+
+  private static boolean threadsAreIn(Class<?> type, String method, int threads) {
+    return Thread.getAllStackTraces().values().stream()
+            .flatMap(Arrays::stream)
+            .filter(frame -> frame.getClassName().equals(type.getName()))
+            .filter(frame -> frame.getMethodName().equals(method))
+            .count()
+        >= threads;
   }
 
   @Test
