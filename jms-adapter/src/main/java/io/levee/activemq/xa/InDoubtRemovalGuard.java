@@ -1,15 +1,19 @@
 package io.levee.activemq.xa;
 
-import io.levee.activemq.access.RemovalLocks;
 import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
@@ -26,12 +30,30 @@ import org.apache.activemq.command.RemoveSubscriptionInfo;
  * store refuses the removal, leaving the queue unusable until a restart. This also covers the
  * broker's automatic removal of inactive queues. A branch that would be prepared during a removal
  * waits for its end.
+ *
+ * <p>Under load some branch is always prepared, so a removal waits briefly for those that are.
  */
 public final class InDoubtRemovalGuard extends BrokerFilter {
 
   private interface Removal {
     void run() throws Exception;
   }
+
+  /** A prepared branch that forbids a removal, and the start of the error. */
+  private record Need(BranchInfo branch, String refusal) {}
+
+  private interface Obstacle {
+    Optional<Need> find() throws IOException;
+  }
+
+  /** How long one attempt waits for each branch. Its commit can be behind a waiting prepare. */
+  private static final Duration WAIT = Duration.ofMillis(500);
+
+  /** A branch that has been prepared for so long is in doubt, and not worth a wait. */
+  private static final Duration IN_DOUBT_AFTER = Duration.ofSeconds(5);
+
+  private static final int MAX_ATTEMPTS = 5;
+  private static final long POLL_MILLIS = 5;
 
   private final BranchAccess branches;
 
@@ -60,39 +82,81 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
     }
     String name = destination.getPhysicalName();
     Destination place = destination.isQueue() ? Destination.queue(name) : Destination.topic(name);
-    withoutPrepares(
+    whenNotNeeded(
         place,
-        () -> {
-          requireNotNeeded(place);
-          removal.run();
-          return null;
-        });
+        () ->
+            branches
+                .gate()
+                .ask(store -> store.dtx().needing(place))
+                .map(branch -> new Need(branch, place + " cannot be removed")),
+        removal);
   }
 
-  private <T> T withoutPrepares(Object name, RemovalLocks.Step<T, Exception> removal)
-      throws Exception {
-    return branches.gate().removalLocks().removingFromBroker(name, removal);
-  }
-
-  private void requireNotNeeded(Destination place) throws Exception {
-    Optional<BranchInfo> needing = branches.gate().ask(store -> store.dtx().needing(place));
-    if (needing.isPresent()) {
-      throw new JMSException(
-          "%s cannot be removed while an XA branch uses it. %s must be committed or rolled back first."
-              .formatted(place, BranchRecovery.described(needing.get())));
+  /** Holds back new prepares that use {@code name}, and runs {@code removal} if none is left. */
+  private void whenNotNeeded(Object name, Obstacle obstacle, Removal removal) throws Exception {
+    BranchId previous = null;
+    for (int attempt = 1; ; attempt++) {
+      Optional<Need> needing =
+          branches
+              .gate()
+              .removalLocks()
+              .removingFromBroker(
+                  name,
+                  () -> {
+                    Optional<Need> left = awaitCompletion(obstacle);
+                    if (left.isEmpty()) {
+                      removal.run();
+                    }
+                    return left;
+                  });
+      if (needing.isEmpty()) {
+        return;
+      }
+      if (attempt == MAX_ATTEMPTS
+          || needing.get().branch().id().equals(previous)
+          || isOld(needing.get().branch())) {
+        throw new JMSException(
+            "%s while an XA branch uses it. %s must be committed or rolled back first."
+                .formatted(
+                    needing.get().refusal(), BranchRecovery.described(needing.get().branch())));
+      }
+      previous = needing.get().branch().id();
+      Thread.sleep(
+          WAIT.toMillis() / 5); // lets the waiting prepares and the commits behind them pass
     }
+  }
+
+  /** Returns the first branch that does not complete in time. */
+  private static Optional<Need> awaitCompletion(Obstacle obstacle)
+      throws IOException, InterruptedException {
+    BranchId awaited = null;
+    long deadline = 0;
+    Optional<Need> needing = obstacle.find();
+    while (needing.isPresent() && !isOld(needing.get().branch())) {
+      if (!needing.get().branch().id().equals(awaited)) {
+        awaited = needing.get().branch().id();
+        deadline = System.nanoTime() + WAIT.toNanos();
+      } else if (System.nanoTime() - deadline > 0) {
+        break;
+      }
+      Thread.sleep(POLL_MILLIS);
+      needing = obstacle.find();
+    }
+    return needing;
+  }
+
+  private static boolean isOld(BranchInfo branch) {
+    return System.currentTimeMillis() - branch.preparedAtMillis() > IN_DOUBT_AFTER.toMillis();
   }
 
   @Override
   public void removeSubscription(ConnectionContext context, RemoveSubscriptionInfo info)
       throws Exception {
-    withoutPrepares(
-        JmsSubscriptions.name(info.getClientId(), info.getSubscriptionName()),
-        () -> {
-          requireSubscriptionNotNeeded(info.getClientId(), info.getSubscriptionName(), "removed");
-          super.removeSubscription(context, info);
-          return null;
-        });
+    whenSubscriptionNotNeeded(
+        info.getClientId(),
+        info.getSubscriptionName(),
+        "removed",
+        () -> super.removeSubscription(context, info));
   }
 
   /** To change a durable subscription, the broker first removes it. */
@@ -101,13 +165,13 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
     if (!info.isDurable() || !changesSubscription(context, info)) {
       return super.addConsumer(context, info);
     }
-    return withoutPrepares(
-        JmsSubscriptions.name(context.getClientId(), info.getSubscriptionName()),
-        () -> {
-          requireSubscriptionNotNeeded(
-              context.getClientId(), info.getSubscriptionName(), "changed");
-          return super.addConsumer(context, info);
-        });
+    AtomicReference<Subscription> added = new AtomicReference<>();
+    whenSubscriptionNotNeeded(
+        context.getClientId(),
+        info.getSubscriptionName(),
+        "changed",
+        () -> added.set(super.addConsumer(context, info)));
+    return added.get();
   }
 
   private boolean changesSubscription(ConnectionContext context, ConsumerInfo wanted) {
@@ -124,21 +188,23 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
         || !current.getDestination().equals(wanted.getDestination());
   }
 
-  private void requireSubscriptionNotNeeded(String clientId, String subscription, String action)
-      throws Exception {
+  private void whenSubscriptionNotNeeded(
+      String clientId, String subscription, String action, Removal removal) throws Exception {
     Bytes name = JmsSubscriptions.name(clientId, subscription);
-    for (DestinationInfo place : branches.gate().ask(MessageStore::destinations)) {
-      Optional<BranchInfo> needing =
-          branches.gate().ask(store -> store.dtx().needing(place.destination(), name));
-      if (needing.isPresent()) {
-        throw new JMSException(
-            "The durable subscription %s of %s cannot be %s while an XA branch uses it. %s must be committed or rolled back first."
-                .formatted(
-                    subscription,
-                    place.destination(),
-                    action,
-                    BranchRecovery.described(needing.get())));
+    Function<Destination, String> refusal =
+        topic ->
+            "The durable subscription %s of %s cannot be %s".formatted(subscription, topic, action);
+    whenNotNeeded(name, () -> branches.gate().ask(store -> needing(store, name, refusal)), removal);
+  }
+
+  private static Optional<Need> needing(
+      MessageStore store, Bytes subscription, Function<Destination, String> refusal) {
+    for (DestinationInfo place : store.destinations()) {
+      Optional<BranchInfo> branch = store.dtx().needing(place.destination(), subscription);
+      if (branch.isPresent()) {
+        return Optional.of(new Need(branch.get(), refusal.apply(place.destination())));
       }
     }
+    return Optional.empty();
   }
 }

@@ -380,6 +380,32 @@ final class RemovalRaceTest extends FanOutCase {
   }
 
   @Test
+  void aRemovalWaitsForAPreparedBranchThatCommitsMeanwhile() throws Exception {
+    startWithQueues();
+    TransactedClient client = begin(Kind.XA_TWO_PHASE);
+    client.send(VIRTUAL, 1, 10, 0);
+    client.prepare();
+    FutureTask<Void> removal =
+        new FutureTask<>(
+            () -> {
+              remove(OTHER);
+              return null;
+            });
+    Thread remover = new Thread(removal);
+    remover.start();
+    while (!removal.isDone()
+        && Arrays.stream(remover.getStackTrace())
+            .noneMatch(frame -> frame.getMethodName().equals("awaitCompletion"))) {
+      Thread.onSpinWait();
+    }
+
+    client.commitPrepared();
+
+    removal.get();
+    assertThat(List.of(stored(HEALTHY), stored(OTHER))).containsExactly(1, 0);
+  }
+
+  @Test
   void aPrepareWaitsForARemovalThatHasBegun() throws Exception {
     startWithQueues();
     TransactedClient client = begin(Kind.XA_TWO_PHASE);
