@@ -28,7 +28,10 @@ final class ReconnectedConsumer {
   /** When a branch was first refused because this consumer may be silent; null if none was. */
   volatile Long firstSuspicion;
 
-  /** How many of those branches were known to be of its session. */
+  /** When the client was last told to close it; null if never. */
+  volatile Long closeRequested;
+
+  /** How many refused branches were known to be of its session. */
   final AtomicInteger ownRefusals = new AtomicInteger();
 
   /** How often each copy was refused. Only the connection's thread uses it. */

@@ -86,7 +86,7 @@ final class SilentConsumers {
         consumer.ownRefusals.set(0);
       }
       if (wasCreatedInAbandonedBranch(part, consumer) || (suspect && staysSilent(part, consumer))) {
-        close(context, consumer.id);
+        close(context, consumer);
       }
     }
   }
@@ -160,7 +160,13 @@ final class SilentConsumers {
     return !mayBeBusy && !clients.isWithin(GRACE, consumer.firstSuspicion);
   }
 
-  private static void close(ConnectionContext context, ConsumerId id) {
+  /** The client can defer the close, and would then remove the consumer once for each request. */
+  private void close(ConnectionContext context, ReconnectedConsumer consumer) {
+    if (clients.isWithin(GRACE, consumer.closeRequested)) {
+      return;
+    }
+    consumer.closeRequested = clients.now();
+    ConsumerId id = consumer.id;
     LOG.warn(
         "Closing consumer {}, which has stopped acknowledging since its connection failed over."
             + " Its client should delist the XA resource before each commit.",
