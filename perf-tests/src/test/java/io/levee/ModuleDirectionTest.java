@@ -183,6 +183,8 @@ class ModuleDirectionTest {
             "io.levee.faults.swarm..",
             "io.levee.faults.xa..",
             "io.levee.faults.restart..")
+        .and()
+        .haveNameNotMatching(JMS_WRAPPERS) // they have a rule of their own
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage("jakarta.jms..", "org.apache.activemq..")
