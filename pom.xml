@@ -106,6 +106,7 @@
     <junit.version>6.1.3</junit.version>
     <leveldbjni.version>1.8</leveldbjni.version>
     <log4j.version>2.26.1</log4j.version>
+    <mariadb.version>3.5.11</mariadb.version>
     <micrometer.version>1.17.2</micrometer.version>
     <narayana.version>7.3.4.Final</narayana.version>
     <netty.version>4.1.141.Final</netty.version>
@@ -583,6 +584,11 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mariadb.jdbc</groupId>
+        <artifactId>mariadb-java-client</artifactId>
+        <version>${mariadb.version}</version>
       </dependency>
       <dependency>
         <groupId>com.thoughtworks.xstream</groupId>
