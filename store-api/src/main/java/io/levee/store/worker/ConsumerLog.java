@@ -17,6 +17,10 @@ public final class ConsumerLog {
 
   private ConsumerLog() {}
 
+  public static void info(String message) {
+    log(Level.INFO, message, null);
+  }
+
   public static void warn(String message) {
     log(Level.WARNING, message, null);
   }

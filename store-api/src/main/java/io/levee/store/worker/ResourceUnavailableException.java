@@ -8,7 +8,19 @@ public final class ResourceUnavailableException extends IllegalStateException {
 
   private static final long serialVersionUID = 1L;
 
+  private final boolean lasting;
+
   public ResourceUnavailableException(String message, Throwable cause) {
+    this(message, cause, true);
+  }
+
+  /** A failure that is not {@code lasting} is repeated only a few times, also during a drain. */
+  public ResourceUnavailableException(String message, Throwable cause, boolean lasting) {
     super(message, cause);
+    this.lasting = lasting;
+  }
+
+  boolean isLasting() {
+    return lasting;
   }
 }

@@ -40,6 +40,12 @@ public abstract class WorkerPool<D> {
   /** The pause before a temporary refusal is retried. */
   private static final long PAUSE_MILLIS = 500;
 
+  /** The pause after another resource has failed doubles between these two. */
+  private static final long MIN_BACKOFF_MILLIS = 125;
+
+  private static final long MAX_BACKOFF_MILLIS = 4_000;
+  private static final int BACKOFFS_PER_WARNING = 16; // about a minute
+
   private static final long EXIT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private record Unsettled<D>(D delivery, Throwable cause) {}
@@ -487,6 +493,7 @@ public abstract class WorkerPool<D> {
    */
   protected final <T> T retrying(Supplier<T> call) {
     boolean logged = false;
+    int backoffs = 0;
     while (true) {
       try {
         Thread.interrupted();
@@ -499,15 +506,15 @@ public abstract class WorkerPool<D> {
           throw e;
         }
         pause(e, logged);
+        logged = true;
       } catch (ResourceUnavailableException e) {
-        pause(e, logged);
+        backOff(e, backoffs++);
       }
-      logged = true;
     }
   }
 
   /** Throws {@code refusal} if the pool is draining or closed. */
-  private void pause(RuntimeException refusal, boolean logged) {
+  private void pause(StoreException refusal, boolean logged) {
     if (draining) {
       throw refusal;
     }
@@ -516,14 +523,29 @@ public abstract class WorkerPool<D> {
           "A worker of consumer %s is blocked and retries every %d ms. %s"
               .formatted(name, PAUSE_MILLIS, refusal.getMessage()));
     }
-    if (isClosedAfterPause()) {
+    if (isClosedAfter(PAUSE_MILLIS)) {
       throw refusal;
     }
   }
 
-  private boolean isClosedAfterPause() {
+  /** Throws {@code outage} if the pool is closed, or is draining and the outage may last. */
+  private void backOff(ResourceUnavailableException outage, int earlier) {
+    if (draining && outage.isLasting()) {
+      throw outage;
+    }
+    if (earlier % BACKOFFS_PER_WARNING == 0) {
+      ConsumerLog.warn(
+          "A worker of consumer %s pauses, and then runs its job again without a failed attempt. %s"
+              .formatted(name, outage.getMessage()));
+    }
+    if (isClosedAfter(Math.min(MIN_BACKOFF_MILLIS << Math.min(earlier, 8), MAX_BACKOFF_MILLIS))) {
+      throw outage;
+    }
+  }
+
+  private boolean isClosedAfter(long millis) {
     try {
-      return closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+      return closed.await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;
