@@ -1,5 +1,6 @@
 package io.levee.narayana;
 
+import com.arjuna.ats.internal.jta.transaction.arjunacore.TransactionImple;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import io.levee.dtx.XaResourceManager;
 import io.levee.dtx.XaSession;
@@ -7,10 +8,13 @@ import io.levee.dtx.narayana.NamedResource;
 import io.levee.narayana.jdbc.DatabaseBranch;
 import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.store.StoreTransaction;
+import jakarta.transaction.HeuristicMixedException;
+import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
+import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.sql.Connection;
@@ -20,11 +24,32 @@ import java.sql.SQLException;
 final class Enlistments {
 
   private final TransactionManager manager;
+  private final Runnable requestRecovery;
   private final TransactionSynchronizationRegistry current =
       jtaPropertyManager.getJTAEnvironmentBean().getTransactionSynchronizationRegistry();
 
-  Enlistments(TransactionManager manager) {
+  Enlistments(TransactionManager manager, Runnable requestRecovery) {
     this.manager = manager;
+    this.requestRecovery = requestRecovery;
+  }
+
+  /** Commits this thread's transaction. Narayana reports success if only a second phase fails. */
+  void commit()
+      throws RollbackException,
+          HeuristicMixedException,
+          HeuristicRollbackException,
+          SystemException {
+    Transaction transaction = manager.getTransaction();
+    manager.commit();
+    if (transaction instanceof TransactionImple own && !own.getDeferredThrowables().isEmpty()) {
+      requestRecovery.run();
+    }
+  }
+
+  /** A transaction that has timed out counts, or its remaining work would commit by itself. */
+  boolean isInTransaction() {
+    int status = current.getTransactionStatus();
+    return status != Status.STATUS_NO_TRANSACTION && status != Status.STATUS_COMMITTED;
   }
 
   StoreTransaction transaction(String name, XaResourceManager store) {

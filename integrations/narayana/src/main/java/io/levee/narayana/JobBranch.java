@@ -3,12 +3,14 @@ package io.levee.narayana;
 import io.levee.dtx.narayana.NamedResource;
 import io.levee.narayana.jdbc.DatabaseBranch;
 import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.narayana.jdbc.Outage;
 import io.levee.store.StoreException;
-import io.levee.store.worker.ResourceUnavailableException;
 import java.sql.SQLException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -23,25 +25,45 @@ import org.jboss.tm.LastResource;
  */
 final class JobBranch extends NamedResource implements LastResource {
 
+  /** Doubles with each lost run, so that a slow prepare succeeds in the end. */
+  private static final long XA_CALL_SECONDS = 10;
+
   private final List<DatabaseBranch> databases = new CopyOnWriteArrayList<>();
   private volatile StoreException refusal;
-  private volatile ResourceUnavailableException outage;
+  private volatile Outage failedBorrow;
+  private volatile boolean rejected;
+  private volatile Object position; // null before the handler runs
+  private volatile int lostRuns;
 
   JobBranch(String name, XAResource resource) {
     super(name, resource);
+  }
+
+  /** Notes which message the job handles, and its number of {@link LostRuns}. */
+  void handles(Object message, int earlierLostRuns) {
+    position = message;
+    lostRuns = earlierLostRuns;
+  }
+
+  Object position() {
+    return position;
   }
 
   /** Borrows a connection for the job's transaction. */
   DatabaseBranch borrow(DatabasePool pool) throws SQLException {
     try {
       DatabaseBranch branch = pool.borrow();
+      branch.requireTwoPhaseCommit();
+      branch.limitXaCalls(XA_CALL_SECONDS << Math.min(lostRuns, 20));
       branch.reportMissingAsHazard(); // otherwise the job could run twice
       databases.add(branch);
       return branch;
     } catch (SQLException e) {
-      outage =
-          new ResourceUnavailableException(
-              "Cannot connect to the database %s: %s".formatted(pool.name(), e.getMessage()), e);
+      failedBorrow =
+          new Outage(
+              "Cannot connect to the database %s: %s".formatted(pool.name(), e.getMessage()),
+              e,
+              true);
       throw e;
     }
   }
@@ -52,12 +74,16 @@ final class JobBranch extends NamedResource implements LastResource {
 
   /** Notes that the handler has rejected the job, which it may do in an outage too. */
   void rejected() {
-    outage = null;
+    rejected = true;
   }
 
-  /** Returns the last failure to connect. The handler may have caught it. */
-  Optional<ResourceUnavailableException> outage() {
-    return Optional.ofNullable(outage);
+  /** Returns why a database is to blame for the rollback. The handler may have caught the error. */
+  Optional<Outage> outage(boolean timedOut) {
+    return Stream.concat(
+            Stream.ofNullable(failedBorrow),
+            databases.stream().flatMap(database -> database.outage(timedOut).stream()))
+        .filter(outage -> !rejected)
+        .max(Comparator.comparing(Outage::certain));
   }
 
   /** Returns why the store did not prepare, or did not commit in one phase. */

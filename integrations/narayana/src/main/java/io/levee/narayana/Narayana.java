@@ -12,6 +12,7 @@ import io.levee.store.QueueHandler;
 import io.levee.store.StoreException;
 import io.levee.store.StoreTransaction;
 import io.levee.store.WorkQueue;
+import io.levee.store.XaRecoveryStatus;
 import jakarta.transaction.HeuristicMixedException;
 import jakarta.transaction.HeuristicRollbackException;
 import jakarta.transaction.RollbackException;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
 import javax.sql.XADataSource;
 
 /**
@@ -108,15 +110,15 @@ public final class Narayana implements AutoCloseable {
 
     /**
      * Starts Narayana and resolves the branches that an earlier run left in doubt, which takes a
-     * second or more. It then scans every two minutes, so a database that is unreachable now is
-     * recovered later.
+     * second or more. A database that is unreachable or cannot prepare does not fail the start. It
+     * is logged, shows in {@link Narayana#recoveryStatus}, and is recovered when it returns.
      *
      * @throws IOException if the log directory cannot be created
      * @throws IllegalStateException if another instance is running in this process
      */
     public Narayana start() throws IOException {
       Files.createDirectories(log);
-      Narayana narayana = new Narayana(NarayanaRuntime.start(log, node));
+      Narayana narayana = new Narayana(this);
       try {
         narayana.recover(this);
       } catch (RuntimeException | Error e) {
@@ -133,7 +135,7 @@ public final class Narayana implements AutoCloseable {
 
   private final List<RegisteredStore> stores = new CopyOnWriteArrayList<>();
   private final IdentityHashMap<XADataSource, DatabasePool> pools = new IdentityHashMap<>();
-  private final List<DatabaseRecovery> recoveries = new ArrayList<>();
+  private final IdentityHashMap<XADataSource, DataSource> dataSources = new IdentityHashMap<>();
   private final List<QueueConsumer> consumers = new CopyOnWriteArrayList<>();
   private final RunningWork running = new RunningWork();
   private final NarayanaRuntime runtime;
@@ -142,20 +144,23 @@ public final class Narayana implements AutoCloseable {
   private volatile boolean closed;
   private volatile boolean stopped; // closed, and the running transactions have completed
 
-  private Narayana(NarayanaRuntime runtime) {
-    this.runtime = runtime;
+  private Narayana(Builder builder) {
+    builder.databases.forEach((source, name) -> pools.put(source, new DatabasePool(name, source)));
+    try {
+      runtime = NarayanaRuntime.start(builder.log, builder.node, pools.values());
+    } catch (RuntimeException | Error e) {
+      pools.values().forEach(DatabasePool::close);
+      throw e;
+    }
     manager = com.arjuna.ats.jta.TransactionManager.transactionManager();
-    enlistments = new Enlistments(manager);
+    enlistments = new Enlistments(manager, runtime.decisions()::request);
+    pools.forEach(
+        (source, pool) ->
+            dataSources.put(source, new JoiningDataSource(source, pool, enlistments)));
   }
 
   private void recover(Builder builder) {
     builder.stores.forEach((store, name) -> add(name, store));
-    builder.databases.forEach(
-        (database, name) -> {
-          pools.put(database, new DatabasePool(name, database));
-          recoveries.add(new DatabaseRecovery(name, database));
-        });
-    recoveries.forEach(runtime::recoverWith);
     builder.others.forEach(runtime::recoverWith);
     runtime.startRecovery();
   }
@@ -260,7 +265,7 @@ public final class Narayana implements AutoCloseable {
       running.leave(transaction);
     }
     try {
-      manager.commit();
+      enlistments.commit();
     } catch (RollbackException | HeuristicRollbackException e) {
       if (!XaTransactor.hidesACommit(e)) {
         throw e;
@@ -282,9 +287,10 @@ public final class Narayana implements AutoCloseable {
    * <ul>
    *   <li>A rollback is one failed attempt, also if a resource refuses to prepare or the handler
    *       marks the transaction rollback-only.
-   *   <li>If {@link #connection} cannot connect and the handler then throws or returns {@code
-   *       RETRY}, no attempt is counted. It is called again every 500 ms, as after a temporary
-   *       refusal by the store.
+   *   <li>No attempt is counted if a database is to blame: it is unreachable, cannot prepare or
+   *       write, has lost the connection, or holds an in-doubt branch of this node while the job
+   *       waits. The worker pauses for up to four seconds, and calls the handler again. A job that
+   *       loses its connection in ten runs is taken for the cause. {@code REJECT} always applies.
    *   <li>The transaction times out one to two seconds after {@link ConsumerOptions#maxRunMillis},
    *       which cancels a running statement.
    *   <li>Once {@link QueueConsumer#close(java.time.Duration)} has interrupted a handler, any call
@@ -347,6 +353,26 @@ public final class Narayana implements AutoCloseable {
     return enlistments.connection(registered(pools.get(database), "database", "Builder.database"));
   }
 
+  /**
+   * Returns a pooling data source for {@code database}, for frameworks such as {@code JdbcTemplate}
+   * and Hibernate. In an XA transaction, its {@code getConnection} returns the transaction's {@link
+   * #connection}, and throws {@link SQLException} once that transaction cannot commit.
+   *
+   * <p>Outside a transaction it returns an ordinary connection in auto-commit mode, which the
+   * caller must close. That rolls back unfinished work. Such a connection never joins an XA
+   * transaction, and throws if it is used in one.
+   *
+   * @throws IllegalArgumentException if the database is not registered
+   */
+  public DataSource dataSource(XADataSource database) {
+    return registered(dataSources.get(database), "database", "Builder.database");
+  }
+
+  /** Returns what recovery last found in the databases. It does not contact them. */
+  public XaRecoveryStatus recoveryStatus() {
+    return runtime.decisions().status();
+  }
+
   private <T> T registered(T found, String kind, String method) {
     if (stopped) {
       throw new IllegalStateException("Narayana is closed. Use the instance that is running.");
@@ -389,7 +415,7 @@ public final class Narayana implements AutoCloseable {
     }
   }
 
-  private synchronized void stop() throws SQLException {
+  private synchronized void stop() {
     if (closed) {
       return;
     }
@@ -398,8 +424,5 @@ public final class Narayana implements AutoCloseable {
     runtime.stop();
     stopped = true;
     pools.values().forEach(DatabasePool::close);
-    for (DatabaseRecovery recovery : recoveries) {
-      recovery.close();
-    }
   }
 }

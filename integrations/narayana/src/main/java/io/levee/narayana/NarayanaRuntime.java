@@ -7,7 +7,6 @@ import com.arjuna.ats.arjuna.common.RecoveryEnvironmentBean;
 import com.arjuna.ats.arjuna.coordinator.TransactionReaper;
 import com.arjuna.ats.arjuna.coordinator.TxControl;
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
-import com.arjuna.ats.internal.arjuna.recovery.AtomicActionRecoveryModule;
 import com.arjuna.ats.internal.arjuna.utils.UuidProcessId;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.JTAActionStatusServiceXAResourceOrphanFilter;
 import com.arjuna.ats.internal.jta.recovery.arjunacore.JTANodeNameXAResourceOrphanFilter;
@@ -18,10 +17,13 @@ import com.arjuna.ats.jta.common.JTAEnvironmentBean;
 import com.arjuna.ats.jta.common.jtaPropertyManager;
 import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
-import io.levee.dtx.narayana.ResourceNames;
+import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.narayana.recovery.LocationLogger;
+import io.levee.narayana.recovery.Recovery;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -31,24 +33,25 @@ final class NarayanaRuntime {
   private static final AtomicBoolean RUNNING = new AtomicBoolean();
 
   private final RecoveryManager recovery;
+  private final Recovery decisions;
   private final XARecoveryModule resources;
   private final List<XAResourceRecoveryHelper> helpers = new ArrayList<>();
 
-  static NarayanaRuntime start(Path log, String node) {
+  static NarayanaRuntime start(Path log, String node, Collection<DatabasePool> pools) {
     if (RUNNING.getAndSet(true)) {
       throw new IllegalStateException(
           "Narayana was already started in this process, and is still running."
               + " Register every store and database with that instance, or close it first.");
     }
     try {
-      return new NarayanaRuntime(log, node);
+      return new NarayanaRuntime(log, node, pools);
     } catch (RuntimeException | Error e) {
       RUNNING.set(false);
       throw e;
     }
   }
 
-  private NarayanaRuntime(Path log, String node) {
+  private NarayanaRuntime(Path log, String node, Collection<DatabasePool> pools) {
     CoreEnvironmentBean core = BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class);
     try {
       core.setNodeIdentifier(node);
@@ -57,15 +60,16 @@ final class NarayanaRuntime {
     }
     core.setProcessImplementationClassName(UuidProcessId.class.getName()); // needs no port
     configureCoordinator(BeanPopulator.getDefaultInstance(CoordinatorEnvironmentBean.class));
-    configureRecovery(BeanPopulator.getDefaultInstance(RecoveryEnvironmentBean.class));
     configureOrphans(BeanPopulator.getDefaultInstance(JTAEnvironmentBean.class), node);
 
     TransactionLog.open(log);
     TxControl.setXANodeName(node); // it reads the node identifier only once
 
+    decisions = new Recovery(log, node, pools);
+    resources = decisions.resourceScan();
+    configureRecovery(BeanPopulator.getDefaultInstance(RecoveryEnvironmentBean.class));
     RecoveryManager.delayRecoveryManagerThread();
     recovery = RecoveryManager.manager(RecoveryManager.INDIRECT_MANAGEMENT);
-    resources = XARecoveryModule.getRegisteredXARecoveryModule();
   }
 
   /**
@@ -79,11 +83,10 @@ final class NarayanaRuntime {
     }
   }
 
-  private static void configureRecovery(RecoveryEnvironmentBean recovery) {
-    recovery.setRecoveryListener(false);
-    recovery.setRecoveryBackoffPeriod(1); // seconds between the two passes of a scan
-    recovery.setRecoveryModuleClassNames(
-        List.of(AtomicActionRecoveryModule.class.getName(), XARecoveryModule.class.getName()));
+  private void configureRecovery(RecoveryEnvironmentBean settings) {
+    settings.setRecoveryListener(false);
+    settings.setRecoveryBackoffPeriod(1); // seconds between the two passes of a scan
+    settings.setRecoveryModules(List.of(decisions, resources));
   }
 
   /**
@@ -91,13 +94,17 @@ final class NarayanaRuntime {
    * it and its transaction is no longer running.
    */
   private static void configureOrphans(JTAEnvironmentBean jta, String node) {
-    jta.setXAResourceRecordWrappingPlugin(new ResourceNames());
+    jta.setXAResourceRecordWrappingPlugin(new LocationLogger());
     jta.setXaRecoveryNodes(List.of(node));
     jta.setXaResourceOrphanFilterClassNames(
         List.of(
             JTATransactionLogXAResourceOrphanFilter.class.getName(),
             JTANodeNameXAResourceOrphanFilter.class.getName(),
             JTAActionStatusServiceXAResourceOrphanFilter.class.getName()));
+  }
+
+  Recovery decisions() {
+    return decisions;
   }
 
   void recoverWith(XAResourceRecoveryHelper helper) {
@@ -114,6 +121,7 @@ final class NarayanaRuntime {
   /** Resolves the branches that an earlier run left in doubt, then scans every two minutes. */
   void startRecovery() {
     scan();
+    decisions.start();
     recovery.startRecoveryManagerThread();
   }
 
@@ -140,6 +148,7 @@ final class NarayanaRuntime {
   /** Waits for the running transactions and for a running recovery scan. */
   void stop() {
     try {
+      decisions.close();
       helpers.forEach(resources::removeXAResourceRecoveryHelper);
       recovery.terminate();
       TransactionReaper.terminate(true);

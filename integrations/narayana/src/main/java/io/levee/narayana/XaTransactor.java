@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ final class XaTransactor implements Transactor {
   private static final long CANCEL_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Map<Thread, JobBranch> handling = new ConcurrentHashMap<>(); // until the commit
+  private final LostRuns lostRuns = new LostRuns();
   private final TransactionManager manager;
   private final Enlistments enlistments;
   private final RunningWork running;
@@ -78,9 +80,11 @@ final class XaTransactor implements Transactor {
       @Override
       public Settlement handle(QueueDelivery delivery, StoreTransaction transaction)
           throws Exception {
+        JobBranch job = handling.get(Thread.currentThread());
+        job.handles(delivery.position(), lostRuns.of(delivery.position()));
         Settlement settlement = handler.handle(delivery, transaction);
         if (settlement != null && settlement.kind() == Settlement.Kind.REJECT) {
-          handling.get(Thread.currentThread()).rejected();
+          job.rejected();
         }
         return settlement;
       }
@@ -118,13 +122,26 @@ final class XaTransactor implements Transactor {
       return job;
     } catch (Throwable e) {
       rollBack(transaction, e);
-      if (job != null && job.outage().isPresent() && !(e instanceof Error)) {
-        throw job.outage().get();
+      boolean timedOut = e instanceof HandlerException && e.getCause() instanceof TimeoutException;
+      Optional<RuntimeException> outage =
+          job == null || e instanceof Error ? Optional.empty() : excuse(job, timedOut);
+      if (outage.isPresent()) {
+        throw outage.get();
       }
       throw e;
     } finally {
       handling.remove(Thread.currentThread());
     }
+  }
+
+  /** Returns the exception that repeats the job without a failed attempt, if it deserves that. */
+  private Optional<RuntimeException> excuse(JobBranch job, boolean timedOut) {
+    return job.outage(timedOut)
+        .filter(outage -> outage.certain() || lostRuns.excuse(job.position()))
+        .map(
+            outage ->
+                new ResourceUnavailableException(
+                    outage.message(), outage.cause(), outage.certain()));
   }
 
   /** Uses a thread for each job, because a cancel blocks if the database does not answer. */
@@ -205,14 +222,15 @@ final class XaTransactor implements Transactor {
 
   private void commit(JobBranch job) {
     try {
-      manager.commit();
+      enlistments.commit();
+      lostRuns.forget(job.position());
     } catch (RollbackException | HeuristicRollbackException e) {
       if (hidesACommit(e)) {
         throw unknownOutcome(e);
       }
       throw job.refusal()
           .<RuntimeException>map(this::afterHold)
-          .or(job::outage) // JPA connects as late as its flush
+          .or(() -> excuse(job, false))
           .orElseGet(() -> rolledBack(e));
     } catch (HeuristicMixedException | SystemException | RuntimeException e) {
       Optional<StoreException> refusal = job.refusal();

@@ -11,8 +11,11 @@ import static javax.transaction.xa.XAResource.TMSUCCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import com.arjuna.ats.arjuna.recovery.RecoveryManager;
+import com.arjuna.ats.jta.recovery.XAResourceRecoveryHelper;
+import io.levee.dtx.narayana.NamedResource;
 import io.levee.narayana.jdbc.DatabaseBranch;
 import io.levee.narayana.jdbc.DatabasePool;
 import java.nio.charset.StandardCharsets;
@@ -81,6 +84,46 @@ final class DriverFailureTest {
   }
 
   @Test
+  @Tag("slow")
+  void anyResourceIsRecoveredSoonAfterItsCommitFails(@TempDir Path log) throws Exception {
+    XAResource broker =
+        new NamedResource("broker", database.source.getXAConnection().getXAResource());
+    XAResourceRecoveryHelper helper =
+        new XAResourceRecoveryHelper() {
+          @Override
+          public boolean initialise(String parameter) {
+            return true;
+          }
+
+          @Override
+          public XAResource[] getXAResources() {
+            return new XAResource[] {broker};
+          }
+        };
+    StubDatabase other = new StubDatabase();
+    try (Narayana narayana =
+        Narayana.builder(log, "failures")
+            .database("other", other.source)
+            .recoverWith(helper)
+            .start()) {
+      NarayanaTimers.runFullScan(); // the next periodic scan is now two minutes away
+      database.beforeSecondPhase =
+          () -> {
+            database.beforeSecondPhase = () -> {};
+            fail(XAER_RMFAIL);
+          };
+
+      narayana.transact(
+          () -> {
+            narayana.connection(other.source);
+            narayana.transactionManager().getTransaction().enlistResource(broker);
+          });
+
+      await().untilAsserted(() -> assertThat(database.outcomes).containsExactly("commit"));
+    }
+  }
+
+  @Test
   void secondPhaseIsRetriedWhileTheBranchIsPrepared() throws Exception {
     DatabaseBranch branch = prepare();
     database.terminateSessions();
@@ -109,19 +152,6 @@ final class DriverFailureTest {
     database.terminateSessions();
     database.down = true;
     assertSecondPhaseFails(branch, XAER_RMFAIL);
-  }
-
-  @Test
-  void secondPhaseIsRetriedOnAStaleRecoveryConnection() throws Exception {
-    prepare();
-    try (DatabaseRecovery recovery = new DatabaseRecovery("stub", database.source)) {
-      XAResource stale = recovery.getXAResources()[0];
-      database.terminateSessions();
-      assertSecondPhaseFails(stale, XAER_RMFAIL);
-
-      recovery.getXAResources()[0].rollback(xid);
-      assertThat(database.outcomes).containsExactly("rollback");
-    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -65,7 +66,8 @@ final class StubDatabase {
       if (type == XAResource.class) {
         return proxy(this::xa, type);
       }
-      return type == Connection.class || type == Statement.class || type == ResultSet.class
+      return List.of(Connection.class, Statement.class, ResultSet.class, DatabaseMetaData.class)
+              .contains(type)
           ? proxy(this::jdbc, type)
           : defaultResult(proxy, method, arguments);
     }

@@ -1,6 +1,7 @@
 package io.levee.narayana;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.store.QueueConsumer;
 import io.levee.store.QueueHandler;
@@ -64,6 +65,25 @@ final class XaConsumerOutageTest extends XaConsumerCase {
   }
 
   @Test
+  void aJobThatAlwaysLosesItsConnectionIsDeadLettered() {
+    stub.onExecute =
+        () -> {
+          throw new SQLException("Packet too large", "08S01");
+        };
+
+    start(
+            THREE_ATTEMPTS,
+            (job, tx) -> {
+              TestDatabase.execute(narayana.connection(stub.source), "insert");
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
+
+    assertThat(attempts).hasSize(12).endsWith(1, 1, 2, 3);
+    assertThat(count(FAILED)).isOne();
+  }
+
+  @Test
   void aRejectionInAnOutageStays() throws SQLException {
     inAnOutage((job, tx) -> Settlement.REJECT);
 
@@ -91,9 +111,7 @@ final class XaConsumerOutageTest extends XaConsumerCase {
     start(THREE_ATTEMPTS, this::writeAll).drain();
     stub.beforeSecondPhase = () -> {};
 
-    NarayanaTimers.runFullScan();
-
-    assertThat(stub.outcomes).containsExactly("commit");
+    await().untilAsserted(() -> assertThat(stub.outcomes).containsExactly("commit"));
     assertThat(attempts).containsExactly(1);
     assertCommitted(1);
   }

@@ -6,6 +6,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps JDBC calls and the end of their branch apart. A driver returns to auto-commit when the
@@ -18,16 +19,36 @@ final class CallGate {
   private static final long ABORT_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final List<Object> running = new ArrayList<>(); // the target of each call
+  /**
+   * A running JDBC call.
+   *
+   * @param target the statement to cancel, or any other object
+   * @param fetch whether it is a call of a result set
+   */
+  record Call(Thread thread, Object target, boolean fetch) {}
+
+  private final List<Call> running = new ArrayList<>();
   private long busySinceNanos;
+  private long busyNanos;
   private boolean closed;
+  private volatile boolean cancelIgnored;
 
   /** Returns false if the gate is closed. Otherwise the caller must {@link #exit}. */
-  synchronized boolean enter(Object target) {
+  synchronized boolean enter(Call call) {
     if (running.isEmpty()) {
       busySinceNanos = System.nanoTime();
     }
-    return !closed && running.add(target);
+    return !closed && running.add(call);
+  }
+
+  /** Returns for how long any call was running. */
+  synchronized long busyNanos() {
+    return busyNanos;
+  }
+
+  /** Returns whether a call other than a fetch outlasted its cancel, as on a hung socket. */
+  boolean wasCancelIgnored() {
+    return cancelIgnored;
   }
 
   /** Returns whether a call has run for a second. If so, no more calls are admitted. */
@@ -37,8 +58,11 @@ final class CallGate {
     return blocked;
   }
 
-  synchronized void exit(Object target) {
-    running.remove(target);
+  synchronized void exit(Call call) {
+    running.remove(call);
+    if (running.isEmpty()) {
+      busyNanos += System.nanoTime() - busySinceNanos;
+    }
     if (closed) {
       notifyAll();
     }
@@ -49,19 +73,25 @@ final class CallGate {
    * It waits through interrupts, which Narayana sends to a rollback that takes long.
    *
    * @param abort runs once if a call is still running after a second. A cancel does not reach every
-   *     call: PostgreSQL's driver ignores it while a result set fetches rows
+   *     call: PostgreSQL's driver ignores it while a result set fetches rows. Returns whether the
+   *     connection is closed
    * @return whether a call was running
    */
-  boolean close(Runnable abort) {
+  boolean close(BooleanSupplier abort) {
     long start = System.nanoTime();
     boolean aborted = false;
-    List<Object> calls = closeAndList();
+    boolean disconnected = false;
+    List<Call> calls = closeAndList();
+    boolean cancellable = calls.stream().anyMatch(call -> !call.fetch());
     boolean overlapped = !calls.isEmpty();
     boolean interrupted = false;
     while (!calls.isEmpty()) {
+      if (disconnected) {
+        calls.forEach(this::wake);
+      }
       if (!aborted && System.nanoTime() - start >= ABORT_AFTER_NANOS) {
         aborted = true;
-        abort.run();
+        disconnected = abort.getAsBoolean();
       }
       calls.forEach(CallGate::cancel); // repeated, because drivers ignore an early cancel
       try {
@@ -71,13 +101,16 @@ final class CallGate {
       }
       calls = closeAndList();
     }
+    if (cancellable && System.nanoTime() - start >= ABORT_AFTER_NANOS) {
+      cancelIgnored = true;
+    }
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
     return overlapped;
   }
 
-  private synchronized List<Object> closeAndList() {
+  private synchronized List<Call> closeAndList() {
     closed = true;
     return List.copyOf(running);
   }
@@ -89,8 +122,15 @@ final class CallGate {
     }
   }
 
-  private static void cancel(Object target) {
-    if (target instanceof Statement statement) {
+  /** PostgreSQL's driver parks a call behind an open COPY, and an abort does not wake it. */
+  private synchronized void wake(Call call) {
+    if (running.contains(call) && call.thread().getState() == Thread.State.WAITING) {
+      call.thread().interrupt();
+    }
+  }
+
+  private static void cancel(Call call) {
+    if (call.target() instanceof Statement statement) {
       try {
         statement.cancel();
       } catch (SQLException | RuntimeException e) {

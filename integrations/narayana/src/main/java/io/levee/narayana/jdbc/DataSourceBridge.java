@@ -31,7 +31,7 @@ public final class DataSourceBridge implements XADataSource {
 
   @Override
   public XAConnection getXAConnection() throws SQLException {
-    return database.getXAConnection();
+    return Connector.open(database);
   }
 
   @Override

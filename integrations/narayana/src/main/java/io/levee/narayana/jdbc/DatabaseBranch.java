@@ -5,10 +5,11 @@ import io.levee.dtx.narayana.NamedResource;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
@@ -20,8 +21,15 @@ public final class DatabaseBranch extends NamedResource {
   private static final System.Logger log = System.getLogger(DatabaseBranch.class.getName());
   private static final String TRANSACTION_ROLLBACK_CLASS = "40"; // of SQL states
 
+  /** Lets a transaction's timeout cancel a statement before the socket's timeout does. */
+  private static final int CANCEL_MARGIN_SECONDS = 5;
+
   private final ConnectionWrapper pooled;
+  private final Session session;
+  private final NetworkTimeout networkTimeout;
   private final SecondPhase secondPhase;
+  private final DatabaseHealth health;
+  private final BranchFaults faults;
   private final CallGate gate = new CallGate();
   private final Connection connection;
   private final AtomicReference<SQLException> rollbackCause = new AtomicReference<>();
@@ -29,17 +37,34 @@ public final class DatabaseBranch extends NamedResource {
   private volatile boolean hasStatements;
   private volatile boolean callFailed;
   private volatile boolean cancelled; // a late cancel could hit the next borrower's statement
+  private volatile boolean closing; // the consumer's close has cancelled a call
   private volatile boolean exposed; // the application holds a driver object that bypasses the gate
   private volatile boolean settingChanged;
+  private volatile boolean aborted; // later errors are not the fault of the database
   private volatile boolean disconnected;
+  private volatile boolean started;
+  private volatile boolean prepareSent;
   private volatile boolean prepared;
+  private volatile boolean refused; // the database has rolled back instead of preparing
   private volatile boolean completed;
   private volatile boolean missingIsHazard;
+  private volatile long workSeconds; // the network timeout of the application's calls; 0 for none
+  private volatile long xaSeconds; // that of the XA calls, if it is lower
 
-  DatabaseBranch(String name, ConnectionWrapper pooled, SecondPhase secondPhase) {
+  DatabaseBranch(
+      String name,
+      ConnectionWrapper pooled,
+      DatabasePool.Known known,
+      SecondPhase secondPhase,
+      DatabaseHealth health,
+      long beginNanos) {
     super(name, pooled.getHandler().getXaResource());
     this.pooled = pooled;
+    this.session = known.session();
+    this.networkTimeout = known.timeout();
     this.secondPhase = secondPhase;
+    this.health = health;
+    this.faults = new BranchFaults(name, session.dialect(), health, beginNanos);
     this.connection = JdbcGuard.connection(this, pooled);
   }
 
@@ -53,6 +78,36 @@ public final class DatabaseBranch extends NamedResource {
    */
   public void reportMissingAsHazard() {
     missingIsHazard = true;
+  }
+
+  /** Gives up the connection if an XA call takes longer. The caller must be able to retry. */
+  public void limitXaCalls(long seconds) {
+    xaSeconds = seconds;
+  }
+
+  /** Releases this branch and throws if its server cannot prepare. */
+  public void requireTwoPhaseCommit() throws SQLException {
+    Optional<String> problem = session.cannotPrepare();
+    if (problem.isPresent()) {
+      release();
+      health.report();
+      throw new SQLException("The server cannot prepare XA transactions: " + problem.get());
+    }
+  }
+
+  /** Returns where this branch runs, in the form that {@link Location#parse} reads. */
+  public String loggedLocation() {
+    return session.logged();
+  }
+
+  /**
+   * Returns why the database is to blame for the failure of this branch's transaction, which must
+   * have ended. Synchronized, to wait for a timeout that is still cancelling.
+   *
+   * @param timedOut whether the work has exceeded its maximum run time
+   */
+  public synchronized Optional<Outage> outage(boolean timedOut) {
+    return faults.outage(timedOut);
   }
 
   CallGate gate() {
@@ -79,6 +134,9 @@ public final class DatabaseBranch extends NamedResource {
   /** After a deadlock, for example, the database has undone the earlier statements as well. */
   void callFailed(SQLException failure) {
     callFailed = true;
+    if (!aborted) {
+      faults.note(failure);
+    }
     String state = failure.getSQLState();
     if (state != null && state.startsWith(TRANSACTION_ROLLBACK_CLASS)) {
       setRollbackOnly(failure);
@@ -89,71 +147,97 @@ public final class DatabaseBranch extends NamedResource {
     rollbackCause.compareAndSet(null, cause);
   }
 
+  @Override
+  public boolean setTransactionTimeout(int seconds) throws XAException {
+    workSeconds = seconds == 0 ? 0 : (long) seconds + CANCEL_MARGIN_SECONDS;
+    return super.setTransactionTimeout(seconds);
+  }
+
+  /** MariaDB's driver claims the same manager for equal URLs, but its server refuses to join. */
+  @Override
+  public boolean isSameRM(XAResource other) throws XAException {
+    return session.dialect() == Dialect.MARIADB ? equals(other) : super.isSameRM(other);
+  }
+
   /**
    * PostgreSQL's driver stays in auto-commit mode in a branch, and then refuses large objects and
    * ignores the fetch size. This bypasses the pool, whose reset would commit an unfinished branch.
    */
   @Override
   public void start(Xid xid, int flags) throws XAException {
+    limitXaCall();
+    started = true;
     try {
       if (flags == TMNOFLAGS) {
         driverConnection().setAutoCommit(false);
       }
+      super.start(xid, flags);
     } catch (SQLException e) {
+      faults.note(e);
       throw SecondPhase.exception(XAException.XAER_RMFAIL, "Cannot start a branch in " + this, e);
+    } catch (XAException e) {
+      faults.note(e);
+      throw e;
     }
-    super.start(xid, flags);
+    networkTimeout.set(workSeconds);
   }
 
+  private void limitXaCall() {
+    boolean lower = xaSeconds > 0 && (workSeconds == 0 || xaSeconds < workSeconds);
+    networkTimeout.set(lower ? xaSeconds : workSeconds);
+  }
+
+  /** Reports any failure as a rollback. Narayana takes MariaDB's error code 0 for a hazard. */
   @Override
   public void end(Xid xid, int flags) throws XAException {
     closeGate();
-    if (flags == TMFAIL && exposed && !disconnected) {
+    if (flags != TMFAIL && !disconnected && (callFailed || exposed)) {
+      probeTransaction();
+    }
+    if (exposed && (flags == TMFAIL || rollbackCause.get() != null)) {
       disconnect(); // the database rolls back, and the driver never returns to auto-commit
     }
     if (disconnected) {
-      if (flags == TMFAIL) {
-        return;
+      setRollbackOnly(new SQLException("a call was still running, and had to be aborted"));
+    } else {
+      try {
+        super.end(xid, flags);
+      } catch (XAException e) {
+        faults.note(e);
+        setRollbackOnly(new SQLException(e.getMessage(), e));
       }
-      throw cannotCommit(new SQLException("a call was still running, and had to be aborted"));
     }
-    if (flags != TMFAIL && (callFailed || exposed)) {
-      probeTransaction();
-    }
-    super.end(xid, flags);
     SQLException cause = rollbackCause.get();
     if (flags != TMFAIL && cause != null) {
-      throw cannotCommit(cause);
+      String message = "The branch in %s cannot commit: %s".formatted(this, cause.getMessage());
+      throw SecondPhase.exception(XAException.XA_RBROLLBACK, message, cause);
     }
   }
 
-  private XAException cannotCommit(SQLException cause) {
-    String message = "The branch in %s cannot commit: %s".formatted(this, cause.getMessage());
-    return SecondPhase.exception(XAException.XA_RBROLLBACK, message, cause);
-  }
-
-  /**
-   * PostgreSQL aborts a transaction at its first error, and then turns a prepare or commit into a
-   * rollback without saying so. Until then it fails every query, such as this portable one.
-   */
   private void probeTransaction() {
-    try {
-      pooled.getSchema();
-    } catch (SQLFeatureNotSupportedException e) {
-      log.log(Level.DEBUG, () -> "Cannot probe the transaction in " + this, e);
-    } catch (SQLException e) {
-      setRollbackOnly(e);
-    }
+    Optional<SQLException> failure =
+        exposed ? TransactionProbe.runBesideDriverObjects(pooled) : TransactionProbe.run(pooled);
+    failure.ifPresent(faults::note);
+    failure.ifPresent(this::setRollbackOnly);
   }
 
+  /** PostgreSQL's driver votes read-only for such a connection, but has prepared the branch. */
   @Override
   public int prepare(Xid xid) throws XAException {
+    prepareSent = true;
     try {
       int vote = super.prepare(xid);
+      if (vote == XA_RDONLY
+          && session.dialect() == Dialect.POSTGRESQL
+          && SecondPhase.isPrepared(this, xid)) {
+        vote = XA_OK;
+      }
       prepared = vote == XA_OK;
       completed = vote == XA_RDONLY;
       return vote;
     } catch (XAException e) {
+      faults.notePrepare(e);
+      refused = e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;
       throw withErrorCode(e);
     }
   }
@@ -164,6 +248,7 @@ public final class DatabaseBranch extends NamedResource {
       super.commit(xid, onePhase);
       completed = true;
     } catch (XAException e) {
+      faults.note(e);
       throw onePhase ? withErrorCode(e) : failedCommit(xid, e);
     }
   }
@@ -173,7 +258,12 @@ public final class DatabaseBranch extends NamedResource {
    * connection. Recovery would take the missing branch for committed.
    */
   private XAException failedCommit(Xid xid, XAException failure) {
-    if (failure.errorCode == XA_OK && pooled.getHandler().isValid()) {
+    if (faults.isLost()) {
+      return SecondPhase.retry(failure);
+    }
+    if (failure.errorCode == XA_OK
+        && session.dialect() == Dialect.OTHER
+        && pooled.getHandler().isValid()) {
       return SecondPhase.hazard(failure);
     }
     XAException classified = secondPhase.classify(this, xid, failure);
@@ -200,35 +290,68 @@ public final class DatabaseBranch extends NamedResource {
       super.rollback(xid);
       completed = true;
     } catch (XAException e) {
-      if (prepared) {
-        XAException classified = secondPhase.classify(this, xid, e);
-        // Narayana takes both codes for a hazard, but only one is clear to a job's transactor.
-        throw missingIsHazard && classified.errorCode == XAException.XAER_RMERR
-            ? SecondPhase.hazard(e)
-            : classified;
+      faults.note(e);
+      if (!prepareSent) {
+        log.log(Level.DEBUG, () -> "Cannot roll back in " + this + "; closing the connection", e);
+        return;
       }
-      // After a failed prepare, Narayana would report a heuristic outcome. If the database has
-      // prepared the branch all the same, recovery rolls it back.
-      throw SecondPhase.isAmbiguous(e) ? SecondPhase.retry(e) : e;
+      throw failedRollback(xid, e);
     }
   }
 
-  /** Returns the connection to the pool, or discards it if its state is uncertain. */
+  private XAException failedRollback(Xid xid, XAException failure) {
+    if (faults.isLost()) {
+      return SecondPhase.retry(failure);
+    }
+    if (prepared) {
+      XAException classified = secondPhase.classify(this, xid, failure);
+      // Narayana takes both codes for a hazard, but only one is clear to a job's transactor.
+      return missingIsHazard && classified.errorCode == XAException.XAER_RMERR
+          ? SecondPhase.hazard(failure)
+          : classified;
+    }
+    // After a failed prepare, Narayana would report a heuristic outcome. If the database has
+    // prepared the branch all the same, recovery rolls it back.
+    return SecondPhase.isAmbiguous(failure) ? SecondPhase.retry(failure) : failure;
+  }
+
+  /**
+   * Returns the connection to the pool, or discards it if its state is uncertain. If the branch may
+   * still exist, this starts recovery.
+   */
   public void release() {
     if (released.getAndSet(true)) {
       return;
     }
     closeGate();
-    if (exposed && !disconnected) {
+    if (exposed) {
       disconnect();
     }
-    if (!completed || cancelled || exposed || settingChanged || !restoreAutoCommit()) {
+    boolean reusable =
+        completed && !cancelled && !exposed && !settingChanged && restoreAutoCommit();
+    if (faults.hasRefusedWrite() && completed && !disconnected) {
+      checkReadOnly();
+    }
+    if (!reusable || faults.isServerAtFault()) { // a new connection may reach another server
       pooled.getHandler().setFlushOnly();
     }
     try {
       pooled.close();
     } catch (SQLException e) {
       log.log(Level.WARNING, "Cannot return a connection to the pool of " + this, e);
+    }
+    if (started && !completed && !refused) {
+      health.abandon(session);
+    }
+  }
+
+  private void checkReadOnly() {
+    try {
+      if (Dialect.inspect(driverConnection()).isReadOnly()) {
+        faults.noteServerIsReadOnly();
+      }
+    } catch (SQLException e) {
+      faults.note(e);
     }
   }
 
@@ -250,6 +373,7 @@ public final class DatabaseBranch extends NamedResource {
   public synchronized void cancelIfBlocked() {
     if (gate.closeIfBlocked()) {
       cancelled = true;
+      closing = true;
       closeGate();
     }
   }
@@ -259,19 +383,37 @@ public final class DatabaseBranch extends NamedResource {
     if (gate.close(this::disconnect)) {
       cancelled = true;
     }
+    if (gate.wasCancelIgnored() && !closing) {
+      faults.noteLost(new SQLException("the server did not answer a cancel"));
+    }
+    faults.noteEndOfWork(gate.busyNanos());
+    if (!disconnected) {
+      limitXaCall();
+    }
   }
 
   private Connection driverConnection() {
     return pooled.getHandler().rawConnection();
   }
 
-  /** Immediate, whereas the pool closes a discarded connection in the background. */
-  private void disconnect() {
+  /**
+   * Immediate, whereas the pool closes a discarded connection in the background. Returns whether it
+   * is closed.
+   */
+  private boolean disconnect() {
+    if (disconnected) {
+      return true;
+    }
     try {
+      if (driverConnection().isClosed()) { // in a call that bypassed the gate
+        faults.noteLost(new SQLException("the driver has closed it"));
+      }
+      aborted = true;
       driverConnection().abort(Runnable::run);
       disconnected = driverConnection().isClosed(); // H2 ignores an abort, and needs the rollback
     } catch (SQLException | RuntimeException e) {
       log.log(Level.WARNING, "Cannot abort a connection to " + this + "; the pool closes it", e);
     }
+    return disconnected;
   }
 }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class JdbcGuard implements InvocationHandler {
 
-  private static final String INVALID_TRANSACTION_STATE = "25000";
+  static final String INVALID_TRANSACTION_STATE = "25000";
 
   /** The types that can change the database, or lead back to the connection. */
   private static final List<Class<?>> GUARDED =
@@ -79,8 +79,9 @@ final class JdbcGuard implements InvocationHandler {
         default -> target.toString();
       };
     }
-    Object cancellable = cancellable();
-    if (!branch.gate().enter(cancellable)) {
+    var call =
+        new CallGate.Call(Thread.currentThread(), cancellable(), target instanceof ResultSet);
+    if (!branch.gate().enter(call)) {
       return afterBranch(method);
     }
     try {
@@ -98,7 +99,7 @@ final class JdbcGuard implements InvocationHandler {
       }
       return guard(proxy, method, arguments, call(method, arguments));
     } finally {
-      branch.gate().exit(cancellable);
+      branch.gate().exit(call);
     }
   }
 

@@ -14,16 +14,16 @@ import javax.transaction.xa.Xid;
  * {@code XAER_RMERR} both for a server shutdown and for a branch that an operator has resolved, and
  * H2 sets no code at all. So this class asks the database whether the branch is still prepared.
  */
-public final class SecondPhase {
+final class SecondPhase {
 
   private final XADataSource database;
 
-  public SecondPhase(XADataSource database) {
+  SecondPhase(XADataSource database) {
     this.database = database;
   }
 
   /** Returns the exception to report after {@code resource} has thrown {@code failure}. */
-  public XAException classify(XAResource resource, Xid xid, XAException failure) {
+  XAException classify(XAResource resource, Xid xid, XAException failure) {
     if (!isAmbiguous(failure)) {
       return failure;
     }
@@ -75,17 +75,22 @@ public final class SecondPhase {
   }
 
   private boolean isPreparedOnNewConnection(Xid xid) throws SQLException, XAException {
-    XAConnection connection = database.getXAConnection();
+    XAConnection connection = Connector.open(database);
     try {
+      new NetworkTimeout(connection.getConnection()).set(NetworkTimeout.SHORT_SECONDS);
       return isPrepared(connection.getXAResource(), xid);
     } finally {
       connection.close();
     }
   }
 
-  private static boolean isPrepared(XAResource resource, Xid xid) throws XAException {
+  static boolean isPrepared(XAResource resource, Xid xid) throws XAException {
+    return Arrays.stream(recover(resource)).anyMatch(other -> same(xid, other));
+  }
+
+  static Xid[] recover(XAResource resource) throws XAException {
     Xid[] prepared = resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
-    return prepared != null && Arrays.stream(prepared).anyMatch(other -> same(xid, other));
+    return prepared == null ? new Xid[0] : prepared;
   }
 
   /** Drivers return their own class of XID, so {@code equals} does not work. */

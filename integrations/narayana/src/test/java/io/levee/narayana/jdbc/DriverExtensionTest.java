@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,7 +65,7 @@ final class DriverExtensionTest {
     branch.end(null, TMFAIL);
     branch.rollback(null);
 
-    assertThat(calls).containsExactly("abort", "isClosed");
+    assertThat(calls).containsExactly("setNetworkTimeout", "isClosed", "abort", "isClosed");
   }
 
   @Test
@@ -90,7 +91,12 @@ final class DriverExtensionTest {
   /** One object that plays every part of the driver. */
   private Object driver() {
     Class<?>[] parts = {
-      XADataSource.class, XAConnection.class, XAResource.class, Connection.class, Extension.class
+      XADataSource.class,
+      XAConnection.class,
+      XAResource.class,
+      Connection.class,
+      DatabaseMetaData.class,
+      Extension.class
     };
     InvocationHandler handler =
         (proxy, method, arguments) -> {

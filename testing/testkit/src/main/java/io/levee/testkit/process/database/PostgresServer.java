@@ -59,6 +59,21 @@ public final class PostgresServer extends SqlServer {
     return server;
   }
 
+  /**
+   * Copies this server, which must not be running. The copy replays its log and is promoted, as a
+   * standby or a restored backup is, and listens on another port.
+   */
+  public PostgresServer copy(Path target) throws IOException {
+    PostgresServer copy = new PostgresServer(programs, target);
+    Launcher.of("cp", "-a", data.toString(), copy.data.toString()).run();
+    Files.deleteIfExists(copy.data.resolve("postmaster.pid"));
+    Files.createFile(copy.data.resolve("recovery.signal"));
+    copy.configure("port=" + copy.port, "restore_command='false'");
+    copy.open();
+    copy.sql("DO $$ BEGIN WHILE pg_is_in_recovery() LOOP PERFORM pg_sleep(0.05); END LOOP; END $$");
+    return copy;
+  }
+
   /** Returns whether this machine has the server's programs. */
   public static boolean isInstalled() {
     return programs().isPresent();

@@ -1,0 +1,147 @@
+package io.levee.narayana.jdbc;
+
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTimeoutException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Collects what went wrong in one branch, and decides whether the database is to blame. */
+final class BranchFaults {
+
+  /** A job that has waited less for the database did not time out because of it. */
+  private static final long NOTABLE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final Set<String> SESSION_ENDED =
+      Set.of("57P01", "57P02", "57P03", "57P04", "57P05", "25P03", "25P04");
+  private static final String PROTOCOL_VIOLATION = "08P01"; // also caused by a bad parameter
+  private static final Set<String> DISK_FAULT = Set.of("53100", "58030");
+  private static final String NO_SLOT_TO_PREPARE = "53200";
+  private static final String READ_ONLY = "25006";
+  private static final Set<String> WAIT_ENDED = Set.of("55P03", "57014", "70100", "HYT00");
+
+  private static final int MARIADB_SESSION_KILLED = 1927;
+  private static final Set<Integer> MARIADB_DISK_FAULT = Set.of(1021, 1114);
+  private static final Set<Integer> MARIADB_READ_ONLY = Set.of(1290, 1836);
+  private static final int MARIADB_LOCK_TIMEOUT = 1205;
+
+  private final String database;
+  private final Dialect dialect;
+  private final DatabaseHealth health;
+  private final long beginNanos;
+  private long waitedNanos;
+  private SQLException lost;
+  private SQLException serverFault;
+  private SQLException refusedWrite;
+  private SQLException endedWait;
+  private boolean workEnded;
+  private boolean blockedAtEnd;
+  private boolean troubledAtEnd;
+
+  /** {@code beginNanos} is the time before the connection was borrowed. */
+  BranchFaults(String database, Dialect dialect, DatabaseHealth health, long beginNanos) {
+    this.database = database;
+    this.dialect = dialect;
+    this.health = health;
+    this.beginNanos = beginNanos;
+    this.waitedNanos = System.nanoTime() - beginNanos;
+  }
+
+  /** Notes the error of a JDBC or XA call. */
+  synchronized void note(Throwable failure) {
+    sqlErrors(failure).forEach(this::classify);
+  }
+
+  synchronized void notePrepare(Throwable failure) {
+    note(failure);
+    sqlErrors(failure)
+        .filter(error -> NO_SLOT_TO_PREPARE.equals(error.getSQLState()))
+        .forEach(error -> serverFault = error);
+  }
+
+  private static Stream<SQLException> sqlErrors(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(5)
+        .filter(SQLException.class::isInstance)
+        .map(SQLException.class::cast);
+  }
+
+  private void classify(SQLException error) {
+    String state = Objects.toString(error.getSQLState(), "");
+    int code = dialect == Dialect.MARIADB ? error.getErrorCode() : 0;
+    if (isConnectionError(error, state) || code == MARIADB_SESSION_KILLED) {
+      noteLost(error);
+    } else if (DISK_FAULT.contains(state) || MARIADB_DISK_FAULT.contains(code)) {
+      serverFault = error;
+    } else if (state.equals(READ_ONLY) || MARIADB_READ_ONLY.contains(code)) {
+      refusedWrite = error;
+    } else if (WAIT_ENDED.contains(state)
+        || code == MARIADB_LOCK_TIMEOUT
+        || error instanceof SQLTimeoutException) {
+      endedWait = error;
+    }
+  }
+
+  private static boolean isConnectionError(SQLException error, String state) {
+    return (state.startsWith("08") && !state.equals(PROTOCOL_VIOLATION))
+        || SESSION_ENDED.contains(state)
+        || error instanceof SQLRecoverableException
+        || error instanceof SQLNonTransientConnectionException;
+  }
+
+  synchronized void noteLost(SQLException cause) {
+    lost = Objects.requireNonNullElse(lost, cause);
+  }
+
+  synchronized boolean isLost() {
+    return lost != null;
+  }
+
+  /** Returns whether a write was refused as read-only, which the job may have asked for itself. */
+  synchronized boolean hasRefusedWrite() {
+    return refusedWrite != null;
+  }
+
+  synchronized void noteServerIsReadOnly() {
+    serverFault = refusedWrite;
+  }
+
+  synchronized boolean isServerAtFault() {
+    return serverFault != null;
+  }
+
+  /** Call it before this branch reports trouble of its own. */
+  synchronized void noteEndOfWork(long inCallsNanos) {
+    if (!workEnded) {
+      workEnded = true;
+      waitedNanos += inCallsNanos;
+      blockedAtEnd = health.isBlocking();
+      troubledAtEnd = health.hadTroubleSince(beginNanos);
+    }
+  }
+
+  /** {@code timedOut} is whether the job has exceeded its maximum run time. */
+  synchronized Optional<Outage> outage(boolean timedOut) {
+    if (serverFault != null) {
+      return outage("The database %s cannot write: %s", serverFault, true);
+    }
+    if (lost != null) {
+      return outage("The connection to the database %s was lost: %s", lost, false);
+    }
+    if (troubledAtEnd && (endedWait != null || (timedOut && waitedNanos >= NOTABLE_WAIT_NANOS))) {
+      String message =
+          "The job has waited for the database %s, where an in-doubt XA branch may hold a lock."
+              .formatted(database);
+      return Optional.of(new Outage(message, endedWait, blockedAtEnd));
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Outage> outage(String format, SQLException cause, boolean certain) {
+    return Optional.of(new Outage(format.formatted(database, cause.getMessage()), cause, certain));
+  }
+}

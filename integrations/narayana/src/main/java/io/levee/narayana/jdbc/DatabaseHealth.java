@@ -1,0 +1,73 @@
+package io.levee.narayana.jdbc;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a database's transactions and its recovery tell each other. A transaction reports trouble,
+ * which starts recovery. Recovery records whether this node's branches may be holding locks.
+ */
+public final class DatabaseHealth {
+
+  private final List<Session.Handle> abandoned = new ArrayList<>();
+  private volatile Runnable listener = () -> {};
+  private long reports;
+  private long checkedReports;
+  private boolean blocking;
+  private long lastTroubleNanos = System.nanoTime();
+
+  /** Sets what runs after each report. It must not block. */
+  public void onReport(Runnable action) {
+    listener = action;
+  }
+
+  void report() {
+    synchronized (this) {
+      reports++;
+    }
+    listener.run();
+  }
+
+  /** Reports a session that may live on in the server, with its locks, although it is closed. */
+  void abandon(Session session) {
+    synchronized (this) {
+      session.handle().ifPresent(abandoned::add);
+    }
+    report();
+  }
+
+  synchronized List<Session.Handle> abandoned() {
+    return List.copyOf(abandoned);
+  }
+
+  synchronized void terminated(Session.Handle session) {
+    abandoned.remove(session);
+  }
+
+  /** Returns the value to pass to {@link #endCheck}. */
+  public synchronized long beginCheck() {
+    return reports;
+  }
+
+  /**
+   * Records the result of a recovery pass.
+   *
+   * @param found whether it found any branch in doubt
+   * @param remaining whether one remains, or the database could not be asked
+   */
+  public synchronized void endCheck(long begun, boolean found, boolean remaining) {
+    if (found || blocking || begun != checkedReports) {
+      lastTroubleNanos = System.nanoTime();
+    }
+    checkedReports = begun;
+    blocking = remaining;
+  }
+
+  synchronized boolean isBlocking() {
+    return blocking;
+  }
+
+  synchronized boolean hadTroubleSince(long nanos) {
+    return blocking || reports != checkedReports || lastTroubleNanos - nanos > 0;
+  }
+}

@@ -1,0 +1,12 @@
+package io.levee.narayana.jdbc;
+
+import java.util.Optional;
+import javax.transaction.xa.Xid;
+
+/**
+ * A prepared branch, as a server lists it.
+ *
+ * @param role the role that the session must assume to complete it
+ * @param obstacle why this session cannot complete it, and what to do
+ */
+public record PreparedBranch(Xid xid, Optional<String> role, Optional<String> obstacle) {}

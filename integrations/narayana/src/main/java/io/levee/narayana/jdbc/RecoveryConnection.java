@@ -1,0 +1,127 @@
+package io.levee.narayana.jdbc;
+
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import javax.sql.XAConnection;
+import javax.sql.XADataSource;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+
+/** A connection that lists and completes prepared branches. Not thread-safe. */
+public final class RecoveryConnection implements AutoCloseable {
+
+  private static final System.Logger log = System.getLogger(RecoveryConnection.class.getName());
+
+  private final XAConnection physical;
+  private final Connection sql;
+  private final XAResource resource;
+  private final DatabaseHealth health;
+  private Session session;
+
+  private RecoveryConnection(XAConnection physical, DatabaseHealth health) throws SQLException {
+    this.physical = physical;
+    this.health = health;
+    sql = physical.getConnection();
+    resource = physical.getXAResource();
+    new NetworkTimeout(sql).set(NetworkTimeout.SHORT_SECONDS);
+    sql.setAutoCommit(true);
+    session = Dialect.inspect(sql);
+  }
+
+  static RecoveryConnection open(XADataSource database, DatabaseHealth health) throws SQLException {
+    XAConnection physical = Connector.open(database);
+    try {
+      return new RecoveryConnection(physical, health);
+    } catch (SQLException | RuntimeException e) {
+      close(physical);
+      throw e;
+    }
+  }
+
+  public Session session() {
+    return session;
+  }
+
+  /** Inspects the server again. Returns false if the connection is broken. */
+  public boolean refresh() {
+    try {
+      session = Dialect.inspect(sql);
+      return sql.isValid(NetworkTimeout.SHORT_SECONDS);
+    } catch (SQLException e) {
+      log.log(Level.DEBUG, "A recovery connection is broken, and will be replaced", e);
+      return false;
+    }
+  }
+
+  /** Ends the sessions that transactions have abandoned, which releases their locks. */
+  public void terminateAbandoned() throws SQLException {
+    for (Session.Handle abandoned : health.abandoned()) {
+      try {
+        session.dialect().terminate(sql, abandoned);
+      } catch (SQLException e) {
+        if (!sql.isValid(NetworkTimeout.SHORT_SECONDS)) {
+          throw e;
+        }
+        log.log(Level.DEBUG, "Cannot end a session; it may have just ended by itself", e);
+      }
+      health.terminated(abandoned);
+    }
+  }
+
+  public List<PreparedBranch> list() throws SQLException, XAException {
+    return session.dialect().list(sql, resource);
+  }
+
+  public void commit(PreparedBranch branch) throws SQLException, XAException {
+    complete(branch, true);
+  }
+
+  public void rollback(PreparedBranch branch) throws SQLException, XAException {
+    complete(branch, false);
+  }
+
+  private void complete(PreparedBranch branch, boolean commit) throws SQLException, XAException {
+    if (branch.role().isPresent()) {
+      session.dialect().setRole(sql, branch.role());
+    }
+    try {
+      if (commit) {
+        resource.commit(branch.xid(), false);
+      } else {
+        // H2 2.4.240 rolls back only the first branch after a scan, and then its own connection.
+        SecondPhase.recover(resource);
+        resource.rollback(branch.xid());
+      }
+    } catch (XAException e) {
+      // MariaDB drops a branch without writes when its session ends, but lists it until now.
+      if (session.dialect() != Dialect.MARIADB || e.errorCode != XAException.XA_RBROLLBACK) {
+        throw e;
+      }
+    } finally {
+      if (branch.role().isPresent()) {
+        session.dialect().setRole(sql, Optional.empty());
+      }
+    }
+  }
+
+  public void forget(Xid xid) throws XAException {
+    resource.forget(xid);
+  }
+
+  @Override
+  public void close() {
+    close(physical);
+  }
+
+  private static void close(XAConnection physical) {
+    try {
+      physical.close();
+    } catch (SQLException e) {
+      log.log(Level.DEBUG, "Cannot close a recovery connection", e);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package io.levee.narayana.jdbc;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** What a connection has learned about its server, at one moment. */
+public final class Session {
+
+  /** Identifies a session on its server. The token keeps a reused id from matching. */
+  record Handle(long id, String token) {}
+
+  private final long createdNanos = System.nanoTime();
+  private final Dialect dialect;
+  private final Location location;
+  private final String loggedPrefix;
+  private final boolean replica;
+  private final boolean readOnly;
+  private final long replayedMillis;
+  private final Optional<String> cannotPrepare;
+  private final Optional<Handle> handle;
+
+  /**
+   * @param replica whether the server may lag behind another, and cannot complete its branches
+   * @param replayedMillis the time of the last commit that the server has replayed, or 0
+   */
+  Session(
+      Dialect dialect,
+      Location location,
+      boolean replica,
+      boolean readOnly,
+      long replayedMillis,
+      Optional<String> cannotPrepare,
+      Optional<Handle> handle) {
+    this.dialect = dialect;
+    this.location = location;
+    this.loggedPrefix = location.prefix();
+    this.replica = replica;
+    this.readOnly = readOnly;
+    this.replayedMillis = replayedMillis;
+    this.cannotPrepare = cannotPrepare;
+    this.handle = handle;
+  }
+
+  public Location location() {
+    return location;
+  }
+
+  /** Returns why the server cannot prepare any branch, and what to do. */
+  public Optional<String> cannotPrepare() {
+    return cannotPrepare;
+  }
+
+  public boolean isReplica() {
+    return replica;
+  }
+
+  public boolean isSameServer(Location other) {
+    return !location.instance().isEmpty() && location.instance().equals(other.instance());
+  }
+
+  /**
+   * Returns whether a branch that was prepared at {@code other} has ended if this session does not
+   * list it. After a failover, the address is the same, or the server has replayed commits from
+   * after the branch began. An older copy of the database has neither.
+   */
+  public boolean covers(Location other) {
+    if (isSameServer(other)) {
+      return true;
+    }
+    if (replica) {
+      return false;
+    }
+    boolean sameAddress = location.address().equals(other.address());
+    if (dialect == Dialect.OTHER) {
+      return sameAddress && location.user().equals(other.user());
+    }
+    if (location.system().isEmpty() || other.system().isEmpty()) {
+      return sameAddress;
+    }
+    return location.system().equals(other.system())
+        && (sameAddress || replayedMillis >= other.serverMillis());
+  }
+
+  /** Returns the {@link Location} of a branch that begins now, in its logged form. */
+  String logged() {
+    long age = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - createdNanos);
+    return loggedPrefix + (location.serverMillis() == 0 ? 0 : location.serverMillis() + age);
+  }
+
+  Dialect dialect() {
+    return dialect;
+  }
+
+  boolean isReadOnly() {
+    return readOnly;
+  }
+
+  Optional<Handle> handle() {
+    return handle;
+  }
+
+  long createdNanos() {
+    return createdNanos;
+  }
+}

@@ -1,0 +1,212 @@
+package io.levee.narayana.recovery;
+
+import com.arjuna.ats.arjuna.common.Uid;
+import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
+import io.levee.narayana.jdbc.Location;
+import io.levee.narayana.jdbc.PreparedBranch;
+import io.levee.narayana.jdbc.Session;
+import io.levee.narayana.recovery.Problems.Kind;
+import io.levee.narayana.recovery.Problems.Problem;
+import io.levee.store.BranchId;
+import io.levee.store.worker.ConsumerLog;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.Xid;
+
+/** One attempt to complete this node's branches in all databases. */
+final class DatabasePass {
+
+  private final Map<BranchId, Problem> problems = new LinkedHashMap<>();
+  private final Set<BranchId> visited = new HashSet<>();
+  private final List<DatabaseWatch> databases;
+  private final List<Survey> surveys;
+  private final Set<Uid> decisions;
+  private final Path log;
+
+  /** {@code decisions} must be listed first, so that their branches were prepared before. */
+  DatabasePass(List<DatabaseWatch> databases, String node, Set<Uid> decisions, Path log) {
+    this.databases = databases;
+    this.decisions = decisions;
+    this.log = log;
+    surveys = databases.stream().flatMap(db -> Survey.take(db, node, decisions).stream()).toList();
+  }
+
+  Map<BranchId, Problem> problems() {
+    return problems;
+  }
+
+  Optional<Survey> surveyOf(String database) {
+    return surveys.stream().filter(each -> each.database().name().equals(database)).findAny();
+  }
+
+  boolean lists(Xid xid) {
+    return !listing(Survey.idOf(xid)).isEmpty();
+  }
+
+  boolean listsBranchOf(Uid transaction) {
+    return surveys.stream()
+        .flatMap(survey -> survey.branches().values().stream())
+        .anyMatch(branch -> Survey.transactionOf(branch.xid()).equals(transaction));
+  }
+
+  private List<Survey> listing(BranchId id) {
+    return surveys.stream().filter(survey -> survey.branches().containsKey(id)).toList();
+  }
+
+  /** Commits through any database that can, because a branch may have changed its name. */
+  void commit(LoggedBranch branch) {
+    BranchId id = Survey.idOf(branch.xid());
+    visited.add(id);
+    Optional<Survey> own = surveyOf(branch.database());
+    Optional<Survey> able =
+        own.filter(survey -> canCommit(survey, id, branch))
+            .or(() -> surveys.stream().filter(other -> canCommit(other, id, branch)).findFirst());
+    if (able.isPresent()) {
+      commit(able.get(), id, branch);
+    } else if (own.filter(survey -> hasCommitted(survey, id, branch)).isPresent()) {
+      branch.committed();
+    } else {
+      problems.put(id, whyNotCommitted(id, branch, own));
+    }
+  }
+
+  private static boolean canCommit(Survey survey, BranchId id, LoggedBranch branch) {
+    PreparedBranch listed = survey.branches().get(id);
+    Session session = survey.connection().session();
+    return listed != null
+        && listed.obstacle().isEmpty()
+        && (!session.isReplica() || branch.location().filter(session::isSameServer).isPresent());
+  }
+
+  private static boolean hasCommitted(Survey survey, BranchId id, LoggedBranch branch) {
+    Session session = survey.connection().session();
+    return !survey.branches().containsKey(id)
+        && branch.location().map(session::covers).orElse(!session.isReplica());
+  }
+
+  private void commit(Survey survey, BranchId id, LoggedBranch branch) {
+    try {
+      survey.connection().commit(survey.branches().get(id));
+      branch.committed();
+      ConsumerLog.info("Committed the XA branch %s in %s.".formatted(id, survey.database().name()));
+    } catch (SQLException | XAException e) {
+      if (e instanceof XAException outcome && isOutcome(outcome)) {
+        branch.endedWith(outcome);
+      } else {
+        problems.put(id, refusal("commit", id, survey, e));
+      }
+    }
+  }
+
+  private Problem whyNotCommitted(BranchId id, LoggedBranch branch, Optional<Survey> own) {
+    String subject = "Cannot commit the XA branch %s in %s".formatted(id, branch.database());
+    boolean registered = databases.stream().anyMatch(db -> db.name().equals(branch.database()));
+    if (registered && own.isEmpty()) {
+      return new Problem(Kind.WAITING, subject);
+    }
+    Optional<String> obstacle = obstacle(id);
+    if (obstacle.isPresent()) {
+      return blocked(subject + ": " + obstacle.get());
+    }
+    String prepared = branch.location().map(Location::toString).orElse("an unrecorded server");
+    String now =
+        own.map(survey -> survey.connection().session())
+            .map(s -> "recovery is on " + (s.isReplica() ? "the replica " : "") + s.location())
+            .orElse("no database of that name is registered");
+    return new Problem(
+        Kind.BLOCKED,
+        ("%s: it was prepared on %s, but %s. Start the program with the earlier database and user."
+                + " If you have made sure that the job's rows are committed, delete the file %s"
+                + " below %s instead.")
+            .formatted(
+                subject, prepared, now, Survey.transactionOf(branch.xid()).fileStringForm(), log));
+  }
+
+  private Optional<String> obstacle(BranchId id) {
+    return listing(id).stream()
+        .flatMap(survey -> survey.branches().get(id).obstacle().stream())
+        .findFirst();
+  }
+
+  /** Another data source may be able to complete the branch, once it is reachable. */
+  private Problem blocked(String message) {
+    return new Problem(surveys.size() == databases.size() ? Kind.BLOCKED : Kind.WAITING, message);
+  }
+
+  /** Rolls back the branches without a decision. A replica only shows those of its primary. */
+  void rollBackOrphans() throws ObjectStoreException {
+    for (Survey survey : surveys) {
+      for (BranchId id : survey.branches().keySet()) {
+        if (!survey.connection().session().isReplica() && visited.add(id)) {
+          rollBackIfOrphan(id, survey);
+        }
+      }
+    }
+  }
+
+  private void rollBackIfOrphan(BranchId id, Survey found) throws ObjectStoreException {
+    String subject = "the XA branch %s in %s".formatted(id, found.database().name());
+    Uid transaction = Survey.transactionOf(found.branches().get(id).xid());
+    if (Decision.exists(transaction)) {
+      problems.put(
+          id,
+          new Problem(
+              decisions.contains(transaction) ? Kind.FAILED : Kind.WAITING,
+              "Cannot complete %s: Narayana has logged a heuristic outcome. Resolve it by hand."
+                  .formatted(subject)));
+      return;
+    }
+    Optional<Survey> able =
+        listing(id).stream()
+            .filter(survey -> !survey.connection().session().isReplica())
+            .filter(survey -> survey.branches().get(id).obstacle().isEmpty())
+            .findFirst();
+    if (able.isEmpty()) {
+      problems.put(id, blocked("Cannot roll back " + subject + ": " + obstacle(id).orElseThrow()));
+      return;
+    }
+    try {
+      rollBack(able.get(), able.get().branches().get(id), subject);
+    } catch (SQLException | XAException e) {
+      problems.put(id, refusal("roll back", id, able.get(), e));
+    }
+  }
+
+  private static void rollBack(Survey survey, PreparedBranch branch, String subject)
+      throws SQLException, XAException {
+    try {
+      survey.connection().rollback(branch);
+      ConsumerLog.info("Rolled back %s, which had no commit decision.".formatted(subject));
+    } catch (XAException e) {
+      if (!isOutcome(e)) {
+        throw e;
+      }
+      ConsumerLog.error(
+          "Recovery should roll back %s, but it has ended with the XA code %d. Check its rows."
+              .formatted(subject, e.errorCode),
+          e);
+      survey.connection().forget(branch.xid());
+    }
+  }
+
+  /** Any other error leaves the branch open. MariaDB even reports XAER_NOTA for a listed one. */
+  private static boolean isOutcome(XAException error) {
+    return (error.errorCode >= XAException.XA_HEURMIX && error.errorCode <= XAException.XA_HEURHAZ)
+        || (error.errorCode >= XAException.XA_RBBASE && error.errorCode <= XAException.XA_RBEND);
+  }
+
+  private static Problem refusal(String action, BranchId id, Survey survey, Exception failure) {
+    return new Problem(
+        Kind.FAILED,
+        ("Cannot %s the XA branch %s in %s, and keep trying. If the session that prepared it still"
+                + " exists in the server, end that session. The server says: %s")
+            .formatted(action, id, survey.database().name(), Problems.describe(failure)));
+  }
+}

@@ -1,0 +1,34 @@
+package io.levee.narayana.recovery;
+
+import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecord;
+import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecordWrappingPlugin;
+import io.levee.dtx.narayana.ResourceNames;
+import io.levee.narayana.jdbc.DatabaseBranch;
+import javax.transaction.xa.XAResource;
+
+/**
+ * Logs each resource's name, and a database's location too. The location goes into the field for
+ * the product's version, which 1.0.0 leaves empty and ignores.
+ */
+public final class LocationLogger implements XAResourceRecordWrappingPlugin {
+
+  private final ResourceNames names = new ResourceNames();
+
+  @Override
+  public void transcribeWrapperData(XAResourceRecord entry) {
+    names.transcribeWrapperData(entry);
+    if (entry.value() instanceof DatabaseBranch branch) {
+      entry.setProductVersion(branch.loggedLocation());
+    }
+  }
+
+  @Override
+  public Integer getEISName(XAResource resource) {
+    return names.getEISName(resource);
+  }
+
+  @Override
+  public String getEISName(Integer number) {
+    return names.getEISName(number);
+  }
+}

@@ -1,0 +1,204 @@
+package io.levee.narayana.recovery;
+
+import com.arjuna.ats.arjuna.common.Uid;
+import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
+import com.arjuna.ats.arjuna.recovery.RecoveryModule;
+import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecord;
+import io.levee.narayana.jdbc.DatabasePool;
+import io.levee.narayana.jdbc.Location;
+import io.levee.narayana.jdbc.RecoveryConnection;
+import io.levee.store.XaRecoveryStatus;
+import io.levee.store.worker.ConsumerLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+
+/**
+ * Replays the transaction log, in Narayana's periodic scan and whenever a failure asks for it. Each
+ * database has a thread, so that one that does not answer delays no other.
+ */
+public final class Recovery implements RecoveryModule {
+
+  /** Which decisions a pass replays. A replay that fails logs warnings. */
+  private enum Scope {
+    /** Those that await a database. */
+    DATABASES,
+    /** Also those that await a store or another resource. */
+    RESOURCES,
+    /** Also those with only heuristic outcomes. */
+    ALL
+  }
+
+  private final Object lock = new Object(); // held for a whole pass
+  private final Map<Uid, Scope> scopes = new HashMap<>(); // of the decisions read so far
+  private final Problems problems = new Problems();
+  private final List<RecoveryTimer> timers = new ArrayList<>();
+  private final RecoveryTimer otherResources;
+  private final List<DatabaseWatch> databases;
+  private final ResourceScan resources;
+  private final String node;
+  private final Path log;
+  private DatabasePass current; // null between passes
+  private boolean closed;
+  private volatile XaRecoveryStatus branches = new XaRecoveryStatus(List.of(), 0, List.of());
+
+  /** The transaction log in the directory {@code log} must be open. */
+  public Recovery(Path log, String node, Collection<DatabasePool> pools) {
+    this.log = log;
+    this.node = node;
+    databases =
+        pools.stream().map(pool -> new DatabaseWatch(pool, lock, this::recoverDatabases)).toList();
+    databases.forEach(database -> timers.add(database.timer()));
+    otherResources = new RecoveryTimer("levee-xa-recovery", this::recoverOtherResources);
+    timers.add(otherResources);
+    resources = ResourceScan.of(this);
+  }
+
+  /** Returns the module that must follow this one in Narayana's scans. */
+  public ResourceScan resourceScan() {
+    return resources;
+  }
+
+  /** Call it after the first scan, when every resource is registered. */
+  public void start() {
+    timers.forEach(RecoveryTimer::start);
+  }
+
+  /** Asks for recovery after any resource has failed in the second phase. */
+  public void request() {
+    otherResources.request();
+  }
+
+  @Override
+  public void periodicWorkFirstPass() {}
+
+  @Override
+  public void periodicWorkSecondPass() {
+    databases.forEach(DatabaseWatch::connect);
+    pass(Scope.ALL);
+    if (branches.pendingBranches() > 0) {
+      databases.forEach(database -> database.timer().request());
+    }
+  }
+
+  private boolean recoverDatabases() {
+    pass(Scope.DATABASES);
+    return branches.pendingBranches() > 0;
+  }
+
+  private boolean recoverOtherResources() {
+    pass(Scope.RESOURCES);
+    return false;
+  }
+
+  private void pass(Scope scope) {
+    synchronized (lock) {
+      if (closed) {
+        return;
+      }
+      long[] checks = databases.stream().mapToLong(db -> db.health().beginCheck()).toArray();
+      try {
+        Set<Uid> decisions = Decision.list();
+        current = new DatabasePass(databases, node, decisions, log);
+        scopes.keySet().retainAll(decisions);
+        decisions.forEach(transaction -> replay(transaction, scope));
+        current.rollBackOrphans();
+        publish(checks);
+      } catch (ObjectStoreException | IOException | RuntimeException e) {
+        ConsumerLog.error("XA recovery with the log in %s has failed.".formatted(log), e);
+      } finally {
+        current = null;
+      }
+    }
+  }
+
+  private void replay(Uid transaction, Scope scope) {
+    if (scopes.getOrDefault(transaction, scope).compareTo(scope) > 0
+        && (scopes.get(transaction) == Scope.ALL || !current.listsBranchOf(transaction))) {
+      return;
+    }
+    Decision decision = new Decision(transaction);
+    List<LoggedBranch> awaited = decision.databaseBranches();
+    awaited.forEach(current::commit);
+    boolean others = decision.awaitedCount() > awaited.size();
+    if (others) {
+      // Narayana drops a branch whose resource a scan has reached since it last looked for it.
+      synchronized (resources) {
+        decision.replayPhase2();
+      }
+    } else if (awaited.isEmpty() || awaited.stream().anyMatch(LoggedBranch::hasEnded)) {
+      decision.replayPhase2();
+    }
+    boolean open = !awaited.stream().allMatch(LoggedBranch::hasEnded);
+    scopes.put(transaction, open ? Scope.DATABASES : others ? Scope.RESOURCES : Scope.ALL);
+  }
+
+  private void publish(long[] checks) {
+    problems.update(current.problems());
+    branches = new XaRecoveryStatus(List.of(), problems.count(), problems.needingOperator());
+    for (int i = 0; i < checks.length; i++) {
+      DatabaseWatch database = databases.get(i);
+      var listed = current.surveyOf(database.name()).map(survey -> survey.branches().keySet());
+      database
+          .health()
+          .endCheck(
+              checks[i],
+              listed.filter(ids -> !ids.isEmpty()).isPresent(),
+              listed
+                  .map(ids -> ids.stream().anyMatch(current.problems()::containsKey))
+                  .orElse(true));
+    }
+  }
+
+  /** Returns the resource for a logged branch, unless Narayana's scan should look for it. */
+  Optional<XAResource> databaseBranch(XAResourceRecord logged) {
+    Optional<Location> location = Location.parse(logged.getProductVersion());
+    String name = logged.getJndiName();
+    boolean database =
+        location.isPresent()
+            || databases.stream().anyMatch(known -> known.name().equals(name))
+            || (Thread.holdsLock(lock) && current != null && current.lists(logged.getXid()));
+    return database
+        ? Optional.of(new LoggedBranch(this, logged.getXid(), name, location))
+        : Optional.empty();
+  }
+
+  /** Passes on an operator's request to forget a heuristic outcome. */
+  void forget(LoggedBranch branch) throws XAException {
+    synchronized (lock) {
+      RecoveryConnection connection =
+          databases.stream()
+              .filter(known -> known.name().equals(branch.database()))
+              .flatMap(known -> known.connection().stream())
+              .findAny()
+              .orElseThrow(() -> new XAException(XAException.XAER_RMFAIL));
+      connection.forget(branch.xid());
+    }
+  }
+
+  /** Does not wait for a running pass. */
+  public XaRecoveryStatus status() {
+    XaRecoveryStatus last = branches;
+    return new XaRecoveryStatus(
+        databases.stream().flatMap(database -> database.problem().stream()).toList(),
+        last.pendingBranches(),
+        last.blockedBranches());
+  }
+
+  /** Waits for a running pass. */
+  public void close() {
+    timers.forEach(RecoveryTimer::stop);
+    synchronized (lock) {
+      closed = true;
+      databases.forEach(DatabaseWatch::close);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.levee.narayana.recovery;
+
+import com.arjuna.ats.arjuna.common.Uid;
+import com.arjuna.ats.internal.jta.utils.XAUtils;
+import com.arjuna.ats.jta.xa.XATxConverter;
+import com.arjuna.ats.jta.xa.XidImple;
+import io.levee.narayana.jdbc.PreparedBranch;
+import io.levee.narayana.jdbc.RecoveryConnection;
+import io.levee.store.BranchId;
+import io.levee.store.Bytes;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.Xid;
+
+/**
+ * What one reachable database holds in doubt.
+ *
+ * @param branches those of this node or of a logged decision, whose transaction is not running
+ */
+record Survey(
+    DatabaseWatch database, RecoveryConnection connection, Map<BranchId, PreparedBranch> branches) {
+
+  /** Returns empty if the database cannot be asked. */
+  static Optional<Survey> take(DatabaseWatch database, String node, Set<Uid> decisions) {
+    RecoveryConnection connection = database.connection().orElse(null);
+    if (connection == null) {
+      return Optional.empty();
+    }
+    try {
+      connection.terminateAbandoned();
+      Map<BranchId, PreparedBranch> branches = list(connection, node, decisions);
+      branches.values().removeIf(branch -> Decision.isRunning(transactionOf(branch.xid())));
+      if (!branches.isEmpty()) { // a transaction may have ended since the first list
+        branches.keySet().retainAll(list(connection, node, decisions).keySet());
+      }
+      database.succeeded();
+      return Optional.of(new Survey(database, connection, branches));
+    } catch (SQLException | XAException | RuntimeException e) {
+      database.failed(e);
+      return Optional.empty();
+    }
+  }
+
+  private static Map<BranchId, PreparedBranch> list(
+      RecoveryConnection connection, String node, Set<Uid> decisions)
+      throws SQLException, XAException {
+    Map<BranchId, PreparedBranch> branches = new LinkedHashMap<>();
+    for (PreparedBranch branch : connection.list()) {
+      Xid xid = branch.xid();
+      if (xid.getFormatId() == XATxConverter.FORMAT_ID
+          && (node.equals(XAUtils.getXANodeName(xid)) || decisions.contains(transactionOf(xid)))) {
+        branches.put(idOf(xid), branch);
+      }
+    }
+    return branches;
+  }
+
+  static Uid transactionOf(Xid xid) {
+    return new XidImple(xid).getTransactionUid();
+  }
+
+  static BranchId idOf(Xid xid) {
+    return new BranchId(
+        xid.getFormatId(),
+        Bytes.copyOf(xid.getGlobalTransactionId()),
+        Bytes.copyOf(xid.getBranchQualifier()));
+  }
+}

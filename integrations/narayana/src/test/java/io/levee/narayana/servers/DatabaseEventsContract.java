@@ -1,0 +1,293 @@
+package io.levee.narayana.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.store.BranchId;
+import io.levee.store.topic.Settlement;
+import io.levee.testkit.process.database.SqlServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.XAConnection;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * What happens to any database on an ordinary day costs no job an attempt, and leaves no branch.
+ */
+abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S> {
+
+  /**
+   * Returns the statement that makes the server refuse the writes of new sessions, or allow them.
+   */
+  abstract String readOnlyStatement(boolean on);
+
+  /** Returns a statement that makes this transaction wait for a lock for at most a second. */
+  abstract String shortLockTimeout();
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"start", "statement", "end", "prepare", "prepared", "commit", "committed"})
+  void aDroppedConnectionCostsNoAttempt(String step) throws SQLException {
+    AtomicBoolean dropped = new AtomicBoolean();
+    HookedSource.Hook drop =
+        at -> {
+          if (at.equals(step) && !dropped.getAndSet(true)) {
+            killSessions();
+            if (step.endsWith("ed")) { // only the reply is lost
+              XAException lost = new XAException(XAException.XAER_RMFAIL);
+              lost.initCause(new SQLException("no reply", "08006"));
+              throw lost;
+            }
+          }
+        };
+    shop.before = drop;
+    shop.after = method -> drop.at(method.equals("commit") ? "committed" : method + "d");
+    send(6);
+
+    consume(
+        (job, tx) -> {
+          narayana.connection(shop.source);
+          drop.at("statement");
+          return book(job, tx);
+        });
+
+    assertBooked(6);
+    assertThat(dropped).isTrue();
+  }
+
+  @Test
+  void aDatabaseThatCrashesAndStartsAfterTheServiceIsRecovered() throws Exception {
+    crashAtTheCommit(false);
+    server.crash();
+    startNarayana();
+    assertThat(narayana.recoveryStatus().unavailableDatabases()).hasSize(2);
+    assertThat(narayana.recoveryStatus().pendingBranches()).isOne();
+    assertThat(narayana.recoveryStatus().blockedBranches()).isEmpty();
+    send(3);
+    consume(this::book);
+    await().until(() -> runs.get() > 6);
+
+    server.start();
+
+    assertBooked(4);
+  }
+
+  @Test
+  void recoveryContinuesOnceTheSourceHasTheNewPassword() throws Exception {
+    crashAtTheCommit(false);
+    server.changePassword(USER, "secret2");
+    try {
+      startNarayana();
+      assertThat(prepared()).isOne();
+
+      shop.url = server.url(USER, "secret2");
+
+      assertBooked(1);
+    } finally {
+      server.changePassword(USER, PASSWORD);
+    }
+  }
+
+  @Test
+  void aDecisionOutlastsAStartWithAnotherServer() throws Exception {
+    crashAtTheCommit(false);
+    try (S other = createServer(directory.resolve("other"))) {
+      catalogue.url = other.url(SqlServer.ADMIN);
+      restartWith(catalogue.url);
+
+      assertThat(decisions()).hasSize(1);
+      assertThat(narayana.recoveryStatus().blockedBranches())
+          .singleElement()
+          .asString()
+          .contains(":" + server.port(), "as user " + USER, ":" + other.port())
+          .contains(decisions().get(0).getFileName().toString());
+      assertThat(Files.readAllBytes(decisions().get(0))).asString().doesNotContain(PASSWORD);
+      stopNarayana();
+    }
+    catalogue.url = url() + "&readOnly=true";
+    restartWith(url());
+
+    assertBooked(1);
+  }
+
+  @Test
+  void aCommittedBranchIsRecognizedUnderAnotherUrlAndUser() throws Exception {
+    crashAtTheCommit(true);
+
+    restartWith(server.url(SqlServer.ADMIN).replace("127.0.0.1", "localhost"));
+
+    assertThat(decisions()).isEmpty();
+    assertBooked(1);
+    restartWith(url());
+  }
+
+  @Test
+  void aJobThatWaitsForAnInDoubtBranchIsNotChargedButABadOneIs() throws Exception {
+    AtomicBoolean refusing = new AtomicBoolean(true);
+    shop.before =
+        method -> {
+          if (method.equals("commit") && refusing.get()) {
+            throw new XAException(XAException.XAER_RMFAIL);
+          }
+        };
+    catalogue.before = shop.before;
+    send(3);
+    consume(
+        (job, tx) -> {
+          execute(shortLockTimeout());
+          if (number(job) == 2) {
+            execute("insert into missing values (1)");
+          }
+          return book(job, tx);
+        });
+    await().until(() -> runs.get() > 4 && deadLetters().size() == 1);
+
+    refusing.set(false);
+
+    awaitEmptyQueue();
+    assertThat(deadLetters()).singleElement().asString().contains("missing");
+    store.purge(FAILED);
+    assertBooked(2);
+  }
+
+  @Test
+  void aReadOnlySourceLeavesNoBranch() throws SQLException {
+    AtomicBoolean dropped = new AtomicBoolean();
+    catalogue.before =
+        method -> {
+          if (method.equals("commit") && !dropped.getAndSet(true)) {
+            killSessions();
+          }
+        };
+    send(6);
+
+    consume(
+        (job, tx) -> {
+          try (var query = narayana.connection(catalogue.source).createStatement()) {
+            query.execute("select * from stock");
+          }
+          return book(job, tx);
+        });
+
+    assertBooked(6);
+    assertThat(dropped).isTrue();
+  }
+
+  @Test
+  void aServerThatIsReadOnlyPausesTheJobs() throws SQLException {
+    admin(readOnlyStatement(true));
+    try {
+      killSessions();
+      send(3);
+      consume(this::book).drain();
+      assertThat(runs).hasValueBetween(1, 3);
+    } finally {
+      admin(readOnlyStatement(false));
+    }
+
+    consume(this::book);
+
+    assertBooked(3);
+  }
+
+  /** Each hung session keeps its row locked in the server, and a later job needs that row. */
+  @Test
+  void hungSocketsLeaveNoWorkerAndNoLock() throws Exception {
+    List<String> steps = List.of("statement", "prepare", "commit");
+    try (Relay relay = new Relay(server.port())) {
+      restartWith(url().replace(":" + server.port(), ":" + relay.port()));
+      options = options.withMaxRunMillis(3_000);
+      CyclicBarrier together = new CyclicBarrier(steps.size(), relay::hang);
+      Set<String> hung = ConcurrentHashMap.newKeySet();
+      ThreadLocal<String> stepOfJob = new ThreadLocal<>();
+      shop.before =
+          at -> {
+            if (at.equals(stepOfJob.get()) && hung.add(at)) {
+              together.await();
+            }
+          };
+      send(6);
+
+      consume(
+          (job, tx) -> {
+            stepOfJob.set(steps.get(number(job) % 3));
+            book(job, number(job) % 3);
+            shop.before.at("statement");
+            execute("select 1");
+            return Settlement.ACKNOWLEDGE;
+          });
+
+      assertBooked(6);
+      assertThat(hung).hasSize(3);
+      stopNarayana();
+    }
+    restartWith(url());
+  }
+
+  /** The branch of each fixture is prepared here again, so its logged location does not match. */
+  @ParameterizedTest
+  @ValueSource(strings = {"1.0.0", "1.1.0"})
+  void theTransactionLogOfAReleaseIsRecovered(String release) throws Exception {
+    stopNarayana();
+    prepare(restoreLogOf(release)).close();
+
+    startNarayana();
+
+    assertBooked(1);
+  }
+
+  /** Prepares one booking, and returns the open connection. */
+  XAConnection prepare(BranchId branch) throws SQLException, XAException {
+    Xid xid = new FixtureXid(branch);
+    XAConnection connection = HookedSource.driver(url()).getXAConnection();
+    try (var statement = connection.getConnection().createStatement()) {
+      connection.getXAResource().start(xid, XAResource.TMNOFLAGS);
+      statement.execute("insert into bookings values (0)");
+      statement.execute("update stock set sold = 1 where id = 0");
+      connection.getXAResource().end(xid, XAResource.TMSUCCESS);
+      connection.getXAResource().prepare(xid);
+    }
+    return connection;
+  }
+
+  /** Copies a fixture into the log, and returns its branch in the database. */
+  BranchId restoreLogOf(String release) throws IOException {
+    Properties fixture = new Properties();
+    try (InputStream about = getClass().getResourceAsStream("/logs/" + release + ".properties");
+        InputStream entry = getClass().getResourceAsStream("/logs/" + release + ".entry")) {
+      fixture.load(about);
+      Files.copy(entry, Files.createDirectories(entries()).resolve(fixture.getProperty("file")));
+    }
+    return BranchId.parse(fixture.getProperty("branch"));
+  }
+
+  private record FixtureXid(BranchId id) implements Xid {
+    @Override
+    public int getFormatId() {
+      return id.formatId();
+    }
+
+    @Override
+    public byte[] getGlobalTransactionId() {
+      return id.globalId().toArray();
+    }
+
+    @Override
+    public byte[] getBranchQualifier() {
+      return id.qualifier().toArray();
+    }
+  }
+}

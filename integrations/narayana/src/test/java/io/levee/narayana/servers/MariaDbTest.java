@@ -1,0 +1,114 @@
+package io.levee.narayana.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.levee.narayana.Narayana;
+import io.levee.store.topic.Settlement;
+import io.levee.testkit.process.database.MariaDbServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.CyclicBarrier;
+import javax.sql.XAConnection;
+import javax.sql.XADataSource;
+import org.junit.jupiter.api.Test;
+
+final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
+
+  private static final int UNKNOWN_THREAD = 1094;
+
+  @Override
+  MariaDbServer createServer(Path files) throws IOException {
+    assumeTrue(MariaDbServer.isInstalled(), MariaDbServer.NEEDS_PACKAGE);
+    return MariaDbServer.create(files);
+  }
+
+  @Override
+  String preparedQuery() {
+    return "xa recover";
+  }
+
+  @Override
+  void killSessions() throws SQLException {
+    List<String> sessions =
+        admin("select id from information_schema.processlist where user = 'blue'");
+    for (String id : sessions) {
+      try {
+        admin("kill " + id);
+      } catch (SQLException e) {
+        assertThat(e.getErrorCode()).isEqualTo(UNKNOWN_THREAD);
+      }
+    }
+    await()
+        .until(
+            () ->
+                admin("select id from information_schema.processlist").stream()
+                    .noneMatch(sessions::contains));
+  }
+
+  @Override
+  String readOnlyStatement(boolean on) {
+    return "set global read_only = " + on;
+  }
+
+  @Override
+  String shortLockTimeout() {
+    return "set innodb_lock_wait_timeout = 1";
+  }
+
+  /** The server refuses to end the branch of the victim, although it has a rollback to do. */
+  @Test
+  void theVictimOfADeadlockHasAnOrdinaryFailure() {
+    CyclicBarrier both = new CyclicBarrier(2);
+    send(2);
+
+    consume(
+            (job, tx) -> {
+              book(job, number(job));
+              both.await();
+              execute("update stock set sold = sold where id = " + (1 - number(job)));
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
+
+    assertThat(deadLetters()).singleElement().asString().contains("Deadlock");
+  }
+
+  /** The server lists such a branch, but tells every other session that it does not exist. */
+  @Test
+  void aDecisionWaitsForTheSessionThatStillOwnsItsBranch() throws Exception {
+    stopNarayana();
+    XAConnection owner = prepare(restoreLogOf("1.0.0"));
+    startNarayana();
+    assertThat(narayana.recoveryStatus().pendingBranches()).isOne();
+    assertThat(decisions()).hasSize(1);
+
+    owner.close();
+
+    assertBooked(1);
+  }
+
+  @Test
+  void twoSourcesWithOneUrlHaveSeparateBranches() throws Exception {
+    stopNarayana();
+    XADataSource first = HookedSource.driver(url());
+    XADataSource second = HookedSource.driver(url());
+    try (Narayana both =
+        Narayana.builder(directory.resolve("log"), "test")
+            .database("first", first)
+            .database("second", second)
+            .start()) {
+      both.transact(
+          () -> {
+            both.connection(first).createStatement().execute("insert into bookings values (0)");
+            both.connection(second).createStatement().execute("update stock set sold = 1 limit 1");
+          });
+    }
+    startNarayana();
+
+    assertBooked(1);
+  }
+}

@@ -1,0 +1,201 @@
+package io.levee.narayana.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.levee.store.BranchId;
+import io.levee.store.topic.Settlement;
+import io.levee.testkit.process.database.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.PGConnection;
+
+final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
+
+  @Override
+  PostgresServer createServer(Path files) throws IOException {
+    assumeTrue(PostgresServer.isInstalled(), PostgresServer.NEEDS_PACKAGE);
+    return PostgresServer.create(files, "max_prepared_transactions=20");
+  }
+
+  @Override
+  String preparedQuery() {
+    return "select gid from pg_prepared_xacts";
+  }
+
+  @Override
+  void killSessions() throws SQLException {
+    admin("select pg_terminate_backend(pid, 9000) from pg_stat_activity where usename = 'blue'");
+  }
+
+  @Override
+  String readOnlyStatement(boolean on) {
+    return "alter role blue set default_transaction_read_only = " + on;
+  }
+
+  @Override
+  String shortLockTimeout() {
+    return "set local lock_timeout = 300";
+  }
+
+  @Test
+  void aStockServerIsReportedAtTheStartAndCostsNoAttempt() throws Exception {
+    stopNarayana();
+    server.configure("max_prepared_transactions=0");
+    server.restart();
+    try {
+      startNarayana();
+      assertThat(narayana.recoveryStatus().unavailableDatabases())
+          .hasSize(2)
+          .allMatch(reason -> reason.contains("max_prepared_transactions"));
+      narayana.transact(() -> execute("delete from bookings")); // one phase needs no prepare
+      send(3);
+      consume(this::book);
+      await().until(() -> runs.get() > 6);
+    } finally {
+      server.configure("max_prepared_transactions=20");
+      server.restart();
+    }
+
+    assertBooked(3);
+  }
+
+  @Test
+  void theBranchOfAnotherUserWaitsForAGrant() throws Exception {
+    server.createUser("green", PASSWORD);
+    crashAtTheCommit(false);
+    catalogue.url = server.url("green", PASSWORD);
+    restartWith(catalogue.url);
+    assertThat(decisions()).hasSize(1);
+    assertThat(narayana.recoveryStatus().blockedBranches())
+        .singleElement()
+        .asString()
+        .contains("GRANT \"blue\" TO \"green\"");
+    options = options.withMaxRunMillis(1_000);
+    send(1);
+    consume(this::book);
+    await().until(() -> runs.get() > 2);
+
+    admin("GRANT \"blue\" TO \"green\"");
+
+    assertBooked(2);
+    catalogue.url = url() + "&readOnly=true";
+    restartWith(url());
+  }
+
+  @Test
+  void aMissingBranchCountsAsCommittedOnlyInALogWithoutLocations() throws Exception {
+    stopNarayana();
+    restoreLogOf("1.0.0");
+    BranchId elsewhere = restoreLogOf("1.1.0");
+
+    startNarayana();
+
+    assertThat(narayana.recoveryStatus().blockedBranches())
+        .singleElement()
+        .asString()
+        .contains(elsewhere.toString(), "was prepared on jdbc:h2:mem:shop");
+    assertThat(decisions()).hasSize(1);
+    Files.delete(decisions().get(0)); // as the message says
+  }
+
+  @Test
+  void aBranchThatHasSetItsRoleIsCommitted() throws SQLException {
+    send(1);
+
+    consume(
+        (job, tx) -> {
+          execute("set local role applications");
+          return book(job, tx);
+        });
+
+    assertBooked(1);
+  }
+
+  @Test
+  void aFailoverEndsADecisionButAnOlderCopyDoesNot() throws Exception {
+    stopNarayana();
+    server.stop();
+    try (PostgresServer older = server.copy(directory.resolve("older"))) {
+      server.start();
+      startNarayana();
+      crashAtTheCommit(true);
+      server.crash();
+
+      restartWith(older.url(USER, PASSWORD));
+      assertThat(narayana.recoveryStatus().blockedBranches()).hasSize(1);
+      stopNarayana();
+    }
+    try (PostgresServer successor = server.copy(directory.resolve("successor"))) {
+      restartWith(successor.url(USER, PASSWORD));
+      assertThat(decisions()).isEmpty();
+      stopNarayana();
+    }
+    server.start();
+    restartWith(url());
+    assertBooked(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "copy, COPY",
+    "notify jobs, NOTIFY",
+    "create temporary table scratch (n int), temporary",
+    "'set transaction read only; delete from bookings', read-only"
+  })
+  void aJobThatCannotCommitIsDeadLetteredWithTheReason(String sql, String reason)
+      throws SQLException {
+    send(1);
+
+    consume(
+            (job, tx) -> {
+              if (sql.equals("copy")) {
+                openCopy();
+              } else {
+                execute(sql);
+              }
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
+
+    assertThat(runs).hasValue(1);
+    assertThat(deadLetters()).singleElement().asString().contains(reason);
+    store.purge(FAILED);
+    send(1);
+    consume(this::book);
+    assertBooked(1);
+  }
+
+  @Test
+  void theTimeoutEndsAStatementBehindAnOpenCopy() throws Exception {
+    narayana.transactionManager().setTransactionTimeout(1);
+    try {
+      assertThatThrownBy(
+              () ->
+                  narayana.transact(
+                      () -> {
+                        openCopy();
+                        execute("select 1");
+                      }))
+          .isInstanceOf(SQLException.class);
+    } finally {
+      Thread.interrupted();
+      narayana.transactionManager().setTransactionTimeout(0);
+    }
+  }
+
+  private void openCopy() throws SQLException {
+    narayana
+        .connection(shop.source)
+        .unwrap(PGConnection.class)
+        .getCopyAPI()
+        .copyIn("copy bookings from stdin");
+  }
+}

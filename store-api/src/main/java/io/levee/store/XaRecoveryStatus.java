@@ -1,0 +1,20 @@
+package io.levee.store;
+
+import java.util.List;
+
+/**
+ * What a transaction manager's recovery last found in its databases.
+ *
+ * @param unavailableDatabases for each database that is unreachable or cannot prepare, the reason
+ * @param pendingBranches how many database branches recovery has yet to complete
+ * @param blockedBranches for each pending branch that needs an operator, what to do
+ */
+public record XaRecoveryStatus(
+    List<String> unavailableDatabases, int pendingBranches, List<String> blockedBranches) {
+
+  /** Copies the lists. */
+  public XaRecoveryStatus {
+    unavailableDatabases = List.copyOf(unavailableDatabases);
+    blockedBranches = List.copyOf(blockedBranches);
+  }
+}
