@@ -57,6 +57,18 @@
       <artifactId>levee-store-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the manual's recipes. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <version>${hibernate.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- For the examples in their package overviews. -->
     <dependency>
       <groupId>io.levee</groupId>

@@ -65,6 +65,10 @@
     </dependency>
     <dependency>
       <groupId>io.levee</groupId>
+      <artifactId>levee-narayana</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.levee</groupId>
       <artifactId>levee-jms-adapter</artifactId>
     </dependency>
     <!-- levee perf also starts the XA crash and broker restart campaigns. -->

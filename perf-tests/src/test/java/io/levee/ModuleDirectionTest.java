@@ -124,6 +124,24 @@ class ModuleDirectionTest {
   }
 
   @Test
+  void narayanaUsesRecoveryAndRecoveryUsesThePools() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.levee.narayana.jdbc..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.levee.narayana", "io.levee.narayana.recovery..", "com.arjuna..")
+        .check(LEVEE);
+    noClasses()
+        .that()
+        .resideInAPackage("io.levee.narayana.recovery..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.levee.narayana", "io.agroal..")
+        .check(LEVEE);
+  }
+
+  @Test
   void metersKnowTheApiAndMicrometerOnly() {
     classes()
         .that()

@@ -2,6 +2,7 @@ package io.levee.perf;
 
 import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Launcher;
+import io.levee.testkit.process.database.PostgresServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ final class WorkerRateScenario extends Scenario {
   @Option(
       names = "--baseline",
       paramLabel = "DIR",
-      description = "Directory with the other release's levee-store-*.jar files.",
+      description = "Directory with the other release's levee-*.jar files.",
       defaultValue = "testing/compatibility/src/test/resources/jars/6d14cc1")
   private Path baseline;
 
@@ -32,14 +33,32 @@ final class WorkerRateScenario extends Scenario {
   @Option(names = "--rounds", description = "Rounds after as many to warm up.", defaultValue = "40")
   private int rounds;
 
+  @Option(
+      names = "--xa",
+      description =
+          "Each job inserts a row under XA, in a private server from Debian's postgresql.")
+  private boolean xa;
+
   @Override
   void measure(Workplace workplace) throws IOException {
     require(messages > 0 && rounds > 1, "--messages must be positive, and --rounds at least 2");
+    if (!xa) {
+      compare(workplace, WorkerRound.class);
+      return;
+    }
+    try (PostgresServer server =
+        PostgresServer.create(workplace.fresh("postgresql"), "max_prepared_transactions=100")) {
+      server.sql(XaWorkerRound.CREATE_TABLE);
+      compare(workplace, XaWorkerRound.class, server.url(PostgresServer.ADMIN));
+    }
+  }
+
+  private void compare(Workplace workplace, Class<?> main, String... arguments) throws IOException {
     String own = System.getProperty("java.class.path");
     String other = baselineJars() + File.pathSeparator + own;
     List<Double> ratios = new ArrayList<>();
-    try (ChildProcess now = start(own, workplace.fresh("now"));
-        ChildProcess before = start(other, workplace.fresh("before"))) {
+    try (ChildProcess now = start(own, main, workplace.fresh("now"), arguments);
+        ChildProcess before = start(other, main, workplace.fresh("before"), arguments)) {
       for (int round = -rounds; round < rounds; round++) {
         boolean nowFirst = round % 2 == 0;
         double first = nanos(nowFirst ? now : before);
@@ -61,17 +80,24 @@ final class WorkerRateScenario extends Scenario {
     try (Stream<Path> files = Files.list(baseline)) {
       String jars =
           files
-              .filter(jar -> jar.getFileName().toString().matches("levee-store-.*\\.jar"))
+              .filter(
+                  jar ->
+                      jar.getFileName().toString().matches("levee-(store-|dtx|narayana).*\\.jar"))
               .map(Path::toString)
               .collect(Collectors.joining(File.pathSeparator));
       require(!jars.isEmpty(), "--baseline has no levee-store-*.jar: " + baseline);
+      require(
+          !xa || jars.contains("levee-narayana"),
+          "--xa needs a --baseline with levee-narayana, such as a checkout's examples/target/lib");
       return jars;
     }
   }
 
-  private static ChildProcess start(String classPath, Path store) throws IOException {
-    return Launcher.java(classPath, List.of("-Xmx512m"), WorkerRound.class)
+  private static ChildProcess start(
+      String classPath, Class<?> main, Path store, String... arguments) throws IOException {
+    return Launcher.java(classPath, List.of("-Xmx512m"), main)
         .arguments(store.toString())
+        .arguments(arguments)
         .start();
   }
 

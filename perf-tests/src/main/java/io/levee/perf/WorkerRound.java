@@ -22,7 +22,7 @@ final class WorkerRound {
 
   static final Destination JOBS = Destination.queue("jobs");
 
-  private static final int WORKERS = 16;
+  static final int WORKERS = 16;
 
   private WorkerRound() {}
 
