@@ -3,6 +3,7 @@ module io.levee.store {
   exports io.levee.store.cluster;
   exports io.levee.store.topic;
   exports io.levee.store.worker to
+      io.levee.dtx,
       io.levee.leveldb,
       io.levee.narayana;
 }

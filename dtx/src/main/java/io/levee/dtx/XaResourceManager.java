@@ -12,6 +12,7 @@ import io.levee.store.Receipt;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.StoreTransaction;
+import io.levee.store.worker.MonotonicClock;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,14 +58,14 @@ public final class XaResourceManager {
 
   /**
    * Creates the resource manager of {@code store}, which measures branch timeouts with {@code
-   * clock}.
+   * clock}. The system clock is replaced by a monotonic one.
    */
   public XaResourceManager(MessageStore store, InstantSource clock) {
     this.store = Objects.requireNonNull(store, "store");
-    this.clock = Objects.requireNonNull(clock, "clock");
+    this.clock = MonotonicClock.replacingSystem(Objects.requireNonNull(clock, "clock"));
   }
 
-  /** Creates the resource manager of {@code store}, with the system clock. */
+  /** Creates the resource manager of {@code store}, which times branches with a monotonic clock. */
   public XaResourceManager(MessageStore store) {
     this(store, InstantSource.system());
   }

@@ -9,7 +9,8 @@ import java.util.concurrent.ThreadFactory;
  * Start from {@link #DEFAULT}.
  *
  * @param maxRunMillis how long one call of the handler may take, at least 1. After that it is
- *     interrupted, and the attempt fails with a {@link java.util.concurrent.TimeoutException}
+ *     interrupted, and the attempt fails with a {@link java.util.concurrent.TimeoutException}.
+ *     Always measured by a monotonic clock
  * @param threadFactory creates the workers, which may be virtual threads. Without one they are
  *     daemon threads
  */

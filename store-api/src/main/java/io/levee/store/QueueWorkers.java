@@ -3,6 +3,7 @@ package io.levee.store;
 import io.levee.store.topic.Settlement;
 import io.levee.store.worker.ConsumerLog;
 import io.levee.store.worker.HandlerException;
+import io.levee.store.worker.LeaseSource;
 import io.levee.store.worker.ResourceUnavailableException;
 import io.levee.store.worker.Transactor;
 import io.levee.store.worker.UnknownOutcomeException;
@@ -41,7 +42,7 @@ final class QueueWorkers extends WorkerPool<QueueDelivery> {
     super(Objects.requireNonNull(queue, "queue").destination().toString(), workers, options);
     this.store = Objects.requireNonNull(store, "store");
     this.transactor = transactor;
-    this.queue = queue;
+    this.queue = LeaseSource.forConsumer(WorkQueue.class, queue);
     this.handler = Objects.requireNonNull(handler, "handler");
   }
 

@@ -8,7 +8,8 @@ import java.util.Optional;
  * {@link #DEFAULT}.
  *
  * @param leaseMillis how long a worker has for a message before another may take it over, at least
- *     1. Measured by the store's clock
+ *     1. Measured by a monotonic clock, unless the application has given the store a clock of its
+ *     own
  * @param backoffMillis the delay after the first failed attempt, the second, and so on. The last
  *     value repeats and must be positive
  * @param deadLetterChannel where a message goes after its last attempt. Without one, a failing

@@ -46,6 +46,7 @@ import io.levee.store.DeadLetters;
 import io.levee.store.DtxStore;
 import io.levee.store.StoreException;
 import io.levee.store.Subscriptions;
+import io.levee.store.worker.LeaseTiming;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,8 +135,9 @@ final class StoreComponents {
             options.diskReserveBytes());
     collections = new CollectionReader(access, engine, visible.collections(), damaged);
     TopicPages pages = new TopicPages(engine, visible.topics(), options.clock());
-    topics = new StoredTopics(access, visible.topics(), pages, image::takeContentId);
-    workQueues = new WorkQueues(access, visible, messages, options.clock(), readOnly);
+    LeaseTiming timing = LeaseTiming.of(options.clock());
+    topics = new StoredTopics(access, visible.topics(), pages, image::takeContentId, timing);
+    workQueues = new WorkQueues(access, visible, messages, options.clock(), timing, readOnly);
     housekeeper =
         new Housekeeper(
             options.housekeepingIntervalMillis(),

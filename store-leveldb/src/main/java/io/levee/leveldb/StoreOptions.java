@@ -49,7 +49,11 @@ import java.util.function.Function;
  * @param skipDamagedMessages whether browsing logs and skips messages and collection items that
  *     cannot be read. If false, the default, a page that would start with one fails with {@code
  *     CORRUPT}
- * @param clock the time source for expiry, retention and timestamps; default the system clock
+ * @param clock the time source for due times, expiry, retention and timestamps; default the system
+ *     clock. With the system clock, leases are measured by a monotonic clock. Any other clock
+ *     measures them too, so that a test can advance it to expire them. The exception is a
+ *     consumer's leases under a clock that keeps real time when the store opens: its steps do not
+ *     affect them
  * @param logValueBytes records of this size or more stay in the commit log, uncompressed, and
  *     smaller ones are copied into the index. At the maximum, all are copied, which compresses them
  *     but writes each several times. 1 byte to 1 MiB; default 256

@@ -13,7 +13,7 @@ package io.levee.store.topic;
  * @param groupId the group's id, which changes whenever the group is moved or recreated
  * @param deliveries the delivery count: 1 for the first delivery of the message
  * @param deadlineMillis when the message is due for redelivery unless it is settled, in
- *     milliseconds since the epoch
+ *     milliseconds since the epoch. It does not reflect later steps of the wall clock
  * @param message the message
  */
 public record Delivery(

@@ -10,7 +10,8 @@ import java.util.Optional;
  *
  * @param ackDeadlineMillis how long a worker has to settle a message before it is redelivered, at
  *     least 1. It has no default, because it decides how long a crashed worker holds a message.
- *     Setting the clock back lengthens a running deadline by the same amount
+ *     Measured like a work queue's {@linkplain io.levee.store.WorkQueueOptions#leaseMillis lease}.
+ *     A deadline that was set before the store was opened follows the store's wall clock
  * @param maxInFlight the maximum number of messages in flight, 1 to 10,000. With 1, the next
  *     message waits until the previous one is settled, which preserves the topic's order
  * @param maxDeliveries the delivery limit, or 0 for none. The group gives up on a message that is

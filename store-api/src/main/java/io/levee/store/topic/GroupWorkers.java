@@ -7,6 +7,7 @@ import io.levee.store.StoreException.Category;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoreTransaction;
 import io.levee.store.worker.ConsumerLog;
+import io.levee.store.worker.LeaseSource;
 import io.levee.store.worker.WorkerPool;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +36,7 @@ final class GroupWorkers extends WorkerPool<Delivery> {
       DeliveryHandler handler) {
     super(Objects.requireNonNull(group, "group").name(), workers, options);
     this.store = Objects.requireNonNull(store, "store");
-    this.group = group;
+    this.group = LeaseSource.forConsumer(ConsumerGroup.class, group);
     this.handler = Objects.requireNonNull(handler, "handler");
   }
 

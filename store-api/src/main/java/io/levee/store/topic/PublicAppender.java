@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.levee.store.CommitDurability;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
+import io.levee.store.worker.MonotonicClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -37,11 +38,11 @@ public final class PublicAppender {
 
   /**
    * Creates an appender for {@code topic} that measures time with {@code clock} and starts with a
-   * full burst allowance.
+   * full burst allowance. The system clock is replaced by a monotonic one.
    */
   public PublicAppender(Topic topic, InstantSource clock) {
     this.topic = Objects.requireNonNull(topic, "topic");
-    this.clock = Objects.requireNonNull(clock, "clock");
+    this.clock = MonotonicClock.replacingSystem(Objects.requireNonNull(clock, "clock"));
   }
 
   /**

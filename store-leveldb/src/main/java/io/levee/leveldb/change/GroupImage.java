@@ -4,17 +4,20 @@ import io.levee.leveldb.key.GroupRecord;
 import io.levee.leveldb.key.InFlightRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A consumer group and its in-flight messages (at most 10,000), indexed by position and by
  * redelivery time. Used only under the writer lock, and by recovery before the first commit.
+ *
+ * <p>A message is due at its stored time, unless it has a lease by the monotonic clock. Such a
+ * lease is not stored, so the stored time applies after a restart.
  */
 public final class GroupImage {
 
@@ -36,13 +39,21 @@ public final class GroupImage {
    *
    * @param inFlight how many messages are not settled
    * @param committed the position up to which all messages are settled
-   * @param nextDueAtMillis the earliest redelivery time of a message in flight
+   * @param nextDueAtMillis the earliest redelivery time by the store's clock
+   * @param nextLeaseEndMillis the earliest one by the monotonic clock
    */
   public record State(
-      GroupRecord record, int inFlight, long committed, OptionalLong nextDueAtMillis) {}
+      GroupRecord record,
+      int inFlight,
+      long committed,
+      OptionalLong nextDueAtMillis,
+      OptionalLong nextLeaseEndMillis) {}
 
-  private final NavigableMap<Long, InFlightRecord> inFlight = new TreeMap<>();
-  private final NavigableSet<Due> due = new TreeSet<>();
+  private record Flight(InFlightRecord record, boolean monotonic, Due due) {}
+
+  private final NavigableMap<Long, Flight> inFlight = new TreeMap<>();
+  private final NavigableSet<Due> byStoreClock = new TreeSet<>();
+  private final NavigableSet<Due> byMonotonicClock = new TreeSet<>();
   private GroupRecord record;
 
   GroupImage(GroupRecord record) {
@@ -65,7 +76,7 @@ public final class GroupImage {
 
   /** A message that is dispatched and not settled. */
   public Optional<InFlightRecord> find(long position) {
-    return Optional.ofNullable(inFlight.get(position));
+    return Optional.ofNullable(inFlight.get(position)).map(Flight::record);
   }
 
   /** The positions of all messages in flight, in order. */
@@ -84,33 +95,49 @@ public final class GroupImage {
   }
 
   /** Returns the positions due for redelivery, in order. Lazy, so that taking a few is cheap. */
-  public Iterable<Long> dueAt(long nowMillis) {
-    NavigableSet<Due> passed = due.headSet(new Due(nowMillis, Long.MAX_VALUE), true);
-    List<Long> few = passed.stream().limit(FEW).map(Due::position).sorted().toList();
+  public Iterable<Long> dueAt(long nowMillis, long monotonicMillis) {
+    List<Long> few =
+        Stream.concat(passed(byStoreClock, nowMillis), passed(byMonotonicClock, monotonicMillis))
+            .map(Due::position)
+            .sorted()
+            .toList();
     return few.size() < FEW
         ? few
         : () ->
-            inFlight.entrySet().stream()
-                .filter(flight -> flight.getValue().dueAtMillis() <= nowMillis)
-                .map(Map.Entry::getKey)
+            inFlight.values().stream()
+                .filter(each -> each.due.atMillis <= (each.monotonic ? monotonicMillis : nowMillis))
+                .map(each -> each.due.position)
                 .iterator();
   }
 
-  /** Sets or removes a message in flight. */
-  public void put(long position, Optional<InFlightRecord> flight) {
-    InFlightRecord before =
-        flight.isPresent() ? inFlight.put(position, flight.get()) : inFlight.remove(position);
+  private static Stream<Due> passed(NavigableSet<Due> schedule, long nowMillis) {
+    return schedule.headSet(new Due(nowMillis, Long.MAX_VALUE), true).stream().limit(FEW);
+  }
+
+  /** Sets or removes a message in flight, and its lease by the monotonic clock if it has one. */
+  public void put(long position, Optional<InFlightRecord> flight, OptionalLong leaseEndMillis) {
+    Flight before = inFlight.remove(position);
     if (before != null) {
-      due.remove(new Due(before.dueAtMillis(), position));
+      scheduleOf(before).remove(before.due);
     }
-    flight.ifPresent(now -> due.add(new Due(now.dueAtMillis(), position)));
+    if (flight.isPresent()) {
+      Due due = new Due(leaseEndMillis.orElse(flight.get().dueAtMillis()), position);
+      Flight now = new Flight(flight.get(), leaseEndMillis.isPresent(), due);
+      inFlight.put(position, now);
+      scheduleOf(now).add(due);
+    }
+  }
+
+  private NavigableSet<Due> scheduleOf(Flight flight) {
+    return flight.monotonic ? byMonotonicClock : byStoreClock;
   }
 
   State state() {
     return new State(
-        record,
-        inFlight.size(),
-        committed(),
-        due.isEmpty() ? OptionalLong.empty() : OptionalLong.of(due.first().atMillis()));
+        record, inFlight.size(), committed(), earliest(byStoreClock), earliest(byMonotonicClock));
+  }
+
+  private static OptionalLong earliest(NavigableSet<Due> schedule) {
+    return schedule.isEmpty() ? OptionalLong.empty() : OptionalLong.of(schedule.first().atMillis());
   }
 }

@@ -359,8 +359,17 @@ public sealed interface Intent {
   /**
    * Dispatch messages at or after {@code first} to a group. Retention has removed {@code lapsed}
    * messages before that.
+   *
+   * @param monotonic whether the monotonic clock measures their leases
    */
-  record Poll(int topicId, String group, int limit, long first, long lapsed, PollListener handedOut)
+  record Poll(
+      int topicId,
+      String group,
+      int limit,
+      long first,
+      long lapsed,
+      boolean monotonic,
+      PollListener handedOut)
       implements Intent {
     @Override
     public long weightBytes() {
@@ -389,6 +398,8 @@ public sealed interface Intent {
     ACKNOWLEDGE,
     /** It is redelivered after a delay. */
     RETRY,
+    /** Like {@link #RETRY}, but the monotonic clock measures the delay while the store is open. */
+    EXTEND,
     /** It is not redelivered, and goes to the dead-letter topic if there is one. */
     REJECT
   }

@@ -67,10 +67,21 @@ public sealed interface TopicConsumerChange extends Change {
    * @param groupId its id
    * @param position the message
    * @param flight its delivery state; empty when it is settled
+   * @param leaseEndMillis the monotonic time that replaces its due time until the store closes
    */
   record InFlightChanged(
-      int topicId, String group, int groupId, long position, Optional<InFlightRecord> flight)
+      int topicId,
+      String group,
+      int groupId,
+      long position,
+      Optional<InFlightRecord> flight,
+      OptionalLong leaseEndMillis)
       implements TopicConsumerChange {
+
+    public InFlightChanged(
+        int topicId, String group, int groupId, long position, Optional<InFlightRecord> flight) {
+      this(topicId, group, groupId, position, flight, OptionalLong.empty());
+    }
 
     @Override
     public void writeTo(WriteSet out) {
@@ -80,7 +91,7 @@ public sealed interface TopicConsumerChange extends Change {
 
     @Override
     public void applyTo(Image image) {
-      image.topics().changeFlight(topicId, group, position, flight);
+      image.topics().changeFlight(topicId, group, position, flight, leaseEndMillis);
     }
   }
 }

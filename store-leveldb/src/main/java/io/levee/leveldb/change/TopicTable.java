@@ -210,8 +210,13 @@ public final class TopicTable {
     touch(id).groups.add(name);
   }
 
-  void changeFlight(int id, String name, long position, Optional<InFlightRecord> flight) {
-    group(id, name).ifPresent(group -> group.put(position, flight));
+  void changeFlight(
+      int id,
+      String name,
+      long position,
+      Optional<InFlightRecord> flight,
+      OptionalLong leaseEndMillis) {
+    group(id, name).ifPresent(group -> group.put(position, flight, leaseEndMillis));
     touch(id).groups.add(name);
   }
 

@@ -30,30 +30,32 @@ final class DispatchIndex {
 
   private static final int MAX_READY_SLOTS = 10_000;
 
-  /** A scanned message. It is either ready, or scheduled, or suspended and in neither set. */
+  /** A scanned message. It is either ready, or scheduled, or suspended and in no set. */
   static final class Slot {
     final Position position;
     Lease lease; // null unless it is leased
     private Queued prefetched; // null once it was dispatched or changed
-    private long dueAtMillis;
+    private Deadline deadline = Deadline.PASSED;
 
     private Slot(Position position) {
       this.position = position;
     }
 
-    long dueAtMillis() {
-      return dueAtMillis;
+    Deadline deadline() {
+      return deadline;
     }
   }
 
   private static final Comparator<Slot> BY_POSITION = (a, b) -> a.position.compareTo(b.position);
+  private static final Comparator<Slot> BY_DEADLINE =
+      Comparator.<Slot>comparingLong(slot -> slot.deadline.atMillis()).thenComparing(BY_POSITION);
 
   private final MessageReader messages;
   private final long[] scannedThrough;
   private final NavigableMap<Position, Slot> slots = new TreeMap<>();
   private final NavigableSet<Slot> ready = new TreeSet<>(BY_POSITION);
-  private final NavigableSet<Slot> scheduled =
-      new TreeSet<>(Comparator.comparingLong(Slot::dueAtMillis).thenComparing(BY_POSITION));
+  private final NavigableSet<Slot> byStoreClock = new TreeSet<>(BY_DEADLINE);
+  private final NavigableSet<Slot> byMonotonicClock = new TreeSet<>(BY_DEADLINE);
 
   DispatchIndex(MessageReader messages, int lanes) {
     this.messages = messages;
@@ -64,9 +66,12 @@ final class DispatchIndex {
    * Returns the first slot in priority order that is due, or null. After null, the scan is only
    * complete unless {@link #hasCandidates}.
    */
-  Slot first(DestinationView queue, long nowMillis) {
+  Slot first(DestinationView queue, long nowMillis, long monotonicMillis) {
     while (nextDueAtMillis() <= nowMillis) {
-      ready.add(scheduled.pollFirst());
+      ready.add(byStoreClock.pollFirst());
+    }
+    while (nextMonotonicDueAtMillis() <= monotonicMillis) {
+      ready.add(byMonotonicClock.pollFirst());
     }
     int pages = 0;
     for (int lane = 0; lane < scannedThrough.length; lane++) {
@@ -141,7 +146,19 @@ final class DispatchIndex {
   }
 
   long nextDueAtMillis() {
-    return scheduled.isEmpty() ? Long.MAX_VALUE : scheduled.first().dueAtMillis;
+    return earliest(byStoreClock);
+  }
+
+  long nextMonotonicDueAtMillis() {
+    return earliest(byMonotonicClock);
+  }
+
+  private static long earliest(NavigableSet<Slot> scheduled) {
+    return scheduled.isEmpty() ? Long.MAX_VALUE : scheduled.first().deadline.atMillis();
+  }
+
+  private NavigableSet<Slot> scheduleOf(Slot slot) {
+    return slot.deadline.monotonic() ? byMonotonicClock : byStoreClock;
   }
 
   /** Returns the slot at {@code position}, or null. */
@@ -160,15 +177,15 @@ final class DispatchIndex {
     slot.prefetched = null;
   }
 
-  void schedule(Slot slot, long dueAtMillis) {
+  void schedule(Slot slot, Deadline deadline) {
     suspend(slot);
-    slot.dueAtMillis = dueAtMillis;
-    scheduled.add(slot);
+    slot.deadline = deadline;
+    scheduleOf(slot).add(slot);
   }
 
   void suspend(Slot slot) {
     if (!ready.remove(slot)) {
-      scheduled.remove(slot);
+      scheduleOf(slot).remove(slot);
     }
   }
 

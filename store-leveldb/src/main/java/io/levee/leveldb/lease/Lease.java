@@ -12,6 +12,7 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.StoredMessage;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.worker.ConsumerLog;
+import io.levee.store.worker.LeaseTiming;
 import io.levee.store.worker.TrackedDelivery;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -168,7 +169,7 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
   /** Notes that a transaction with the acknowledgement was rolled back before it was prepared. */
   public void rollBack() {
     rolledBack = true;
-    table.extend(this, options().backoffMillis(attempt()));
+    table.backOff(this, options().backoffMillis(attempt()));
   }
 
   /**
@@ -200,6 +201,10 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
 
   void setValid(boolean valid) {
     this.valid = valid;
+  }
+
+  LeaseTiming timing() {
+    return source.timing();
   }
 
   LeaseTable table() {

@@ -14,6 +14,8 @@ import io.levee.store.Position;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.StoredMessage;
+import io.levee.store.worker.LeaseTiming;
+import io.levee.store.worker.MonotonicClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +50,7 @@ final class LeaseTable {
   private final StoreGateway access;
   private final Visible visible;
   private final InstantSource clock;
+  private final LeaseTiming timing;
   private final ReentrantLock lock = new ReentrantLock();
   private final Waiters waiters = new Waiters(lock);
   private final DispatchIndex index;
@@ -58,11 +61,13 @@ final class LeaseTable {
       StoreGateway access,
       Visible visible,
       MessageReader messages,
-      InstantSource clock) {
+      InstantSource clock,
+      LeaseTiming timing) {
     this.id = queue.id();
     this.access = access;
     this.visible = visible;
     this.clock = clock;
+    this.timing = timing;
     this.index = new DispatchIndex(messages, queue.options().lanes());
     this.endedRuns = new AtomicIntegerArray(queue.options().lanes());
   }
@@ -89,7 +94,7 @@ final class LeaseTable {
         } else if (claim.isPresent() || left <= 0) {
           return claim;
         } else {
-          waiters.await(left, wakeAtMillis(now), now);
+          waiters.await(left, wakeAtMillis(now), now, index.nextMonotonicDueAtMillis());
         }
       }
     } finally {
@@ -144,13 +149,16 @@ final class LeaseTable {
 
   private Optional<Claim> claimNow(StoredWorkQueue source, long now) {
     DestinationView queue = visible.find(id).orElseThrow(() -> removed(source.destination()));
-    for (Slot slot = index.first(queue, now); slot != null; slot = index.first(queue, now)) {
+    long monotonic = MonotonicClock.INSTANCE.millis();
+    for (Slot slot = index.first(queue, now, monotonic);
+        slot != null;
+        slot = index.first(queue, now, monotonic)) {
       if (visible.holds().contains(slot.position)) {
         index.suspend(slot);
         continue;
       }
       // Scheduled before the read, so that an unreadable message does not block the others.
-      index.schedule(slot, after(now, source.options().leaseMillis()));
+      index.schedule(slot, after(source.options().leaseMillis(), source.timing()));
       Optional<Queued> message = index.read(slot);
       if (message.isEmpty()
           || message.get().state().isWaiting()
@@ -184,7 +192,12 @@ final class LeaseTable {
   }
 
   boolean extend(Lease lease, long millis) {
-    return ifActive(lease, slot -> index.schedule(slot, after(clock.millis(), millis)));
+    return ifActive(lease, slot -> index.schedule(slot, after(millis, lease.timing())));
+  }
+
+  /** Lets the lease end after a backoff, which no consumer renews. */
+  void backOff(Lease lease, long millis) {
+    ifActive(lease, slot -> index.schedule(slot, after(millis, timing)));
   }
 
   /** Revokes the lease and suspends its message until {@link #reschedule} or {@link #reinstate}. */
@@ -216,7 +229,7 @@ final class LeaseTable {
         revoked.position(),
         slot -> {
           slot.lease = null;
-          index.schedule(slot, after(clock.millis(), delayMillis));
+          index.schedule(slot, after(delayMillis, timing));
         });
   }
 
@@ -226,7 +239,7 @@ final class LeaseTable {
         revoked.position(),
         slot -> {
           revoked.setValid(true);
-          index.schedule(slot, after(clock.millis(), millis));
+          index.schedule(slot, after(millis, revoked.timing()));
         });
   }
 
@@ -288,12 +301,11 @@ final class LeaseTable {
       if (slot == null) {
         index.rescan(position);
       } else if (slot.lease == null) {
-        index.schedule(slot, slot.dueAtMillis());
+        index.schedule(slot, slot.deadline());
       } else if (slot.lease.isValid()) {
         OptionalLong delay = slot.lease.branchEnded();
         index.schedule(
-            slot,
-            delay.isPresent() ? after(clock.millis(), delay.getAsLong()) : slot.dueAtMillis());
+            slot, delay.isPresent() ? after(delay.getAsLong(), timing) : slot.deadline());
       }
     } finally {
       signalAndUnlock();
@@ -328,14 +340,16 @@ final class LeaseTable {
       if (hasCandidates()) {
         waiters.wakeOne();
       } else {
-        waiters.wakeBy(Math.min(index.nextDueAtMillis(), scheduledAtMillis()));
+        waiters.wakeBy(
+            Math.min(index.nextDueAtMillis(), scheduledAtMillis()),
+            index.nextMonotonicDueAtMillis());
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private static long after(long nowMillis, long millis) {
-    return nowMillis > Long.MAX_VALUE - millis ? Long.MAX_VALUE : nowMillis + millis;
+  private Deadline after(long millis, LeaseTiming by) {
+    return Deadline.after(millis, by.isMonotonic(), clock);
   }
 }

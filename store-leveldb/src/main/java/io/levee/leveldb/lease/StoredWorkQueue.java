@@ -13,6 +13,8 @@ import io.levee.store.StoreException.Code;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
 import io.levee.store.worker.ConsumerLog;
+import io.levee.store.worker.LeaseSource;
+import io.levee.store.worker.LeaseTiming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A {@link WorkQueue}: takes leases from the queue's {@link LeaseTable} and commits the results.
  */
-final class StoredWorkQueue implements WorkQueue {
+final class StoredWorkQueue implements WorkQueue, LeaseSource {
 
   private static final int MAX_REASON_CHARACTERS = 1024;
 
@@ -33,18 +35,30 @@ final class StoredWorkQueue implements WorkQueue {
   private final WorkQueues tables;
   private final Destination queue;
   private final WorkQueueOptions options;
+  private final LeaseTiming timing;
 
   StoredWorkQueue(
       MessageStore store,
       StoreGateway access,
       WorkQueues tables,
       Destination queue,
-      WorkQueueOptions options) {
+      WorkQueueOptions options,
+      LeaseTiming timing) {
     this.store = store;
     this.access = access;
     this.tables = tables;
     this.queue = queue;
     this.options = options;
+    this.timing = timing;
+  }
+
+  @Override
+  public StoredWorkQueue forConsumer() {
+    return new StoredWorkQueue(store, access, tables, queue, options, timing.forConsumer());
+  }
+
+  LeaseTiming timing() {
+    return timing;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.levee.leveldb.lease;
 
+import io.levee.store.worker.MonotonicClock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -14,7 +15,8 @@ final class Waiters {
   private final Condition idle;
   private final Condition timer;
   private Thread timekeeper; // null if no receiver waits for a deadline
-  private long timerDueAtMillis;
+  private long timerDueAtMillis; // by the store's clock
+  private long timerMonotonicDueAtMillis;
 
   Waiters(ReentrantLock lock) {
     this.lock = lock;
@@ -22,18 +24,26 @@ final class Waiters {
     this.timer = lock.newCondition();
   }
 
-  /** Waits for a signal or the timeout, and for the deadline if no other receiver does. */
+  /**
+   * Waits for a signal or the timeout, and for the earlier of a deadline by the store's clock and a
+   * monotonic one if no other receiver does.
+   */
   @SuppressWarnings("WaitNotInLoop") // the caller loops
-  void await(long timeoutNanos, long dueAtMillis, long nowMillis) throws InterruptedException {
-    if (timekeeper != null || dueAtMillis == Long.MAX_VALUE) {
+  void await(long timeoutNanos, long dueAtMillis, long nowMillis, long monotonicDueAtMillis)
+      throws InterruptedException {
+    if (timekeeper != null || Math.min(dueAtMillis, monotonicDueAtMillis) == Long.MAX_VALUE) {
       idle.awaitNanos(timeoutNanos);
       return;
     }
     timekeeper = Thread.currentThread();
     timerDueAtMillis = dueAtMillis;
+    timerMonotonicDueAtMillis = monotonicDueAtMillis;
     try {
-      long untilDue = TimeUnit.MILLISECONDS.toNanos(dueAtMillis - nowMillis);
-      timer.awaitNanos(Math.min(timeoutNanos, untilDue));
+      long untilDue =
+          Math.min(
+              dueAtMillis == Long.MAX_VALUE ? Long.MAX_VALUE : dueAtMillis - nowMillis,
+              monotonicDueAtMillis - MonotonicClock.INSTANCE.millis());
+      timer.awaitNanos(Math.min(timeoutNanos, TimeUnit.MILLISECONDS.toNanos(untilDue)));
     } finally {
       timekeeper = null;
     }
@@ -44,13 +54,13 @@ final class Waiters {
     (lock.hasWaiters(idle) ? idle : timer).signal();
   }
 
-  /** Makes sure that one receiver, if there is any, wakes up by {@code dueAtMillis}. */
-  void wakeBy(long dueAtMillis) {
+  /** Makes sure that one receiver, if there is any, wakes up by both deadlines. */
+  void wakeBy(long dueAtMillis, long monotonicDueAtMillis) {
     if (timekeeper != null) {
-      if (dueAtMillis < timerDueAtMillis) {
+      if (dueAtMillis < timerDueAtMillis || monotonicDueAtMillis < timerMonotonicDueAtMillis) {
         timer.signal();
       }
-    } else if (dueAtMillis != Long.MAX_VALUE) {
+    } else if (Math.min(dueAtMillis, monotonicDueAtMillis) != Long.MAX_VALUE) {
       idle.signal();
     }
   }

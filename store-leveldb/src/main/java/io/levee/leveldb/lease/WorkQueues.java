@@ -18,6 +18,8 @@ import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.WorkQueue;
 import io.levee.store.WorkQueueOptions;
+import io.levee.store.worker.LeaseTiming;
+import io.levee.store.worker.MonotonicClock;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ public final class WorkQueues implements QueueListener {
   private final Visible visible;
   private final MessageReader messages;
   private final InstantSource clock;
+  private final LeaseTiming timing;
   private final boolean readOnly;
   private final Map<Integer, LeaseTable> tables = new ConcurrentHashMap<>();
   private final CrashIsolation isolation;
@@ -43,13 +46,15 @@ public final class WorkQueues implements QueueListener {
       Visible visible,
       MessageReader messages,
       InstantSource clock,
+      LeaseTiming timing,
       boolean readOnly) {
     this.access = access;
     this.visible = visible;
     this.messages = messages;
     this.clock = clock;
+    this.timing = timing;
     this.readOnly = readOnly;
-    this.isolation = new CrashIsolation(clock);
+    this.isolation = new CrashIsolation(MonotonicClock.replacingSystem(clock));
   }
 
   /** Implements {@link MessageStore#workQueue} for {@code store}. */
@@ -71,7 +76,7 @@ public final class WorkQueues implements QueueListener {
     }
     visible.require(queue);
     options.deadLetterChannel().ifPresent(this::declareChannel);
-    return new StoredWorkQueue(store, access, this, queue, options);
+    return new StoredWorkQueue(store, access, this, queue, options, timing);
   }
 
   CrashIsolation isolation() {
@@ -95,7 +100,7 @@ public final class WorkQueues implements QueueListener {
 
   private LeaseTable newTable(DestinationView queue) {
     visible.listen(this);
-    return new LeaseTable(queue, access, visible, messages, clock);
+    return new LeaseTable(queue, access, visible, messages, clock, timing);
   }
 
   @Override

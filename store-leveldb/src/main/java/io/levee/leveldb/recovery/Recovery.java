@@ -37,6 +37,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -308,7 +309,7 @@ public final class Recovery {
           GroupImage group = byId.get(List.of(Keys.idOf(key), Keys.groupOf(key)));
           if (group != null) { // otherwise a fence key, or an orphan for StoreCheck to report
             InFlightRecord flight = InFlightRecord.fromBytes(key, value);
-            group.put(Keys.positionOfFlight(key), Optional.of(flight));
+            group.put(Keys.positionOfFlight(key), Optional.of(flight), OptionalLong.empty());
           }
           return true;
         });

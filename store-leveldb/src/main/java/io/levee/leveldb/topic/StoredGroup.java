@@ -15,6 +15,9 @@ import io.levee.store.topic.GroupInfo;
 import io.levee.store.topic.GroupOptions;
 import io.levee.store.topic.Seek;
 import io.levee.store.worker.ConsumerLog;
+import io.levee.store.worker.LeaseSource;
+import io.levee.store.worker.LeaseTiming;
+import io.levee.store.worker.MonotonicClock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +28,7 @@ import java.util.function.IntConsumer;
  * A consumer group: dispatches a topic's messages to workers, and commits their acknowledgements,
  * retries and rejections.
  */
-public final class StoredGroup implements ConsumerGroup {
+public final class StoredGroup implements ConsumerGroup, LeaseSource {
 
   /**
    * The pause after a poll that got nothing although a message is due. A prepared branch may hold
@@ -37,12 +40,20 @@ public final class StoredGroup implements ConsumerGroup {
   private final String name;
   private final StoredTopics topics;
   private final StoreGateway access;
+  private final LeaseTiming timing;
 
-  StoredGroup(String topic, String name, StoredTopics topics, StoreGateway access) {
+  StoredGroup(
+      String topic, String name, StoredTopics topics, StoreGateway access, LeaseTiming timing) {
     this.topic = topic;
     this.name = Objects.requireNonNull(name, "group");
     this.topics = topics;
     this.access = access;
+    this.timing = timing;
+  }
+
+  @Override
+  public StoredGroup forConsumer() {
+    return new StoredGroup(topic, name, topics, access, timing.forConsumer());
   }
 
   @Override
@@ -116,14 +127,15 @@ public final class StoredGroup implements ConsumerGroup {
           boolean full = state.inFlight() >= state.record().options().maxInFlight();
           boolean atEnd = state.record().position() >= view.record().last();
           boolean lapsed = state.committed() + 1 < topics.pages().firstHeld(view);
-          return (full || atEnd) && !lapsed
-              ? Math.max(0, state.nextDueAtMillis().orElse(Long.MAX_VALUE) - now())
-              : 0;
+          return (full || atEnd) && !lapsed ? millisUntilRedelivery(state) : 0;
         });
   }
 
-  private long now() {
-    return topics.pages().nowMillis();
+  private long millisUntilRedelivery(GroupImage.State state) {
+    long stored = state.nextDueAtMillis().orElse(Long.MAX_VALUE) - topics.pages().nowMillis();
+    long leased =
+        state.nextLeaseEndMillis().orElse(Long.MAX_VALUE) - MonotonicClock.INSTANCE.millis();
+    return Math.max(0, Math.min(stored, leased));
   }
 
   /** The commit is not synced. If a power cut loses it, the messages are dispatched again. */
@@ -135,7 +147,8 @@ public final class StoredGroup implements ConsumerGroup {
             view -> {
               long first = topics.pages().firstHeld(view);
               long lapsed = topics.pages().lapsedBefore(view, first);
-              return new Intent.Poll(view.id(), name, limit, first, lapsed, handedOut);
+              return new Intent.Poll(
+                  view.id(), name, limit, first, lapsed, timing.isMonotonic(), handedOut);
             });
     access.executeThroughInterrupts(List.of(poll), CommitDurability.BUFFERED);
     handedOut.logWarnings();
@@ -196,7 +209,7 @@ public final class StoredGroup implements ConsumerGroup {
   @Override
   public boolean extend(Delivery delivery, long millis) {
     requireDelay(millis);
-    return settle(delivery, Settling.RETRY, millis);
+    return settle(delivery, extension(), millis);
   }
 
   @Override
@@ -204,9 +217,14 @@ public final class StoredGroup implements ConsumerGroup {
     requireDelay(millis);
     access.execute(
         deliveries.stream()
-            .map(each -> settling(each, false, Settling.RETRY, millis, count -> {}))
+            .map(each -> settling(each, false, extension(), millis, count -> {}))
             .toList(),
         CommitDurability.BUFFERED);
+  }
+
+  /** By the store's clock, an extension is the same as a retry. */
+  private Settling extension() {
+    return timing.isMonotonic() ? Settling.EXTEND : Settling.RETRY;
   }
 
   @Override

@@ -182,7 +182,7 @@ final class StoredTopic implements Topic {
 
   @Override
   public ConsumerGroup group(String group) {
-    StoredGroup found = new StoredGroup(name, group, topics, access);
+    StoredGroup found = new StoredGroup(name, group, topics, access, topics.timing());
     found.info();
     return found;
   }

@@ -27,6 +27,7 @@ import io.levee.store.topic.TopicInfo.ReaderInfo;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.Topics;
+import io.levee.store.worker.LeaseTiming;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -51,14 +52,20 @@ public final class StoredTopics implements Topics {
   private final VisibleTopics visible;
   private final TopicPages pages;
   private final LongSupplier numbers;
+  private final LeaseTiming timing;
 
   /** {@code numbers} supplies a unique number for each delayed message. */
   public StoredTopics(
-      StoreGateway access, VisibleTopics visible, TopicPages pages, LongSupplier numbers) {
+      StoreGateway access,
+      VisibleTopics visible,
+      TopicPages pages,
+      LongSupplier numbers,
+      LeaseTiming timing) {
     this.access = access;
     this.visible = visible;
     this.pages = pages;
     this.numbers = numbers;
+    this.timing = timing;
   }
 
   @Override
@@ -185,6 +192,10 @@ public final class StoredTopics implements Topics {
 
   private static Due due(DelayedAppend delayed) {
     return new Due(delayed.dueAtMillis(), delayed.number());
+  }
+
+  LeaseTiming timing() {
+    return timing;
   }
 
   public TopicPages pages() {

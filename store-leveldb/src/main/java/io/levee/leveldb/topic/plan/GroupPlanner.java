@@ -15,6 +15,7 @@ import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import io.levee.store.topic.GroupOptions;
+import io.levee.store.worker.MonotonicClock;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -193,7 +194,7 @@ public final class GroupPlanner {
     Optional<InFlightRecord> after = Optional.empty();
     switch (intent.how()) {
       case ACKNOWLEDGE -> {}
-      case RETRY ->
+      case RETRY, EXTEND ->
           after =
               Optional.of(
                   new InFlightRecord(dueAt(intent, group, flight, draft), flight.deliveries()));
@@ -205,7 +206,12 @@ public final class GroupPlanner {
         draft.add(new GroupChanged(id, intent.group(), Optional.of(record)));
       }
     }
-    draft.add(new InFlightChanged(id, intent.group(), group.record().id(), position, after));
+    OptionalLong leaseEnd =
+        intent.how() == Intent.Settling.EXTEND
+            ? OptionalLong.of(MonotonicClock.INSTANCE.inMillis(intent.delayMillis()))
+            : OptionalLong.empty();
+    draft.add(
+        new InFlightChanged(id, intent.group(), group.record().id(), position, after, leaseEnd));
   }
 
   private static long dueAt(

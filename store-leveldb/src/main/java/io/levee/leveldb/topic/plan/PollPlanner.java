@@ -13,7 +13,9 @@ import io.levee.store.Receipt.Status;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Category;
 import io.levee.store.topic.GroupOptions;
+import io.levee.store.worker.MonotonicClock;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Dispatches messages to a consumer group: first those due for redelivery, then the next ones of
@@ -59,7 +61,7 @@ public final class PollPlanner {
   private void run() {
     draft.keepPromise(); // a poll has its own limits, and each dead letter is checked
     group.below(first).forEach(this::lapse);
-    for (long position : group.dueAt(draft.nowMillis())) {
+    for (long position : group.dueAt(draft.nowMillis(), MonotonicClock.INSTANCE.millis())) {
       if (handedOut == intent.limit() || !room.isLeft()) {
         break;
       }
@@ -87,7 +89,7 @@ public final class PollPlanner {
   }
 
   private void land(long position) {
-    put(position, Optional.empty());
+    put(position, Optional.empty(), OptionalLong.empty());
     inFlight--;
   }
 
@@ -166,12 +168,17 @@ public final class PollPlanner {
 
   private void handOut(long position, int deliveries) {
     long dueAtMillis = draft.inMillis(options.ackDeadlineMillis());
-    put(position, Optional.of(new InFlightRecord(dueAtMillis, deliveries)));
+    OptionalLong leaseEnd =
+        intent.monotonic()
+            ? OptionalLong.of(MonotonicClock.INSTANCE.inMillis(options.ackDeadlineMillis()))
+            : OptionalLong.empty();
+    put(position, Optional.of(new InFlightRecord(dueAtMillis, deliveries)), leaseEnd);
     intent.handedOut().handedOut(group.record().id(), position, deliveries, dueAtMillis);
     handedOut++;
   }
 
-  private void put(long position, Optional<InFlightRecord> flight) {
-    draft.add(new InFlightChanged(id, intent.group(), group.record().id(), position, flight));
+  private void put(long position, Optional<InFlightRecord> flight, OptionalLong leaseEnd) {
+    draft.add(
+        new InFlightChanged(id, intent.group(), group.record().id(), position, flight, leaseEnd));
   }
 }
