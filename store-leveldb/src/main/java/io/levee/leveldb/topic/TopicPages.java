@@ -176,12 +176,17 @@ public final class TopicPages {
       return first - 1;
     }
     long oldest = topic.oldest();
-    return first <= oldest
-        ? topic.lapsed()
-        : topic.lapsed()
-            + CorruptionErrors.readUnlessCorrupt(
-                    () -> new RetainedMessageCounter(engine, view).count(oldest, first))
-                .orElse(0L);
+    if (first <= oldest) {
+      return topic.lapsed();
+    }
+    long expired =
+        CorruptionErrors.readUnlessCorrupt(
+                () -> new RetainedMessageCounter(engine, view).count(oldest, first))
+            .orElse(0L);
+    if (isErased(view, topic.first())) { // the count may have missed some
+      throw new MissingMessages(view.id(), oldest);
+    }
+    return topic.lapsed() + expired;
   }
 
   /** Returns the messages after {@code after}, oldest first. */
