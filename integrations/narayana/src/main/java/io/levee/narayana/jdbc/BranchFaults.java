@@ -17,7 +17,7 @@ final class BranchFaults {
   private static final long NOTABLE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final Set<String> SESSION_ENDED =
-      Set.of("57P01", "57P02", "57P03", "57P04", "57P05", "25P03", "25P04");
+      Set.of("57P01", "57P02", "57P03", "57P04", "57P05", "25P03", "25P04", "25S03");
   private static final String PROTOCOL_VIOLATION = "08P01"; // also caused by a bad parameter
   private static final Set<String> DISK_FAULT = Set.of("53100", "58030");
   private static final String NO_SLOT_TO_PREPARE = "53200";

@@ -2,7 +2,9 @@ package io.levee.narayana.jdbc;
 
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -17,19 +19,30 @@ final class Connector {
 
   private static final System.Logger log = System.getLogger(Connector.class.getName());
   private static final int INTERVAL_SECONDS = 5;
+  private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS);
   private static final int MAX_ATTEMPTS = 12;
   private static final String CANNOT_CONNECT = "08001";
 
-  private Connector() {}
+  /** With so many overdue attempts, the database gets only one more per interval. */
+  private static final int CROWDED = 8;
+
+  private final XADataSource database;
+  private final Map<Thread, Long> running = new ConcurrentHashMap<>(); // with their start times
+
+  Connector(XADataSource database) {
+    this.database = database;
+  }
+
+  XADataSource database() {
+    return database;
+  }
 
   /** An interrupt ends the wait only after the current interval. */
-  static XAConnection open(XADataSource database) throws SQLException {
+  XAConnection open() throws SQLException {
     CompletableFuture<XAConnection> first = new CompletableFuture<>();
     int attempts = 0;
     do {
-      Thread attempt = new Thread(() -> connect(database, first), "levee-connect");
-      attempt.setDaemon(true);
-      attempt.start();
+      startAttempt(first);
       attempts++;
     } while (!await(first) && attempts < MAX_ATTEMPTS && !Thread.currentThread().isInterrupted());
     first.completeExceptionally(
@@ -48,8 +61,19 @@ final class Connector {
     return first.join();
   }
 
+  private synchronized void startAttempt(CompletableFuture<XAConnection> first) {
+    long now = System.nanoTime();
+    long overdue = running.values().stream().filter(start -> now - start >= INTERVAL_NANOS).count();
+    if (overdue < CROWDED || overdue == running.size()) {
+      Thread attempt = new Thread(() -> connect(first), "levee-connect");
+      attempt.setDaemon(true);
+      running.put(attempt, now);
+      attempt.start();
+    }
+  }
+
   private static boolean await(CompletableFuture<XAConnection> first) {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS);
+    long deadline = System.nanoTime() + INTERVAL_NANOS;
     boolean interrupted = false;
     try {
       while (true) {
@@ -69,9 +93,10 @@ final class Connector {
     }
   }
 
-  private static void connect(XADataSource database, CompletableFuture<XAConnection> first) {
+  private void connect(CompletableFuture<XAConnection> first) {
     try {
       XAConnection connection = database.getXAConnection();
+      running.clear(); // the server is back, so older attempts no longer count
       if (!first.complete(connection)) {
         connection.close();
       }
@@ -79,6 +104,8 @@ final class Connector {
       if (!first.completeExceptionally(e)) {
         log.log(Level.DEBUG, "A connection attempt that is no longer needed has failed", e);
       }
+    } finally {
+      running.remove(Thread.currentThread());
     }
   }
 }

@@ -12,16 +12,17 @@ import javax.sql.XADataSource;
 /** Passes an existing data source to Agroal, which only instantiates one from its class. */
 public final class DataSourceBridge implements XADataSource {
 
-  private static final ThreadLocal<XADataSource> NEXT = new ThreadLocal<>();
+  private static final ThreadLocal<Connector> NEXT = new ThreadLocal<>();
 
-  private final XADataSource database = Objects.requireNonNull(NEXT.get(), "data source");
+  private final Connector connector = Objects.requireNonNull(NEXT.get(), "data source");
+  private final XADataSource database = connector.database();
 
   /** Called by Agroal, inside {@link #during}. */
   public DataSourceBridge() {}
 
-  /** Every bridge that {@code construction} creates on this thread leads to {@code database}. */
-  static <T> T during(XADataSource database, Supplier<T> construction) {
-    NEXT.set(database);
+  /** Every bridge that {@code construction} creates on this thread uses {@code connector}. */
+  static <T> T during(Connector connector, Supplier<T> construction) {
+    NEXT.set(connector);
     try {
       return construction.get();
     } finally {
@@ -31,7 +32,7 @@ public final class DataSourceBridge implements XADataSource {
 
   @Override
   public XAConnection getXAConnection() throws SQLException {
-    return Connector.open(database);
+    return connector.open();
   }
 
   @Override

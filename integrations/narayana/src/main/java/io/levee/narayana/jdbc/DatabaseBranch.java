@@ -20,6 +20,7 @@ public final class DatabaseBranch extends NamedResource {
 
   private static final System.Logger log = System.getLogger(DatabaseBranch.class.getName());
   private static final String TRANSACTION_ROLLBACK_CLASS = "40"; // of SQL states
+  private static final String CONNECTION_FAILURE = "08006";
 
   /** Lets a transaction's timeout cancel a statement before the socket's timeout does. */
   private static final int CANCEL_MARGIN_SECONDS = 5;
@@ -194,6 +195,9 @@ public final class DatabaseBranch extends NamedResource {
     if (flags != TMFAIL && !disconnected && (callFailed || exposed)) {
       probeTransaction();
     }
+    if (flags != TMFAIL && !disconnected && rollbackCause.get() == null) {
+      requireSameSession();
+    }
     if (exposed && (flags == TMFAIL || rollbackCause.get() != null)) {
       disconnect(); // the database rolls back, and the driver never returns to auto-commit
     }
@@ -211,6 +215,18 @@ public final class DatabaseBranch extends NamedResource {
     if (flags != TMFAIL && cause != null) {
       String message = "The branch in %s cannot commit: %s".formatted(this, cause.getMessage());
       throw SecondPhase.exception(XAException.XA_RBROLLBACK, message, cause);
+    }
+  }
+
+  /** The log would name the wrong server for a branch that the driver has moved. */
+  private void requireSameSession() {
+    try {
+      if (session.dialect().hasMoved(driverConnection(), session)) {
+        throw new SQLException("the driver has reconnected during the branch", CONNECTION_FAILURE);
+      }
+    } catch (SQLException e) {
+      faults.note(e);
+      setRollbackOnly(e);
     }
   }
 

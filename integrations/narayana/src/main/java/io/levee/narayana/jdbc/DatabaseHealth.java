@@ -14,6 +14,7 @@ public final class DatabaseHealth {
   private long reports;
   private long checkedReports;
   private boolean blocking;
+  private boolean unknown;
   private long lastTroubleNanos = System.nanoTime();
 
   /** Sets what runs after each report. It must not block. */
@@ -31,7 +32,7 @@ public final class DatabaseHealth {
   /** Reports a session that may live on in the server, with its locks, although it is closed. */
   void abandon(Session session) {
     synchronized (this) {
-      session.handle().ifPresent(abandoned::add);
+      session.handle().filter(Session.Handle::direct).ifPresent(abandoned::add);
     }
     report();
   }
@@ -53,14 +54,21 @@ public final class DatabaseHealth {
    * Records the result of a recovery pass.
    *
    * @param found whether it found any branch in doubt
-   * @param remaining whether one remains, or the database could not be asked
+   * @param remaining whether one remains
    */
   public synchronized void endCheck(long begun, boolean found, boolean remaining) {
-    if (found || blocking || begun != checkedReports) {
+    if (found || blocking || unknown || begun != checkedReports) {
       lastTroubleNanos = System.nanoTime();
     }
     checkedReports = begun;
     blocking = remaining;
+    unknown = false;
+  }
+
+  /** Records that recovery could not list the branches. */
+  public synchronized void failCheck() {
+    blocking = false;
+    unknown = true;
   }
 
   synchronized boolean isBlocking() {
@@ -68,6 +76,6 @@ public final class DatabaseHealth {
   }
 
   synchronized boolean hadTroubleSince(long nanos) {
-    return blocking || reports != checkedReports || lastTroubleNanos - nanos > 0;
+    return blocking || unknown || reports != checkedReports || lastTroubleNanos - nanos > 0;
   }
 }

@@ -33,7 +33,7 @@ public final class DatabasePool implements AutoCloseable {
       Collections.synchronizedMap(new WeakHashMap<>());
   private final DatabaseHealth health = new DatabaseHealth();
   private final String name;
-  private final XADataSource database;
+  private final Connector connector;
   private final AgroalDataSource pool;
   private final SecondPhase secondPhase;
   private volatile long hungAtNanos = System.nanoTime();
@@ -43,8 +43,8 @@ public final class DatabasePool implements AutoCloseable {
   /** Opens no connection yet. */
   public DatabasePool(String name, XADataSource database) {
     this.name = name;
-    this.database = database;
-    this.secondPhase = new SecondPhase(database);
+    this.connector = new Connector(database);
+    this.secondPhase = new SecondPhase(connector);
     this.pool = newPool(this::isUsable, new Warnings(name));
   }
 
@@ -61,7 +61,7 @@ public final class DatabasePool implements AutoCloseable {
         .establishmentRetryAttempts(0)
         .connectionFactoryConfiguration()
         .connectionProviderClass(DataSourceBridge.class);
-    return DataSourceBridge.during(database, () -> new DataSource(configuration.get(), listeners));
+    return DataSourceBridge.during(connector, () -> new DataSource(configuration.get(), listeners));
   }
 
   /** Once one connection has hung, the older ones are dropped without a wait for each. */
@@ -104,19 +104,20 @@ public final class DatabasePool implements AutoCloseable {
   private Known inspect(ConnectionWrapper pooled) throws SQLException {
     ConnectionHandler handler = pooled.getHandler();
     Known about = known.get(handler);
-    if (about == null) {
-      try {
-        NetworkTimeout timeout = new NetworkTimeout(handler.rawConnection());
+    Connection driver = handler.rawConnection();
+    try {
+      if (about == null || about.session().dialect().hasMoved(driver, about.session())) {
+        NetworkTimeout timeout = about == null ? new NetworkTimeout(driver) : about.timeout();
         timeout.set(NetworkTimeout.SHORT_SECONDS);
-        about = new Known(Dialect.inspect(handler.rawConnection()), timeout);
-      } catch (SQLException | RuntimeException e) {
-        handler.setFlushOnly();
-        pooled.close();
-        throw e;
+        about = new Known(Dialect.inspect(driver), timeout);
+        known.put(handler, about);
       }
-      known.put(handler, about);
+      return about;
+    } catch (SQLException | RuntimeException e) {
+      handler.setFlushOnly();
+      pooled.close();
+      throw e;
     }
-    return about;
   }
 
   /**
@@ -145,7 +146,7 @@ public final class DatabasePool implements AutoCloseable {
   }
 
   public RecoveryConnection connectForRecovery() throws SQLException {
-    return RecoveryConnection.open(database, health);
+    return RecoveryConnection.open(connector, health);
   }
 
   /** Closes every pooled connection, also the borrowed ones. */

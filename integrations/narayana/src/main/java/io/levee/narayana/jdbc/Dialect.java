@@ -21,7 +21,7 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** The SQL for what JDBC and XA do not offer. Every method needs a connection in auto-commit. */
+/** The SQL for what JDBC and XA do not offer. */
 enum Dialect {
   POSTGRESQL {
     @Override
@@ -100,7 +100,9 @@ enum Dialect {
           Optional<String> role = row.getBoolean(4) ? Optional.empty() : Optional.ofNullable(owner);
           Optional<Xid> xid = parseGid(row.getString(1));
           if (xid.isPresent()) {
-            branches.add(new PreparedBranch(xid.get(), role, Optional.ofNullable(obstacle)));
+            branches.add(
+                new PreparedBranch(
+                    xid.get(), role, Optional.ofNullable(obstacle), !row.getBoolean(5)));
           }
         }
       }
@@ -141,6 +143,7 @@ enum Dialect {
 
     @Override
     Session inspect(Connection connection, String address) throws SQLException {
+      String uid = serverUid(connection);
       String query =
           "select current_user(), concat(@@hostname, ':', @@port, ':', @@datadir), @@read_only,"
               + " connection_id(), "
@@ -151,12 +154,34 @@ enum Dialect {
         boolean readOnly = !Set.of("0", "OFF").contains(row.getString(3));
         return new Session(
             this,
-            new Location(row.getString(1), address, "", row.getString(2), 0),
+            new Location(row.getString(1), address, "", row.getString(2) + uid, 0),
             readOnly,
             readOnly,
             0,
             Optional.empty(),
             handle(connection, "getThreadId", row.getLong(4), row.getString(5)));
+      }
+    }
+
+    /** Containers of different clusters can share their host name, port and directory. */
+    private String serverUid(Connection connection) throws SQLException {
+      String query = "show global variables where variable_name in ('server_uid', 'server_uuid')";
+      try (Statement statement = connection.createStatement();
+          ResultSet row = statement.executeQuery(query)) {
+        return row.next() ? ":" + row.getString(2) : "";
+      }
+    }
+
+    @Override
+    boolean hasMoved(Connection connection, Session session) throws SQLException {
+      if (!session.mayMove()) {
+        return false;
+      }
+      try (Statement statement = connection.createStatement();
+          ResultSet row = statement.executeQuery("select connection_id(), " + BOOT)) {
+        row.next();
+        Handle known = session.handle().orElseThrow();
+        return known.id() != row.getLong(1) || !known.token().equals(row.getString(2));
       }
     }
 
@@ -213,8 +238,13 @@ enum Dialect {
       throws SQLException, XAException {
     return Arrays.stream(SecondPhase.recover(resource))
         .filter(Objects::nonNull)
-        .map(xid -> new PreparedBranch(xid, Optional.empty(), Optional.empty()))
+        .map(xid -> new PreparedBranch(xid, Optional.empty(), Optional.empty(), false))
         .toList();
+  }
+
+  /** Returns whether the driver has replaced {@code session} with another. */
+  boolean hasMoved(Connection connection, Session session) throws SQLException {
+    return false;
   }
 
   /** Assumes a role that {@link #list} has named, or with none returns to the session's own. */
@@ -232,21 +262,17 @@ enum Dialect {
     log.log(Level.DEBUG, "The database does not answer a query about itself", failure);
   }
 
-  /**
-   * Returns a handle if the driver knows the session by the same id as the server. Otherwise a
-   * proxy is in between, which may give that session to another client.
-   */
+  /** The driver and the server know a session by different ids if a proxy is in between. */
   private static Optional<Handle> handle(
       Connection connection, String driverMethod, long id, String token) {
+    boolean direct = false;
     try {
       Object known = connection.getClass().getMethod(driverMethod).invoke(connection);
-      return token != null && known instanceof Number number && number.longValue() == id
-          ? Optional.of(new Handle(id, token))
-          : Optional.empty();
+      direct = known instanceof Number number && number.longValue() == id;
     } catch (ReflectiveOperationException e) {
       log.log(Level.DEBUG, "The driver does not tell the id of its session", e);
-      return Optional.empty();
     }
+    return token == null ? Optional.empty() : Optional.of(new Handle(id, token, direct));
   }
 
   private static Optional<Xid> parseGid(String gid) {

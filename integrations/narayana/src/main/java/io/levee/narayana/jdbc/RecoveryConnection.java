@@ -6,7 +6,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.XAConnection;
-import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -32,8 +31,8 @@ public final class RecoveryConnection implements AutoCloseable {
     session = Dialect.inspect(sql);
   }
 
-  static RecoveryConnection open(XADataSource database, DatabaseHealth health) throws SQLException {
-    XAConnection physical = Connector.open(database);
+  static RecoveryConnection open(Connector connector, DatabaseHealth health) throws SQLException {
+    XAConnection physical = connector.open();
     try {
       return new RecoveryConnection(physical, health);
     } catch (SQLException | RuntimeException e) {
@@ -73,7 +72,11 @@ public final class RecoveryConnection implements AutoCloseable {
   }
 
   public List<PreparedBranch> list() throws SQLException, XAException {
-    return session.dialect().list(sql, resource);
+    List<PreparedBranch> branches = session.dialect().list(sql, resource);
+    if (session.dialect().hasMoved(sql, session)) {
+      throw new SQLException("The driver has reconnected, perhaps to another server.");
+    }
+    return branches;
   }
 
   public void commit(PreparedBranch branch) throws SQLException, XAException {

@@ -3,7 +3,6 @@ package io.levee.narayana.jdbc;
 import java.sql.SQLException;
 import java.util.Arrays;
 import javax.sql.XAConnection;
-import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -16,10 +15,10 @@ import javax.transaction.xa.Xid;
  */
 final class SecondPhase {
 
-  private final XADataSource database;
+  private final Connector connector;
 
-  SecondPhase(XADataSource database) {
-    this.database = database;
+  SecondPhase(Connector connector) {
+    this.connector = connector;
   }
 
   /** Returns the exception to report after {@code resource} has thrown {@code failure}. */
@@ -75,7 +74,7 @@ final class SecondPhase {
   }
 
   private boolean isPreparedOnNewConnection(Xid xid) throws SQLException, XAException {
-    XAConnection connection = Connector.open(database);
+    XAConnection connection = connector.open();
     try {
       new NetworkTimeout(connection.getConnection()).set(NetworkTimeout.SHORT_SECONDS);
       return isPrepared(connection.getXAResource(), xid);

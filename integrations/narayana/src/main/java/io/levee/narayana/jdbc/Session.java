@@ -6,8 +6,13 @@ import java.util.concurrent.TimeUnit;
 /** What a connection has learned about its server, at one moment. */
 public final class Session {
 
-  /** Identifies a session on its server. The token keeps a reused id from matching. */
-  record Handle(long id, String token) {}
+  /**
+   * Identifies a session on its server.
+   *
+   * @param token keeps a reused id from matching
+   * @param direct false if a proxy may give the session to another client
+   */
+  record Handle(long id, String token, boolean direct) {}
 
   private final long createdNanos = System.nanoTime();
   private final Dialect dialect;
@@ -58,6 +63,17 @@ public final class Session {
     return !location.instance().isEmpty() && location.instance().equals(other.instance());
   }
 
+  /** Returns whether this is the server of {@code other}, or has taken over its address. */
+  public boolean isAt(Location other) {
+    return isSameServer(other)
+        || (!replica && !mayMove() && location.address().equals(other.address()));
+  }
+
+  /** Returns whether the URL lets the driver reconnect to another server without an error. */
+  boolean mayMove() {
+    return dialect == Dialect.MARIADB && !location.address().matches("jdbc:\\w+://[^,]*");
+  }
+
   /**
    * Returns whether a branch that was prepared at {@code other} has ended if this session does not
    * list it. After a failover, the address is the same, or the server has replayed commits from
@@ -70,7 +86,7 @@ public final class Session {
     if (replica) {
       return false;
     }
-    boolean sameAddress = location.address().equals(other.address());
+    boolean sameAddress = isAt(other);
     if (dialect == Dialect.OTHER) {
       return sameAddress && location.user().equals(other.user());
     }

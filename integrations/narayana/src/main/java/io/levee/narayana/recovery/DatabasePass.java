@@ -60,21 +60,34 @@ final class DatabasePass {
     return surveys.stream().filter(survey -> survey.branches().containsKey(id)).toList();
   }
 
-  /** Commits through any database that can, because a branch may have changed its name. */
-  void commit(LoggedBranch branch) {
+  /** {@code last} is whether its decision awaits no other branch. */
+  void commit(LoggedBranch branch, boolean last) {
     BranchId id = Survey.idOf(branch.xid());
     visited.add(id);
     Optional<Survey> own = surveyOf(branch.database());
     Optional<Survey> able =
         own.filter(survey -> canCommit(survey, id, branch))
-            .or(() -> surveys.stream().filter(other -> canCommit(other, id, branch)).findFirst());
+            .or(
+                () ->
+                    surveys.stream()
+                        .filter(other -> standsIn(other, branch) && canCommit(other, id, branch))
+                        .findFirst());
     if (able.isPresent()) {
       commit(able.get(), id, branch);
     } else if (own.filter(survey -> hasCommitted(survey, id, branch)).isPresent()) {
       branch.committed();
     } else {
-      problems.put(id, whyNotCommitted(id, branch, own));
+      problems.put(id, whyNotCommitted(id, branch, own, last));
     }
+  }
+
+  /** A database may have a new name. But another one may be a copy that has the branch too. */
+  private boolean standsIn(Survey other, LoggedBranch branch) {
+    return branch.location().map(other.connection().session()::isAt).orElse(!isRegistered(branch));
+  }
+
+  private boolean isRegistered(LoggedBranch branch) {
+    return databases.stream().anyMatch(database -> database.name().equals(branch.database()));
   }
 
   private static boolean canCommit(Survey survey, BranchId id, LoggedBranch branch) {
@@ -105,10 +118,10 @@ final class DatabasePass {
     }
   }
 
-  private Problem whyNotCommitted(BranchId id, LoggedBranch branch, Optional<Survey> own) {
+  private Problem whyNotCommitted(
+      BranchId id, LoggedBranch branch, Optional<Survey> own, boolean last) {
     String subject = "Cannot commit the XA branch %s in %s".formatted(id, branch.database());
-    boolean registered = databases.stream().anyMatch(db -> db.name().equals(branch.database()));
-    if (registered && own.isEmpty()) {
+    if (isRegistered(branch) && own.isEmpty()) {
       return new Problem(Kind.WAITING, subject);
     }
     Optional<String> obstacle = obstacle(id);
@@ -120,13 +133,13 @@ final class DatabasePass {
         own.map(survey -> survey.connection().session())
             .map(s -> "recovery is on " + (s.isReplica() ? "the replica " : "") + s.location())
             .orElse("no database of that name is registered");
-    return new Problem(
-        Kind.BLOCKED,
-        ("%s: it was prepared on %s, but %s. Start the program with the earlier database and user."
-                + " If you have made sure that the job's rows are committed, delete the file %s"
-                + " below %s instead.")
-            .formatted(
-                subject, prepared, now, Survey.transactionOf(branch.xid()).fileStringForm(), log));
+    String message =
+        "%s: it was prepared on %s, but %s. Start the program with the earlier database and user."
+            .formatted(subject, prepared, now);
+    String discard =
+        " If you have made sure that its rows are committed, delete the file %s below %s instead."
+            .formatted(Survey.transactionOf(branch.xid()).fileStringForm(), log);
+    return new Problem(Kind.BLOCKED, last ? message + discard : message);
   }
 
   private Optional<String> obstacle(BranchId id) {
@@ -140,11 +153,11 @@ final class DatabasePass {
     return new Problem(surveys.size() == databases.size() ? Kind.BLOCKED : Kind.WAITING, message);
   }
 
-  /** Rolls back the branches without a decision. A replica only shows those of its primary. */
+  /** Rolls back the branches without a decision. */
   void rollBackOrphans() throws ObjectStoreException {
     for (Survey survey : surveys) {
       for (BranchId id : survey.branches().keySet()) {
-        if (!survey.connection().session().isReplica() && visited.add(id)) {
+        if (visited.add(id)) {
           rollBackIfOrphan(id, survey);
         }
       }
@@ -165,11 +178,17 @@ final class DatabasePass {
     }
     Optional<Survey> able =
         listing(id).stream()
-            .filter(survey -> !survey.connection().session().isReplica())
+            .filter(DatabasePass::isWritable)
             .filter(survey -> survey.branches().get(id).obstacle().isEmpty())
             .findFirst();
     if (able.isEmpty()) {
-      problems.put(id, blocked("Cannot roll back " + subject + ": " + obstacle(id).orElseThrow()));
+      String message = "Cannot roll back " + subject;
+      problems.put(
+          id,
+          obstacle(id)
+              .filter(why -> listing(id).stream().anyMatch(DatabasePass::isWritable))
+              .map(why -> blocked(message + ": " + why))
+              .orElse(new Problem(Kind.WAITING, message))); // for the primary, or a promotion
       return;
     }
     try {
@@ -177,6 +196,10 @@ final class DatabasePass {
     } catch (SQLException | XAException e) {
       problems.put(id, refusal("roll back", id, able.get(), e));
     }
+  }
+
+  private static boolean isWritable(Survey survey) {
+    return !survey.connection().session().isReplica();
   }
 
   private static void rollBack(Survey survey, PreparedBranch branch, String subject)

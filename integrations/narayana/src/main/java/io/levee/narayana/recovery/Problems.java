@@ -23,7 +23,12 @@ final class Problems {
     BLOCKED
   }
 
-  record Problem(Kind kind, String message) {}
+  record Problem(Kind kind, String message) {
+    /** A server's own error text can differ at each attempt. */
+    boolean isNewBeside(Problem earlier) {
+      return kind == Kind.BLOCKED ? !equals(earlier) : kind != earlier.kind;
+    }
+  }
 
   private static final class Tracked {
     final long sinceNanos = System.nanoTime();
@@ -48,7 +53,7 @@ final class Problems {
     current.forEach(
         (branch, problem) -> {
           Tracked known = tracked.get(branch);
-          if (known == null || known.problem.kind() != problem.kind()) {
+          if (known == null || problem.isNewBeside(known.problem)) {
             known = new Tracked();
             tracked.put(branch, known);
           }

@@ -4,9 +4,11 @@ import com.arjuna.ats.arjuna.common.Uid;
 import com.arjuna.ats.arjuna.exceptions.ObjectStoreException;
 import com.arjuna.ats.arjuna.recovery.RecoveryModule;
 import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecord;
+import io.levee.narayana.jdbc.DatabaseHealth;
 import io.levee.narayana.jdbc.DatabasePool;
 import io.levee.narayana.jdbc.Location;
 import io.levee.narayana.jdbc.RecoveryConnection;
+import io.levee.store.BranchId;
 import io.levee.store.XaRecoveryStatus;
 import io.levee.store.worker.ConsumerLog;
 import java.io.IOException;
@@ -18,12 +20,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
  * Replays the transaction log, in Narayana's periodic scan and whenever a failure asks for it. Each
- * database has a thread, so that one that does not answer delays no other.
+ * database has a thread that connects to it. So one that does not answer delays the others only
+ * until its open connection times out.
  */
 public final class Recovery implements RecoveryModule {
 
@@ -36,6 +41,8 @@ public final class Recovery implements RecoveryModule {
     /** Also those with only heuristic outcomes. */
     ALL
   }
+
+  private static final int CONNECT_SECONDS = 10;
 
   private final Object lock = new Object(); // held for a whole pass
   private final Map<Uid, Scope> scopes = new HashMap<>(); // of the decisions read so far
@@ -82,11 +89,28 @@ public final class Recovery implements RecoveryModule {
 
   @Override
   public void periodicWorkSecondPass() {
-    databases.forEach(DatabaseWatch::connect);
+    connectAll();
     pass(Scope.ALL);
     if (branches.pendingBranches() > 0) {
       databases.forEach(database -> database.timer().request());
     }
+  }
+
+  /** Stops waiting for a silent database, because a start and a close wait for the scan. */
+  private void connectAll() {
+    CompletableFuture<?>[] attempts =
+        databases.stream()
+            .map(database -> CompletableFuture.runAsync(database::connect, Recovery::startDaemon))
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture.allOf(attempts)
+        .completeOnTimeout(null, CONNECT_SECONDS, TimeUnit.SECONDS)
+        .join();
+  }
+
+  private static void startDaemon(Runnable task) {
+    Thread thread = new Thread(task, "levee-xa-scan");
+    thread.setDaemon(true);
+    thread.start();
   }
 
   private boolean recoverDatabases() {
@@ -109,7 +133,7 @@ public final class Recovery implements RecoveryModule {
         Set<Uid> decisions = Decision.list();
         current = new DatabasePass(databases, node, decisions, log);
         scopes.keySet().retainAll(decisions);
-        decisions.forEach(transaction -> replay(transaction, scope));
+        decisions.stream().filter(each -> isDue(each, scope)).forEach(this::tryReplay);
         current.rollBackOrphans();
         publish(checks);
       } catch (ObjectStoreException | IOException | RuntimeException e) {
@@ -120,14 +144,26 @@ public final class Recovery implements RecoveryModule {
     }
   }
 
-  private void replay(Uid transaction, Scope scope) {
-    if (scopes.getOrDefault(transaction, scope).compareTo(scope) > 0
-        && (scopes.get(transaction) == Scope.ALL || !current.listsBranchOf(transaction))) {
-      return;
+  /** A resource that was enlisted without a name may turn out to be a database. */
+  private boolean isDue(Uid transaction, Scope scope) {
+    Scope needed = scopes.getOrDefault(transaction, scope);
+    return needed.compareTo(scope) <= 0
+        || (needed == Scope.RESOURCES && current.listsBranchOf(transaction));
+  }
+
+  private void tryReplay(Uid transaction) {
+    try {
+      replay(transaction);
+    } catch (RuntimeException e) {
+      scopes.put(transaction, Scope.ALL);
+      ConsumerLog.error("Cannot recover the XA transaction %s.".formatted(transaction), e);
     }
+  }
+
+  private void replay(Uid transaction) {
     Decision decision = new Decision(transaction);
     List<LoggedBranch> awaited = decision.databaseBranches();
-    awaited.forEach(current::commit);
+    awaited.forEach(branch -> current.commit(branch, decision.awaitedCount() == 1));
     boolean others = decision.awaitedCount() > awaited.size();
     if (others) {
       // Narayana drops a branch whose resource a scan has reached since it last looked for it.
@@ -145,16 +181,15 @@ public final class Recovery implements RecoveryModule {
     problems.update(current.problems());
     branches = new XaRecoveryStatus(List.of(), problems.count(), problems.needingOperator());
     for (int i = 0; i < checks.length; i++) {
-      DatabaseWatch database = databases.get(i);
-      var listed = current.surveyOf(database.name()).map(survey -> survey.branches().keySet());
-      database
-          .health()
-          .endCheck(
-              checks[i],
-              listed.filter(ids -> !ids.isEmpty()).isPresent(),
-              listed
-                  .map(ids -> ids.stream().anyMatch(current.problems()::containsKey))
-                  .orElse(true));
+      DatabaseHealth health = databases.get(i).health();
+      Survey survey = current.surveyOf(databases.get(i).name()).orElse(null);
+      if (survey == null) {
+        health.failCheck();
+      } else {
+        Set<BranchId> listed = survey.branches().keySet();
+        boolean remaining = listed.stream().anyMatch(current.problems()::containsKey);
+        health.endCheck(checks[i], !listed.isEmpty(), remaining);
+      }
     }
   }
 

@@ -52,7 +52,8 @@ record Survey(
     for (PreparedBranch branch : connection.list()) {
       Xid xid = branch.xid();
       if (xid.getFormatId() == XATxConverter.FORMAT_ID
-          && (node.equals(XAUtils.getXANodeName(xid)) || decisions.contains(transactionOf(xid)))) {
+          && (decisions.contains(transactionOf(xid))
+              || (!branch.inOtherDatabase() && node.equals(XAUtils.getXANodeName(xid))))) {
         branches.put(idOf(xid), branch);
       }
     }

@@ -36,7 +36,7 @@ final class ConnectorTest {
                   return connection;
                 });
 
-    XAConnection second = Connector.open(source);
+    XAConnection second = new Connector(source).open();
     answered.countDown();
 
     await().until(hung.get()::isClosed);

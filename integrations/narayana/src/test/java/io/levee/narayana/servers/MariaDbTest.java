@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
+import javax.transaction.xa.XAException;
 import org.junit.jupiter.api.Test;
 
 final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
@@ -87,6 +88,72 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
     assertThat(decisions()).hasSize(1);
 
     owner.close();
+
+    assertBooked(1);
+  }
+
+  /** With such a URL the driver reconnects by itself, also to the other server. */
+  @Test
+  void aFailoverUrlCostsNoAttemptAndLogsTheRightServer() throws Exception {
+    try (MariaDbServer second = createServer(directory.resolve("second"))) {
+      second.createUser(USER, PASSWORD);
+      second.sql("create table bookings (job int); create table stock (id int, sold int)");
+      String both =
+          url()
+              .replace("mariadb:", "mariadb:sequential:")
+              .replace(":" + server.port(), ":" + server.port() + ",127.0.0.1:" + second.port());
+      restartWith(both);
+      send(1);
+      consume(
+              (job, tx) -> {
+                execute("select 1");
+                if (runs.get() == 1) {
+                  killSessions();
+                }
+                return book(job, tx);
+              })
+          .drain();
+      assertThat(deadLetters()).isEmpty();
+      second.sql("delete from bookings");
+
+      server.stop();
+      shop.before =
+          method -> {
+            if (method.equals("commit")) {
+              throw new XAException(XAException.XAER_RMFAIL);
+            }
+          };
+      send(1);
+      consume(this::book).drain();
+      server.start();
+      restartWith(url());
+      assertThat(narayana.recoveryStatus().blockedBranches()).hasSize(1);
+
+      shop.before = method -> {};
+      restartWith(second.url(USER, PASSWORD));
+      assertThat(second.sql("select count(*) from bookings").strip()).isEqualTo("1");
+      restartWith(url());
+    }
+  }
+
+  @Test
+  void anOrphanOnAReadOnlyServerIsRolledBackOnceItIsWritable() throws SQLException {
+    shop.after =
+        method -> {
+          if (method.equals("prepare")) {
+            shop.after = any -> {};
+            admin(readOnlyStatement(true));
+            killSessions();
+            throw new XAException(XAException.XAER_RMFAIL);
+          }
+        };
+    send(1);
+    try {
+      consume(this::book);
+      await().until(() -> narayana.recoveryStatus().pendingBranches() == 1);
+    } finally {
+      admin(readOnlyStatement(false));
+    }
 
     assertBooked(1);
   }

@@ -98,10 +98,14 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
 
     startNarayana();
 
-    assertThat(narayana.recoveryStatus().blockedBranches())
-        .singleElement()
-        .asString()
-        .contains(elsewhere.toString(), "was prepared on jdbc:h2:mem:shop");
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(narayana.recoveryStatus().blockedBranches())
+                    .singleElement()
+                    .asString()
+                    .contains(
+                        elsewhere.toString(), "prepared on jdbc:h2:mem:shop", "delete the file"));
     assertThat(decisions()).hasSize(1);
     Files.delete(decisions().get(0)); // as the message says
   }
@@ -140,6 +144,23 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
     }
     server.start();
     restartWith(url());
+    assertBooked(1);
+  }
+
+  @Test
+  void aCopyThatHasTheBranchTooDoesNotStandInForItsDatabase() throws Exception {
+    crashAtTheCommit(false);
+    server.stop();
+    try (PostgresServer snapshot = server.copy(directory.resolve("snapshot"))) {
+      catalogue.url = snapshot.url(USER, PASSWORD);
+      startNarayana();
+      assertThat(decisions()).hasSize(1);
+      stopNarayana();
+    }
+    catalogue.url = url() + "&readOnly=true";
+    server.start();
+    startNarayana();
+
     assertBooked(1);
   }
 
