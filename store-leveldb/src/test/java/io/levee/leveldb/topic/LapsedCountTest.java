@@ -45,9 +45,9 @@ final class LapsedCountTest {
               .topics()
               .create(
                   "t", TopicOptions.KEEP_ALL.compacting(Compaction.DEFAULT).retainingMillis(1_000));
-      for (String keys : new String[] {"aba", "ca"}) {
-        for (char key : keys.toCharArray()) {
-          topic.append(TopicMessage.of(Bytes.utf8("value")).withKey(Bytes.utf8("" + key)));
+      for (String keys : new String[] {"a b a", "c a"}) {
+        for (String key : keys.split(" ", -1)) {
+          topic.append(TopicMessage.of(Bytes.utf8("value")).withKey(Bytes.utf8(key)));
         }
         store.runHousekeeping();
         clock.advance(Duration.ofMillis(500));
