@@ -22,42 +22,49 @@ final class JmsProxy implements InvocationHandler {
   private final String name;
   private final Object target;
 
+  private final ResumedBranches resumed;
+
   /** Null for a connection. */
   private final Supplier<SessionResource> resource;
 
-  private JmsProxy(String name, Object target, Supplier<SessionResource> resource) {
+  private JmsProxy(
+      String name, Object target, ResumedBranches resumed, Supplier<SessionResource> resource) {
     this.name = name;
+    this.resumed = resumed;
     this.target = target;
     this.resource = resource;
   }
 
   static XAConnection of(String name, XAConnection connection) {
-    return (XAConnection) wrap(name, connection, null);
+    return (XAConnection) wrap(name, connection, new ResumedBranches(), null);
   }
 
   /** A context opens its session on first use, and accepts a client id only before that. */
   static XAJMSContext of(String name, XAJMSContext context) {
     AtomicReference<SessionResource> resource = new AtomicReference<>();
+    ResumedBranches resumed = new ResumedBranches();
     return (XAJMSContext)
         wrap(
             name,
             context,
+            resumed,
             () ->
                 resource.updateAndGet(
                     known ->
                         known != null
                             ? known
-                            : new SessionResource(name, context.getXAResource(), false)));
+                            : new SessionResource(name, context.getXAResource(), resumed, false)));
   }
 
-  private static Object wrap(String name, Object target, Supplier<SessionResource> resource) {
+  private static Object wrap(
+      String name, Object target, ResumedBranches resumed, Supplier<SessionResource> resource) {
     Class<?>[] interfaces =
         interfacesOf(target.getClass())
             .filter(type -> type.getPackageName().equals(Session.class.getPackageName()))
             .distinct()
             .toArray(Class<?>[]::new);
     return Proxy.newProxyInstance(
-        Session.class.getClassLoader(), interfaces, new JmsProxy(name, target, resource));
+        Session.class.getClassLoader(), interfaces, new JmsProxy(name, target, resumed, resource));
   }
 
   private static Stream<Class<?>> interfacesOf(Class<?> type) {
@@ -82,13 +89,15 @@ final class JmsProxy implements InvocationHandler {
     }
     if (target instanceof XAConnection && result instanceof XASession session) {
       boolean sendsOutside = session.getAcknowledgeMode() != Session.SESSION_TRANSACTED;
-      SessionResource own = new SessionResource(name, session.getXAResource(), sendsOutside);
-      return wrap(name, session, () -> own);
+      SessionResource own =
+          new SessionResource(name, session.getXAResource(), resumed, sendsOutside);
+      return wrap(name, session, resumed, () -> own);
     }
     return switch (method.getName()) {
       case "getSession", "getQueueSession", "getTopicSession", "getContext" ->
-          wrap(name, result, resource);
-      case "createProducer", "createSender", "createPublisher" -> wrap(name, result, resource);
+          wrap(name, result, resumed, resource);
+      case "createProducer", "createSender", "createPublisher" ->
+          wrap(name, result, resumed, resource);
       default -> result;
     };
   }

@@ -17,7 +17,9 @@ import java.util.Objects;
  *       jms.xaAckMode} rejects only the sends of a thread whose transaction has timed out. The end
  *       of a branch waits up to a second for a send that is in progress;
  *   <li>rolls back a branch that a failover has interrupted, where Narayana would not. Its
- *       consumers would otherwise stop acknowledging, or never close.
+ *       consumers would otherwise stop acknowledging, or never close;
+ *   <li>rolls back a branch if the connection fails over after resuming it, or after joining it
+ *       with a second session. ActiveMQ's client replays such a branch without its first part.
  * </ul>
  *
  * <p>The connections, sessions and producers implement only the JMS interfaces. They cannot be cast

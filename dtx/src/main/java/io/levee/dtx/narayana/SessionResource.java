@@ -22,13 +22,15 @@ final class SessionResource extends NamedResource {
   /** The branch that the session was last in, and who started it. */
   private record Association(Xid xid, Thread thread, BasicAction transaction) {}
 
+  private final ResumedBranches resumed;
   private final boolean sendsOutside;
   private final ReadWriteLock sends = new ReentrantReadWriteLock();
   private volatile Association active;
   private volatile BasicAction timedOut;
 
-  SessionResource(String name, XAResource resource, boolean sendsOutside) {
+  SessionResource(String name, XAResource resource, ResumedBranches resumed, boolean sendsOutside) {
     super(name, resource);
+    this.resumed = resumed;
     this.sendsOutside = sendsOutside;
   }
 
@@ -54,7 +56,9 @@ final class SessionResource extends NamedResource {
 
   @Override
   public void start(Xid xid, int flags) throws XAException {
+    resumed.starting(getResource(), xid, flags);
     super.start(xid, flags);
+    resumed.started(xid, flags);
     timedOut = null;
     active =
         new Association(xid, Thread.currentThread(), sendsOutside ? BasicAction.Current() : null);
@@ -91,6 +95,7 @@ final class SessionResource extends NamedResource {
 
   @Override
   public int prepare(Xid xid) throws XAException {
+    requireWhole(xid);
     try {
       return super.prepare(xid);
     } catch (XAException e) {
@@ -100,6 +105,9 @@ final class SessionResource extends NamedResource {
 
   @Override
   public void commit(Xid xid, boolean onePhase) throws XAException {
+    if (onePhase) {
+      requireWhole(xid);
+    }
     try {
       super.commit(xid, onePhase);
     } catch (XAException e) {
@@ -107,14 +115,34 @@ final class SessionResource extends NamedResource {
     }
   }
 
+  @Override
+  public void rollback(Xid xid) throws XAException {
+    resumed.close(xid);
+    super.rollback(xid);
+  }
+
+  private void requireWhole(Xid xid) throws XAException {
+    if (resumed.close(xid)) {
+      XAException lost =
+          new XAException(
+              ("Branch %s on %s was rolled back: it was resumed or joined, and its first part was"
+                      + " lost with the connection. Retry it.")
+                  .formatted(xid, getJndiName()));
+      lost.errorCode = XAException.XA_RBCOMMFAIL;
+      throw rolledBack(xid, lost);
+    }
+  }
+
   /** After a failover, ActiveMQ's client reports a rollback with this code, but performs none. */
   private XAException rollBackIfInterrupted(Xid xid, XAException failure) {
-    if (failure.errorCode == XAException.XA_RBINTEGRITY) {
-      try {
-        rollback(xid);
-      } catch (XAException e) {
-        failure.addSuppressed(e);
-      }
+    return failure.errorCode == XAException.XA_RBINTEGRITY ? rolledBack(xid, failure) : failure;
+  }
+
+  private XAException rolledBack(Xid xid, XAException failure) {
+    try {
+      rollback(xid);
+    } catch (XAException e) {
+      failure.addSuppressed(e);
     }
     return failure;
   }

@@ -45,6 +45,7 @@ final class FailoverClient implements TransportListener {
   private Command current;
   private int currentNumber;
   private boolean currentArrived;
+  private boolean currentResumes;
   private boolean mayBeReplaying;
   private boolean hasBegun;
   private TransactionId lastBegun;
@@ -88,14 +89,32 @@ final class FailoverClient implements TransportListener {
       before(command);
       broker.onCommand(command);
       after(command);
+      fenceIfResumed();
     } else {
       broker.onCommand(object);
+    }
+  }
+
+  /**
+   * The client now replays the branch only from this command on. The fence is synced before the
+   * branch's end is confirmed, which {@code NamedConnectionFactory} relies on.
+   */
+  private void fenceIfResumed() {
+    if (currentResumes) { // only the transport's thread sets it
+      try {
+        fence.raise(currentNumber);
+      } catch (IOException e) {
+        IOException failure = disconnect("Cannot record that an XA branch was resumed.");
+        failure.initCause(e);
+        broker.onException(failure);
+      }
     }
   }
 
   private synchronized void before(Command command) {
     current = command;
     currentArrived = false;
+    currentResumes = false;
     if (command.getCommandId() != 0) { // the failover transport does not number its own commands
       currentNumber = command.getCommandId();
       received.add(currentNumber);
@@ -119,7 +138,7 @@ final class FailoverClient implements TransportListener {
     if (part != null && begins) {
       part.end = null;
       part.starts.incrementAndGet();
-      fence.raiseAsync(currentNumber); // the client now replays only from this command on
+      currentResumes = true;
     } else if (part != null && info.getType() == TransactionInfo.END) {
       part.end = currentNumber;
     }
@@ -210,7 +229,7 @@ final class FailoverClient implements TransportListener {
         new TransactionPart(client, id, currentNumber, firstUnchecked, mayBeReplaying, now);
     if (resumed) {
       part.refuse(TransactionPart.LOST);
-      fence.raiseAsync(currentNumber);
+      currentResumes = true;
     }
     return part;
   }
@@ -239,7 +258,8 @@ final class FailoverClient implements TransportListener {
 
   /** What the next connection must know of each open transaction that a replay can restore. */
   synchronized Map<TransactionId, Seen> seen() {
-    Map<TransactionId, Seen> seen = new HashMap<>();
+    // The connection can drop before the replay has reached a transaction.
+    Map<TransactionId, Seen> seen = new HashMap<>(mayBeReplaying ? seenBefore : Map.of());
     for (TransactionPart part : open.values()) {
       if (!(part.id.isXATransaction() && part.mayBeReplay && fence.covers(part.begin))) {
         boolean intact = !part.acknowledged && part.refusal == null;

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.util.List;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import org.apache.activemq.transport.DefaultTransportListener;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -236,7 +235,6 @@ final class ReplayedBranchesTest extends FailoverCase {
     client.resource.start(XaBrokerCase.xid(1), XAResource.TMRESUME);
     client.send("second half");
     client.end(1);
-    put(A, "is synced after the fence");
     fail(failover, client);
     assertThat(client.failureOfPrepare(1)).isEqualTo(XA_RBCOMMFAIL);
     assertThat(stored(B)).isZero();
@@ -247,26 +245,6 @@ final class ReplayedBranchesTest extends FailoverCase {
     client.end(2);
     client.prepareAndCommit(2);
     assertThat(stored(B)).isEqualTo(2);
-  }
-
-  @Test
-  void aBranchWhoseResumeWasLostWithTheConnectionRollsBack() throws Exception {
-    XaClient client = startWithClient(Failover.RECONNECT);
-    client.sendAndEnd(1, "first half");
-    broker
-        .getTransportConnectors()
-        .get(0)
-        .getConnections()
-        .get(0)
-        .getTransport()
-        .setTransportListener(new DefaultTransportListener());
-    client.resource.start(XaBrokerCase.xid(1), XAResource.TMRESUME);
-    client.send("second half");
-    fail(Failover.RECONNECT, client);
-    client.end(1);
-    fail(Failover.RECONNECT, client);
-    assertThat(client.failureOfPrepare(1)).isEqualTo(XA_RBCOMMFAIL);
-    assertThat(stored(B)).isZero();
   }
 
   @Test
