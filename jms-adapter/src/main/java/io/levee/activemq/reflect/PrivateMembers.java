@@ -6,6 +6,8 @@ import java.lang.reflect.Method;
 import java.nio.channels.FileLock;
 import java.util.List;
 import java.util.Optional;
+import java.util.Timer;
+import java.util.TimerTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.DestinationFactory;
@@ -13,6 +15,7 @@ import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.TopicRegion;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.store.IndexListener.MessageContext;
 import org.apache.activemq.transaction.Synchronization;
@@ -42,6 +45,10 @@ public final class PrivateMembers {
       LOOKUP.field(RegionBroker.class, "destinationFactory", DestinationFactory.class);
   private static final VarHandle SEQUENCE_GENERATOR =
       LOOKUP.field(RegionBroker.class, "sequenceGenerator", LongSequenceGenerator.class);
+  private static final VarHandle CLEANUP_TIMER =
+      LOOKUP.field(TopicRegion.class, "cleanupTimer", Timer.class);
+  private static final VarHandle CLEANUP_TASK =
+      LOOKUP.field(TopicRegion.class, "cleanupTask", TimerTask.class);
   private static final VarHandle SERVER =
       LOOKUP.field(TransportConnector.class, "server", TransportServer.class);
   private static final VarHandle FILE_LOCK = LOOKUP.field(LockFile.class, "lock", FileLock.class);
@@ -103,6 +110,14 @@ public final class PrivateMembers {
     LongSequenceGenerator generator = (LongSequenceGenerator) SEQUENCE_GENERATOR.get(broker);
     if (generator.getLastSequenceId() < start) {
       generator.setLastSequenceId(start);
+    }
+  }
+
+  /** Replaces the task that removes offline durable subscriptions, if the broker has one. */
+  public static void replaceCleanup(TopicRegion topics, TimerTask task, long periodMillis) {
+    if (CLEANUP_TIMER.get(topics) instanceof Timer timer) {
+      ((TimerTask) CLEANUP_TASK.getAndSet(topics, task)).cancel();
+      timer.schedule(task, periodMillis, periodMillis);
     }
   }
 

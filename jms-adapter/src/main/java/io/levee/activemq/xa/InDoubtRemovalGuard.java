@@ -35,7 +35,7 @@ import org.apache.activemq.command.RemoveSubscriptionInfo;
  */
 public final class InDoubtRemovalGuard extends BrokerFilter {
 
-  private interface Removal {
+  interface Removal {
     void run() throws Exception;
   }
 
@@ -60,6 +60,16 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
   public InDoubtRemovalGuard(Broker next, BranchAccess branches) {
     super(next);
     this.branches = branches;
+  }
+
+  @Override
+  public void start() throws Exception {
+    OfflineSubscriptionSweep.install(regions(), this);
+    super.start();
+  }
+
+  private RegionBroker regions() {
+    return (RegionBroker) getAdaptor(RegionBroker.class);
   }
 
   @Override
@@ -175,8 +185,7 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
   }
 
   private boolean changesSubscription(ConnectionContext context, ConsumerInfo wanted) {
-    TopicRegion topics =
-        (TopicRegion) ((RegionBroker) getAdaptor(RegionBroker.class)).getTopicRegion();
+    TopicRegion topics = (TopicRegion) regions().getTopicRegion();
     Subscription existing =
         topics.lookupSubscription(wanted.getSubscriptionName(), context.getClientId());
     if (existing == null) {
@@ -188,7 +197,7 @@ public final class InDoubtRemovalGuard extends BrokerFilter {
         || !current.getDestination().equals(wanted.getDestination());
   }
 
-  private void whenSubscriptionNotNeeded(
+  void whenSubscriptionNotNeeded(
       String clientId, String subscription, String action, Removal removal) throws Exception {
     Bytes name = JmsSubscriptions.name(clientId, subscription);
     Function<Destination, String> refusal =
