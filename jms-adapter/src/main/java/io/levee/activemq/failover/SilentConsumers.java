@@ -57,9 +57,13 @@ final class SilentConsumers {
 
   /**
    * The client sends these acknowledgements only from the callbacks that a silent consumer lacks.
+   * One in the branch that created the consumer proves nothing: its close can still be waiting.
    */
   void acknowledging(ReconnectedConsumer consumer, MessageAck ack) {
-    if (ack.isStandardAck() || ack.isIndividualAck() || ack.isRedeliveredAck()) {
+    TransactionPart part = consumer.client.part(ack.getTransactionId());
+    boolean inFirstBranch = part != null && part.beganBefore(consumer.created);
+    if (!inFirstBranch
+        && (ack.isStandardAck() || ack.isIndividualAck() || ack.isRedeliveredAck())) {
       consumer.unproven = null;
     }
   }

@@ -10,8 +10,15 @@ import io.levee.activemq.FailoverCase;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQMessageConsumer;
+import org.apache.activemq.command.ConsumerControl;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageAck;
+import org.apache.activemq.transport.DefaultTransportListener;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -96,6 +103,66 @@ final class SilentConsumersTest extends FailoverCase {
     assertThat(emptyBranch()).isEqualTo(XA_RBCOMMFAIL);
     assertThat(receive(other, 1)).containsExactly("order");
     assertThat(emptyBranch()).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  /** The client then fails the prepare by itself, and the close waits for ever. */
+  @Test
+  void anAcknowledgementInTheAbandonedBranchDoesNotSaveItsConsumer() throws Exception {
+    client.begin(1);
+    MessageAck ack;
+    try (var orders = (ActiveMQMessageConsumer) client.session.createConsumer(A)) {
+      ack = new MessageAck((Message) orders.receive(60_000), MessageAck.STANDARD_ACK_TYPE, 1);
+      ack.setConsumerId(orders.getConsumerId());
+      ack.setTransactionId(xid(1));
+      reconnect(client.connection);
+      awaitPrefetched(orders, 1);
+    }
+    // As if the end had built it just before the failover, and had waited to send it.
+    ((ActiveMQConnection) client.connection).syncSendPacket(ack);
+    assertThatThrownBy(() -> client.end(1)).isInstanceOf(XAException.class);
+    MessageConsumer other = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
+
+    assertThat(emptyBranch()).isEqualTo(XA_RBCOMMFAIL);
+    assertThat(receive(other, 1)).containsExactly("order");
+    assertThat(emptyBranch()).isEqualTo(XAResource.XA_RDONLY);
+  }
+
+  @Test
+  void aClientThatDefersTheCloseIsAskedAgainOnlyAfterTenSeconds() throws Exception {
+    MessageConsumer marker = client.connection.createXASession().createConsumer(TOPIC);
+    client.begin(1);
+    MessageConsumer orders = client.session.createConsumer(A);
+    receive(orders, 1);
+    reconnect(client.connection);
+    awaitPrefetched(orders, 1);
+    assertThatThrownBy(() -> client.end(1)).isInstanceOf(XAException.class);
+    client.begin(2);
+    receive(orders, 1); // a close now waits for this branch
+    AtomicInteger requests = new AtomicInteger();
+    ((ActiveMQConnection) client.connection)
+        .addTransportListener(
+            new DefaultTransportListener() {
+              @Override
+              public void onCommand(Object command) {
+                if (command instanceof ConsumerControl control && control.isClose()) {
+                  requests.incrementAndGet();
+                }
+              }
+            });
+
+    emptyBranch();
+    emptyBranch();
+    put(TOPIC, "follows the requests");
+    awaitPrefetched(marker, 1);
+    assertThat(requests).hasValue(1);
+
+    clock.advance(Duration.ofSeconds(10));
+    emptyBranch();
+    eventually(() -> requests.get() == 2);
+    client.end(2);
+    client.rollback(2);
+    MessageConsumer other = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
+    assertThat(receive(other, 1)).containsExactly("order");
   }
 
   @Test
