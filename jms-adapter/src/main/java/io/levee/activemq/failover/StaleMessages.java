@@ -1,16 +1,24 @@
 package io.levee.activemq.failover;
 
+import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.limit.BrokerTransactions;
+import io.levee.activemq.reflect.PrivateMembers;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.activemq.RedeliveryPolicy;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConsumerBrokerExchange;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.command.MessageAck;
 import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.transaction.Transaction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the messages that a client still holds from a lost connection out of its transactions.
@@ -19,8 +27,13 @@ import org.apache.activemq.transaction.Transaction;
  * and acknowledge it with whichever branch comes next, or dead-letter it as a duplicate. So it gets
  * each message under a {@link DeliveryAlias}. It then drops its old copies itself, with one
  * rollback, and the broker can tell an acknowledgement of a copy that survived.
+ *
+ * <p>Such an acknowledgement fails only its transaction, with or without XA. The broker would also
+ * report it to the exception listener, and a pool would close the connection under all its users.
  */
 final class StaleMessages {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
 
   /** By then a client with default settings has given up a copy by itself. */
   private static final int MAX_REFUSALS = RedeliveryPolicy.DEFAULT_MAXIMUM_REDELIVERIES + 1;
@@ -63,7 +76,11 @@ final class StaleMessages {
         countRefusal(consumer, part, copy, ack);
       }
     } else if (current) {
-      next.acknowledge(exchange, ack);
+      if (ack.isRedeliveredAck() || (ack.isPoisonAck() && ack.getMessageCount() == 1)) {
+        acknowledgeUnlessStale(exchange, ack);
+      } else {
+        next.acknowledge(exchange, ack);
+      }
     } else if (ack.getMessageCount() > 1 && (ack.isPoisonAck() || ack.isStandardAck())) {
       throw disconnect(client, ack); // the client has forgotten the current messages of the range
     }
@@ -98,8 +115,35 @@ final class StaleMessages {
     Optional<Transaction> transaction =
         BrokerTransactions.find(next, exchange.getConnectionContext(), ack.getTransactionId());
     int before = transaction.map(Transaction::size).orElse(0);
-    next.acknowledge(exchange, ack);
-    return transaction.filter(open -> open.size() > before).isPresent();
+    return acknowledgeUnlessStale(exchange, ack)
+        && transaction.filter(open -> open.size() > before).isPresent();
+  }
+
+  /** Returns false if it names a message that the broker has not dispatched to this consumer. */
+  private boolean acknowledgeUnlessStale(ConsumerBrokerExchange exchange, MessageAck ack)
+      throws Exception {
+    try {
+      next.acknowledge(exchange, ack);
+      return true;
+    } catch (JMSException e) {
+      if (ack.isResponseRequired() || !isStale(exchange, ack)) {
+        throw e;
+      }
+      LOG.debug("Ignoring an acknowledgement of a message from a lost connection", e);
+      return false;
+    }
+  }
+
+  private static boolean isStale(ConsumerBrokerExchange exchange, MessageAck ack) {
+    if (!(exchange.getSubscription() instanceof PrefetchSubscription subscription)) {
+      return false;
+    }
+    List<MessageId> dispatched =
+        PrivateMembers.dispatched(subscription).stream()
+            .map(MessageReference::getMessageId)
+            .toList();
+    return Stream.of(ack.getFirstMessageId(), ack.getLastMessageId())
+        .anyMatch(end -> end != null && !dispatched.contains(end));
   }
 
   /**

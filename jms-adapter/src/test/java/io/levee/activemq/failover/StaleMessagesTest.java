@@ -3,11 +3,13 @@ package io.levee.activemq.failover;
 import static io.levee.activemq.XaBrokerCase.codeOf;
 import static io.levee.activemq.XaBrokerCase.xid;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.levee.activemq.FailoverCase;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.ServerSession;
 import jakarta.jms.Session;
+import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.util.ArrayList;
@@ -16,7 +18,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.ActiveMQMessageConsumer;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
+import org.apache.activemq.RedeliveryPolicy;
+import org.apache.activemq.command.ConnectionError;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageDispatch;
 import org.apache.activemq.transport.DefaultTransportListener;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +99,52 @@ final class StaleMessagesTest extends FailoverCase {
         dispatched.incrementAndGet();
       }
     };
+  }
+
+  /** Spring's caching factory and pooled-jms close a connection that reports an exception. */
+  @Test
+  void anOldCopyFailsItsLocalTransactionsButNotItsConnection() throws Exception {
+    start(Store.LEVEE);
+    var connection = (ActiveMQConnection) connect();
+    AtomicInteger errors = new AtomicInteger();
+    connection.addTransportListener(
+        new DefaultTransportListener() {
+          @Override
+          public void onCommand(Object command) {
+            if (command instanceof ConnectionError) {
+              errors.incrementAndGet();
+            }
+          }
+        });
+    connection.getRedeliveryPolicy().setRedeliveryDelay(0);
+    Session session = connection.createSession(Session.SESSION_TRANSACTED);
+    var orders = (ActiveMQMessageConsumer) session.createConsumer(A);
+    put(A, "order");
+    var copy = (Message) orders.receive(60_000);
+    session.rollback();
+    awaitPrefetched(orders, 1);
+    MessageConsumer other = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
+    reconnect(connection);
+    assertThat(receive(other, 1)).containsExactly("order");
+
+    // As the client does when a redelivery delay has outlasted the failover.
+    MessageDispatch again = new MessageDispatch();
+    again.setConsumerId(orders.getConsumerId());
+    again.setDestination(A);
+    again.setMessage(copy);
+    orders.dispatch(again);
+    for (int run = 0; run < RedeliveryPolicy.DEFAULT_MAXIMUM_REDELIVERIES + 1; run++) {
+      assertThat(receive(orders, 1)).containsExactly("order");
+      send(session, B, "doubled");
+      assertThatThrownBy(session::commit).isInstanceOf(TransactionRolledBackException.class);
+    }
+
+    other.close();
+    put(A, "next");
+    assertThat(receive(orders, 1)).containsExactly("next");
+    session.commit();
+    assertThat(errors).hasValue(0);
+    assertThat(List.of(stored(A), stored(B), stored(DEAD_LETTERS))).containsOnly(0);
   }
 
   /** Version 9 is that of the 5.8 client, which cannot start a branch after a failed end. */
