@@ -28,8 +28,8 @@ public final class History {
   /** Adds the next entry. */
   public void add(Entry entry) {
     switch (entry.event()) {
-      case FAULT, STEP -> {}
-      case BROKER_BACK -> lanes.forEach(lane -> work(lane, roundOf(entry)).add(entry));
+      case STEP -> {}
+      case FAULT, BROKER_BACK -> lanes.forEach(lane -> work(lane, roundOf(entry)).add(entry));
       case IDLE, DISCONNECTED, GAVE_UP ->
           work(Lane.parse(entry.source()), roundOf(entry)).add(entry);
       default -> {

@@ -20,28 +20,35 @@ public final class Oracle {
   private final Lane lane;
   private final Round round;
   private final Work work;
+  private final int rollbacks;
   private final List<Finding> findings = new ArrayList<>();
 
-  private Oracle(Lane lane, Round round, Work work) {
+  private Oracle(Lane lane, Round round, Work work, int rollbacks) {
     this.lane = lane;
     this.round = round;
     this.work = work;
+    this.rollbacks = rollbacks;
   }
 
   /** Judges all lanes of a finished run. */
   public static Outcome judge(History history, List<Round> rounds) {
     List<Outcome.Sample> samples = new ArrayList<>();
     List<Finding> findings = new ArrayList<>();
-    for (Round round : rounds) {
+    for (int i = 0; i < rounds.size(); i++) {
+      Round round = rounds.get(i);
       for (Lane lane : history.lanes()) {
         Work work = history.work(lane, round.number());
-        findings.addAll(new Oracle(lane, round, work).check());
+        int rollbacks =
+            work.rollbacks()
+                - deferredRollbacks(history, lane, rounds, i)
+                + deferredRollbacks(history, lane, rounds, i + 1);
+        findings.addAll(new Oracle(lane, round, work, rollbacks).check());
         samples.add(
             new Outcome.Sample(
                 lane,
                 round,
                 work.collected(),
-                work.rollbacks(),
+                rollbacks,
                 work.repeats(),
                 work.resumedAfter().orElse(Duration.ZERO)));
       }
@@ -53,6 +60,24 @@ public final class Oracle {
       }
     }
     return new Outcome(samples, findings);
+  }
+
+  /**
+   * Counts the rollbacks in a round without an interruption that belong to the round before. An XA
+   * consumer pays for a failover with its next message, which can come that late.
+   */
+  private static int deferredRollbacks(History history, Lane lane, List<Round> rounds, int index) {
+    boolean possible =
+        lane.stack().transactions() == Stack.Transactions.XA
+            && index > 0
+            && index < rounds.size()
+            && rounds.get(index - 1).event().interrupts()
+            && !rounds.get(index).event().interrupts();
+    if (!possible) {
+      return 0;
+    }
+    int early = history.work(lane, rounds.get(index).number()).rollbacksBeforeFault();
+    return Math.min(early, lane.stack().sessions());
   }
 
   private List<Finding> check() {
@@ -107,8 +132,8 @@ public final class Oracle {
 
   /** Without a lost connection, a rollback or a disconnect is how a broker refuses a request. */
   private void checkUndisturbed() {
-    if (work.rollbacks() > 0) {
-      String detail = work.rollbacks() + " rollbacks without an interruption";
+    if (rollbacks > 0) {
+      String detail = rollbacks + " rollbacks without an interruption";
       findings.add(new Finding(round, lane.toString(), Kind.REFUSED, "commit", detail));
     }
     for (Entry lost : work.disconnects()) {

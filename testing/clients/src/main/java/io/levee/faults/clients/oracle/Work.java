@@ -24,7 +24,9 @@ public final class Work {
 
   private final Map<Item, Trail> trails = new LinkedHashMap<>();
   private final Set<Item> handledAfterReturn = new HashSet<>();
+  private final Set<Item> handledBeforeFault = new HashSet<>();
   private final List<Entry> disconnects = new ArrayList<>();
+  private boolean faulted;
   private Entry brokerBack;
   private Entry lastReceived;
   private Duration resumedAfter;
@@ -43,6 +45,9 @@ public final class Work {
         handlerRuns++;
       }
       case HANDLED -> {
+        if (!faulted) {
+          handledBeforeFault.add(item);
+        }
         if (brokerBack != null) {
           handledAfterReturn.add(item.as(Item.Kind.RESULT));
         }
@@ -61,6 +66,7 @@ public final class Work {
   /** Adds an entry that is about no single message. */
   void add(Entry entry) {
     switch (entry.event()) {
+      case FAULT -> faulted = true;
       case BROKER_BACK -> brokerBack = entry;
       case IDLE -> idle = true;
       case DISCONNECTED -> disconnects.add(entry);
@@ -130,11 +136,19 @@ public final class Work {
   int rollbacks() {
     int rollbacks = 0;
     for (Item item : items()) {
-      int runs = trail(item).count(Event.HANDLED);
-      rollbacks += Math.max(0, runs - trail(item.as(Item.Kind.RESULT)).count(Event.ARRIVED));
-      rollbacks += trail(item).count(Event.ROLLED_BACK);
+      rollbacks += futileRuns(item) + trail(item).count(Event.ROLLED_BACK);
     }
     return rollbacks;
+  }
+
+  /** Counts the orders whose first run had finished before the round's event, and rolled back. */
+  int rollbacksBeforeFault() {
+    return (int) handledBeforeFault.stream().filter(order -> futileRuns(order) > 0).count();
+  }
+
+  private int futileRuns(Item order) {
+    int runs = trail(order).count(Event.HANDLED);
+    return Math.max(0, runs - trail(order.as(Item.Kind.RESULT)).count(Event.ARRIVED));
   }
 
   /** Counts the messages that arrived again. */

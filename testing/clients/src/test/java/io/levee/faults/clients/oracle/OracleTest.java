@@ -5,6 +5,7 @@ import static io.levee.faults.cluster.exactlyonce.journal.Event.BROKER_BACK;
 import static io.levee.faults.cluster.exactlyonce.journal.Event.COMMITTED;
 import static io.levee.faults.cluster.exactlyonce.journal.Event.DEAD_LETTERED;
 import static io.levee.faults.cluster.exactlyonce.journal.Event.DISCONNECTED;
+import static io.levee.faults.cluster.exactlyonce.journal.Event.FAULT;
 import static io.levee.faults.cluster.exactlyonce.journal.Event.GAVE_UP;
 import static io.levee.faults.cluster.exactlyonce.journal.Event.HANDLED;
 import static io.levee.faults.cluster.exactlyonce.journal.Event.IDLE;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 class OracleTest {
 
   private Lane lane = new Lane(Stack.SPRING_XA, false);
+  private int round = 1;
   private final List<Entry> journal = new ArrayList<>();
 
   /** The broker returns shortly before midnight, so that longer waits cross it. */
@@ -118,6 +120,39 @@ class OracleTest {
     assertThat(kinds(Disruption.DROP)).isEmpty();
     assertThat(judge(Disruption.DROP).samples().get(0).rollbacks()).isEqualTo(1);
     assertThat(kinds(Disruption.DELETE)).containsExactly(Kind.REFUSED, Kind.REFUSED);
+  }
+
+  @Test
+  void oneRollbackPerSessionBeforeTheFirstDeletionBelongsToThePreviousInterruption() {
+    resume();
+    round = 2;
+    int sessions = lane.stack().sessions();
+    for (int number = 2; number < 2 + sessions; number++) {
+      rollBackOnce(number);
+    }
+    int beforeFault = journal.size();
+    writeForRound(FAULT, "delete");
+    resume();
+    assertThat(judgeDeletionsAfter(Disruption.KILL).findings()).isEmpty();
+    assertThat(judgeDeletionsAfter(Disruption.KILL).samples())
+        .extracting(Outcome.Sample::rollbacks)
+        .containsExactly(sessions, 0);
+    assertThat(judgeDeletionsAfter(Disruption.DELETE).findings()).hasSize(1);
+
+    rollBackOnce(100);
+    assertThat(judgeDeletionsAfter(Disruption.KILL).findings()).as("after a deletion").hasSize(1);
+    journal.add(journal.remove(beforeFault));
+    assertThat(judgeDeletionsAfter(Disruption.KILL).findings()).as("one too many").hasSize(1);
+  }
+
+  private void rollBackOnce(int number) {
+    write(order(number), RECEIVED, HANDLED);
+    complete(number);
+  }
+
+  private Outcome judgeDeletionsAfter(Disruption event) {
+    return Oracle.judge(
+        history(), List.of(new Round(1, event, 7), new Round(2, Disruption.DELETE, 7)));
   }
 
   @Test
@@ -211,7 +246,7 @@ class OracleTest {
   }
 
   private Item item(Item.Kind kind, int number) {
-    return new Item(lane, 1, kind, number);
+    return new Item(lane, round, kind, number);
   }
 
   private void write(Item item, Event... events) {
@@ -221,7 +256,7 @@ class OracleTest {
   }
 
   private void writeForRound(Event event, String detail) {
-    journal.add(new Entry(now.toString(), lane.toString(), "1", event, detail));
+    journal.add(new Entry(now.toString(), lane.toString(), "" + round, event, detail));
   }
 
   private History history() {
