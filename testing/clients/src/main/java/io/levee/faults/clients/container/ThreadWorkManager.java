@@ -6,6 +6,9 @@ import jakarta.resource.spi.work.WorkListener;
 import jakarta.resource.spi.work.WorkManager;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -13,15 +16,33 @@ import java.util.concurrent.Executors;
 final class ThreadWorkManager implements WorkManager {
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Map<Work, CompletableFuture<Void>> lastRuns = new ConcurrentHashMap<>();
   private final TransactionManager manager;
 
   ThreadWorkManager(TransactionManager manager) {
     this.manager = manager;
   }
 
+  /**
+   * Waits for the end of the work's previous run. After a failed commit, the adapter can start a
+   * session again that it is just discarding. That run would take a message and drop it.
+   */
   @Override
   public void scheduleWork(Work work) {
-    threads.execute(() -> doWork(work));
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    CompletableFuture<Void> previous = lastRuns.put(work, done);
+    threads.execute(
+        () -> {
+          try {
+            if (previous != null) {
+              previous.join();
+            }
+            doWork(work);
+          } finally {
+            lastRuns.remove(work, done);
+            done.complete(null);
+          }
+        });
   }
 
   @Override

@@ -5,8 +5,10 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageListener;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /** A plain program on Qpid JMS, with its {@code failover:} URL and local transactions. */
@@ -15,34 +17,66 @@ final class QpidClient implements Client {
   private final Application application;
   private final Connection connection;
   private final Sender plain;
+  private final QpidInterruptions interruptions = new QpidInterruptions();
 
   QpidClient(Application application, Brokers brokers) throws JMSException {
     this.application = application;
 
     connection = new JmsConnectionFactory(brokers.amqp()).createConnection();
+    ((JmsConnection) connection).addConnectionListener(interruptions);
     connection.start();
     plain = sender(connection.createSession(Session.AUTO_ACKNOWLEDGE));
     for (int i = 0; i < application.lane().stack().sessions(); i++) {
-      Session session = connection.createSession(Session.SESSION_TRANSACTED);
-      MessageConsumer orders =
-          session.createConsumer(JmsMessages.destination(session, application.lane().orders()));
-      Sender results = sender(session);
-      orders.setMessageListener(order -> process(order, session, results));
+      new Listener(connection.createSession(Session.SESSION_TRANSACTED)).subscribe();
     }
   }
 
-  private void process(Message order, Session session, Sender results) {
-    try {
+  private final class Listener implements MessageListener {
+    private final Session session;
+    private final Sender results;
+    private volatile MessageConsumer orders;
+
+    Listener(Session session) throws JMSException {
+      this.session = session;
+      results = sender(session);
+    }
+
+    void subscribe() throws JMSException {
+      orders =
+          session.createConsumer(JmsMessages.destination(session, application.lane().orders()));
+      orders.setMessageListener(this);
+    }
+
+    @Override
+    public void onMessage(Message order) {
+      int interruptionsBefore = interruptions.count();
       try {
-        application.handle(JmsMessages.text(order), results);
-      } catch (RuntimeException e) {
+        try {
+          application.handle(JmsMessages.text(order), results);
+        } catch (RuntimeException e) {
+          application.failed(e);
+          rollBack(interruptionsBefore);
+          return;
+        }
+        session.commit();
+      } catch (JMSException e) {
         application.failed(e);
-        session.rollback();
-        return;
       }
-      session.commit();
-    } catch (JMSException e) {
-      application.failed(e);
+    }
+
+    /**
+     * If the transaction has failed over, Qpid's rollback drops the messages that it has prefetched
+     * since, without releasing them. The manual therefore tells users to replace the consumer.
+     */
+    private void rollBack(int interruptionsBefore) throws JMSException {
+      try {
+        session.rollback();
+      } finally {
+        if (interruptions.count() != interruptionsBefore) {
+          orders.close();
+          subscribe();
+        }
+      }
     }
   }
 

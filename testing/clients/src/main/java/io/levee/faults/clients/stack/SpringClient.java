@@ -4,6 +4,8 @@ import io.levee.faults.clients.model.Item;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.MessageListener;
 import jakarta.transaction.TransactionManager;
+import java.util.ArrayList;
+import java.util.List;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.transaction.jta.JtaTransactionManager;
@@ -11,24 +13,30 @@ import org.springframework.transaction.jta.JtaTransactionManager;
 /** Spring's listener container and {@code JmsTemplate} on one connection factory. */
 final class SpringClient implements Client {
 
-  private final DefaultMessageListenerContainer container = new DefaultMessageListenerContainer();
+  private final List<DefaultMessageListenerContainer> containers = new ArrayList<>();
   private final Sender plain;
   private final Runnable closeFactory;
 
-  private SpringClient(Application application, ConnectionFactory factory, Runnable closeFactory) {
+  private SpringClient(
+      Application application, ConnectionFactory factory, int count, Runnable closeFactory) {
     this.closeFactory = closeFactory;
     plain = templates(factory, false);
-    container.setConnectionFactory(factory);
-    container.setDestinationName(application.lane().orders().name());
-    container.setConcurrentConsumers(application.lane().stack().sessions());
-    container.setErrorHandler(application::failed);
+    for (int i = 0; i < count; i++) {
+      DefaultMessageListenerContainer container = new DefaultMessageListenerContainer();
+      container.setConnectionFactory(factory);
+      container.setDestinationName(application.lane().orders().name());
+      container.setConcurrentConsumers(application.lane().stack().sessions() / count);
+      container.setErrorHandler(application::failed);
+      containers.add(container);
+    }
   }
 
   /** Receives each order and sends its result in a local transaction. */
-  static Client local(Application application, ConnectionFactory factory, Runnable closeFactory) {
-    SpringClient client = new SpringClient(application, factory, closeFactory);
+  static Client local(
+      Application application, ConnectionFactory factory, int containers, Runnable closeFactory) {
+    SpringClient client = new SpringClient(application, factory, containers, closeFactory);
     Sender results = templates(factory, true);
-    client.container.setSessionTransacted(true);
+    client.containers.forEach(container -> container.setSessionTransacted(true));
     return client.start(order -> application.handle(JmsMessages.text(order), results));
   }
 
@@ -38,18 +46,20 @@ final class SpringClient implements Client {
       ConnectionFactory factory,
       TransactionManager manager,
       Runnable closeFactory) {
-    SpringClient client = new SpringClient(application, factory, closeFactory);
+    SpringClient client = new SpringClient(application, factory, 1, closeFactory);
     Sender results = client.plain;
     JtaTransactionManager jta = new JtaTransactionManager(manager);
     jta.afterPropertiesSet();
-    client.container.setTransactionManager(jta);
+    client.containers.forEach(container -> container.setTransactionManager(jta));
     return client.start(order -> application.handleInXa(JmsMessages.text(order), manager, results));
   }
 
   private Client start(MessageListener listener) {
-    container.setMessageListener(listener);
-    container.afterPropertiesSet();
-    container.start();
+    for (DefaultMessageListenerContainer container : containers) {
+      container.setMessageListener(listener);
+      container.afterPropertiesSet();
+      container.start();
+    }
     return this;
   }
 
@@ -71,7 +81,7 @@ final class SpringClient implements Client {
 
   @Override
   public void close() {
-    container.shutdown();
+    containers.forEach(DefaultMessageListenerContainer::shutdown);
     closeFactory.run();
   }
 }

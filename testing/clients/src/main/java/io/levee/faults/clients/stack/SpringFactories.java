@@ -20,13 +20,17 @@ final class SpringFactories {
         new CachingConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
     // As in Spring Boot. A cached consumer that the container has dropped keeps its messages.
     factory.setCacheConsumers(false);
-    return SpringClient.local(application, factory, factory::destroy);
+    return SpringClient.local(application, factory, 1, factory::destroy);
   }
 
   static Client pooled(Application application, Brokers brokers) {
     JmsPoolConnectionFactory pool = new JmsPoolConnectionFactory();
     pool.setConnectionFactory(new ActiveMQConnectionFactory(brokers.openWire()));
-    return SpringClient.local(application, pool, pool::stop);
+    // A container's recovery closes the pooled sessions that its other threads are using.
+    // ActiveMQ's
+    // client can then lose a consumer's close. The manual therefore says one consumer per
+    // container.
+    return SpringClient.local(application, pool, application.lane().stack().sessions(), pool::stop);
   }
 
   static Client pooledXa(Application application, Brokers brokers, TransactionManager manager) {
