@@ -126,6 +126,12 @@ final class StaleMessagesTest extends FailoverCase {
     MessageConsumer other = connect().createSession(Session.AUTO_ACKNOWLEDGE).createConsumer(A);
     reconnect(connection);
     assertThat(receive(other, 1)).containsExactly("order");
+    other.close();
+    put(A, "first"); // the broker ignores acknowledgements before its first dispatch
+    receive(orders, 1);
+    session.rollback(); // the client would fail this commit by itself
+    receive(orders, 1);
+    session.commit();
 
     // As the client does when a redelivery delay has outlasted the failover.
     MessageDispatch again = new MessageDispatch();
@@ -139,7 +145,6 @@ final class StaleMessagesTest extends FailoverCase {
       assertThatThrownBy(session::commit).isInstanceOf(TransactionRolledBackException.class);
     }
 
-    other.close();
     put(A, "next");
     assertThat(receive(orders, 1)).containsExactly("next");
     session.commit();
