@@ -13,7 +13,6 @@ import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -29,10 +28,14 @@ final class ConsumerAudit {
 
   private ConsumerAudit() {}
 
-  /** Prints the verdict and returns the violations. */
-  static List<String> run(Path directory, Bookings bookings, PrintStream out)
-      throws IOException, SQLException {
-    FinalState state = read(directory, bookings);
+  /** The counts for the result line, and everything that fails the run. */
+  record Verdict(String counts, List<String> violations) {}
+
+  static Verdict run(Path directory, Bookings bookings) throws IOException, SQLException {
+    return judge(read(directory, bookings), bookings.sharedCount());
+  }
+
+  static Verdict judge(FinalState state, long sharedCount) {
     List<Finding> findings = new ArrayList<>(Oracle.check(state, List.of()));
     Set<Long> planned =
         state.deadLetters().stream()
@@ -48,14 +51,24 @@ final class ConsumerAudit {
             new Finding(Kind.WRONG_OUTCOME, row.order(), "a failed attempt left its row: " + row));
       }
     }
-    out.println(
-        Result.verdict(state.confirmed(), findings, state.inDoubt())
-            + " dead-lettered-as-planned="
-            + planned.size());
     List<String> violations = new ArrayList<>();
     state.inDoubt().forEach(branch -> violations.add("in doubt " + branch));
+    long sharing = state.rows().stream().filter(row -> ConsumerMain.sharesRow(row.order())).count();
+    if (sharedCount != sharing) {
+      violations.add(
+          "the shared row counts %d updates, but %d of its orders are booked"
+              .formatted(sharedCount, sharing));
+    }
     findings.forEach(finding -> violations.add(finding.toString()));
-    return violations;
+    String counts =
+        "%s shared-row=%d/%d dead-lettered-as-planned=%d with-unplanned-attempts=%d"
+            .formatted(
+                Result.verdict(state.confirmed(), findings, state.inDoubt()),
+                sharedCount,
+                sharing,
+                planned.size(),
+                state.rows().stream().filter(ConsumerMain::hadUnplannedAttempts).count());
+    return new Verdict(counts, violations);
   }
 
   private static FinalState read(Path directory, Bookings bookings)

@@ -6,6 +6,7 @@ import io.levee.faults.Main;
 import io.levee.faults.OtherCheckout;
 import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
 import io.levee.faults.cluster.exactlyonce.worker.ConsumerMain.Mode;
+import io.levee.faults.cluster.exactlyonce.worker.ConsumerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -17,11 +18,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** {@code scripts/exactly-once}, whose header explains the options. */
 public final class ExactlyOnceCommand implements CampaignCommand {
 
   private static final int PRINTED_VIOLATIONS = 20;
+  private static final long MAX_RUN_MILLIS = 10_000;
+  private static final int ATTEMPTS = 3;
   private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
 
   private final List<Settings> runs = new ArrayList<>();
@@ -34,27 +38,70 @@ public final class ExactlyOnceCommand implements CampaignCommand {
     DatabaseType database =
         constant(
             "--database", DatabaseType.values(), line.value("--database").orElse("postgresql"));
-    int kills = line.number("--kills", 0).orElse(100);
     long seed = line.seed();
     keep = line.flag("--keep");
     Optional<String> mode = line.value("--consumer");
     if (mode.isPresent()) {
-      int databaseKills =
-          line.number("--database-kills", 0).orElse(database == DatabaseType.H2 ? 0 : 10);
-      if (database == DatabaseType.H2 && databaseKills > 0) {
-        throw new IllegalArgumentException("--database-kills needs --database postgresql");
-      }
-      Mode chosen = constant("--consumer", Mode.values(), mode.get());
-      consumer = new ConsumerCampaign.Options(chosen, database, kills, databaseKills, seed);
-      line.requireNoMore(0);
+      consumer =
+          parseConsumer(line, constant("--consumer", Mode.values(), mode.get()), database, seed);
     } else {
-      parseBrokerRuns(line, database, kills, seed);
+      parseBrokerRuns(line, database, seed);
     }
     database.checkInstalled();
   }
 
-  private void parseBrokerRuns(CommandLine line, DatabaseType database, int kills, long seed)
+  private static ConsumerCampaign.Options parseConsumer(
+      CommandLine line, Mode mode, DatabaseType database, long seed) throws IOException {
+    List<ConsumerFault> events = parseEvents(line);
+    boolean h2 = database == DatabaseType.H2;
+    int kills = line.number("--kills", 0).orElse(events.isEmpty() ? 100 : events.size() / 4);
+    int databaseKills = line.number("--database-kills", 0).orElse(h2 || !events.isEmpty() ? 0 : 10);
+    Optional<OtherCheckout> checkout =
+        line.value("--checkout").map(Path::of).map(OtherCheckout::new);
+    line.requireNoMore(0);
+    if (h2 && (databaseKills > 0 || !events.isEmpty())) {
+      throw new IllegalArgumentException(
+          "--database-kills and --database-events need --database postgresql or mariadb");
+    }
+    if (mode != Mode.XA && !events.isEmpty()) {
+      throw new IllegalArgumentException("--database-events needs --consumer xa");
+    }
+    String classPath = OWN_CLASS_PATH;
+    if (checkout.isPresent()) {
+      String libraries = checkout.get().faults() + "/target/lib/*" + File.pathSeparator;
+      classPath = xaClasses(checkout.get()) + libraries + OWN_CLASS_PATH;
+    }
+    var setup = new ConsumerProcess.Setup(classPath, mode, MAX_RUN_MILLIS, ATTEMPTS);
+    return new ConsumerCampaign.Options(setup, database, kills, databaseKills, events, seed);
+  }
+
+  private static List<ConsumerFault> parseEvents(CommandLine line) {
+    ConsumerFault[] all = ConsumerFault.databaseEvents().toArray(ConsumerFault[]::new);
+    List<ConsumerFault> kinds = new ArrayList<>();
+    for (String names : line.values("--only")) {
+      for (String name : names.split(",", -1)) {
+        kinds.add(constant("--only", all, name));
+      }
+    }
+    int count = line.number("--database-events", 0).orElse(kinds.size());
+    List<ConsumerFault> chosen = kinds.isEmpty() ? List.of(all) : kinds;
+    return IntStream.range(0, count).mapToObj(i -> chosen.get(i % chosen.size())).toList();
+  }
+
+  /** Returns the class path entries of a checkout's levee-narayana and levee-dtx. */
+  private static String xaClasses(OtherCheckout checkout) throws IOException {
+    Path narayana = checkout.narayana().resolve("target/classes");
+    for (Path built : List.of(checkout.faults().resolve("target/lib"), narayana)) {
+      if (!Files.isDirectory(built)) {
+        throw new IOException("The checkout has no " + built + ". Build it with mvn package.");
+      }
+    }
+    return entries(narayana, checkout.root().toAbsolutePath() + "/dtx/target/classes");
+  }
+
+  private void parseBrokerRuns(CommandLine line, DatabaseType database, long seed)
       throws IOException {
+    int kills = line.number("--kills", 0).orElse(100);
     String topologies = String.join(",", line.values("--topology"));
     int managerKills = line.number("--manager-kills", 0).orElse(30);
     int timeouts = line.number("--timeouts", 0).orElse(200);
@@ -71,15 +118,8 @@ public final class ExactlyOnceCommand implements CampaignCommand {
     List<String> workers = new ArrayList<>(line.values("--worker-jvm-option"));
     line.requireNoMore(0);
     if (checkout != null) {
-      Path narayana = checkout.narayana().resolve("target/classes");
-      for (Path built : List.of(checkout.faults().resolve("target/lib"), narayana)) {
-        if (!Files.isDirectory(built)) {
-          throw new IOException("The checkout has no " + built + ". Build it with mvn package.");
-        }
-      }
       // The workers' own classes and libraries follow, because an older checkout lacks them.
-      String product = entries(narayana, checkout.root().toAbsolutePath() + "/dtx/target/classes");
-      workers.addAll(List.of("-cp", product + OWN_CLASS_PATH));
+      workers.addAll(List.of("-cp", xaClasses(checkout) + OWN_CLASS_PATH));
     }
     for (String name :
         (topologies.isEmpty() ? "single,standby,cluster" : topologies).split(",", -1)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.faults.cluster.exactlyonce.database.DatabaseType;
 import io.levee.faults.cluster.exactlyonce.worker.ConsumerMain.Mode;
+import io.levee.faults.cluster.exactlyonce.worker.ConsumerProcess;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +32,9 @@ class ConsumerCampaignTest {
   }
 
   private List<String> run(Mode mode) throws Exception {
-    var options = new ConsumerCampaign.Options(mode, DatabaseType.H2, 2, 0, seed);
+    // A short maximum run time, because the run waits for an order that exceeds it.
+    var consumer = new ConsumerProcess.Setup(System.getProperty("java.class.path"), mode, 1_000, 6);
+    var options = new ConsumerCampaign.Options(consumer, DatabaseType.H2, 2, 0, List.of(), seed);
     return new ConsumerCampaign(options, directory).run(System.out);
   }
 }

@@ -18,13 +18,17 @@ class ExactlyOnceCommandTest {
     "--kills=-1, --kills needs a number from 0",
     "--consumer=local, outside-xa",
     "--checkout=missing, Build it",
+    "--consumer=xa --checkout=missing, Build it",
+    "--consumer=xa --only=flood, dropped-commit",
+    "--consumer=xa --database=h2 --database-events=1, postgresql or mariadb",
+    "--consumer=outside-xa --database-events=1, needs --consumer xa",
     "--rounds=1, Unknown option"
   })
   void rejectsABadOption(String option, String message) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(output, true, UTF_8);
 
-    assertThat(Main.run(List.of("exactly-once", option), out, out)).isEqualTo(3);
+    assertThat(Main.run(List.of(("exactly-once " + option).split(" ")), out, out)).isEqualTo(3);
     assertThat(output.toString(UTF_8)).contains(message);
   }
 }

@@ -9,18 +9,22 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The table of bookings, read outside XA. Used by one thread. */
+/** The table of bookings and the row that jobs share, read outside XA. Used by one thread. */
 public final class Bookings implements AutoCloseable {
 
   private final DatabaseServer server;
   private Connection connection;
 
-  /** Creates the table. It has no key, which would hide an order that is booked twice. */
+  /**
+   * Creates the tables. The bookings have no key, which would hide an order that is booked twice.
+   */
   public Bookings(DatabaseServer server) throws SQLException {
     this.server = server;
     connection = DriverManager.getConnection(server.url());
     try (Statement statement = connection.createStatement()) {
       statement.execute("CREATE TABLE bookings (order_number BIGINT, written_by VARCHAR(100))");
+      statement.execute("CREATE TABLE shared (id INT PRIMARY KEY, updates BIGINT)");
+      statement.execute("INSERT INTO shared VALUES (1, 0)");
     }
   }
 
@@ -33,6 +37,13 @@ public final class Bookings implements AutoCloseable {
     return insert;
   }
 
+  /** Adds one to the shared row, which stays locked until the transaction ends. */
+  public static void updateSharedRow(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("UPDATE shared SET updates = updates + 1 WHERE id = 1");
+    }
+  }
+
   /** Replaces the connection after a restart of the server. */
   public void reconnect() throws SQLException {
     connection.close();
@@ -41,8 +52,25 @@ public final class Bookings implements AutoCloseable {
 
   /** Returns the number of committed rows. */
   public long count() throws SQLException {
+    return number("SELECT COUNT(*) FROM bookings");
+  }
+
+  /** Returns the number of committed updates of the shared row. */
+  public long sharedCount() throws SQLException {
+    return number("SELECT updates FROM shared");
+  }
+
+  /** Returns whether a transaction or a prepared branch holds the shared row. */
+  public boolean isSharedRowLocked() throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet found = statement.executeQuery("SELECT COUNT(*) FROM bookings")) {
+        ResultSet free = statement.executeQuery("SELECT id FROM shared FOR UPDATE SKIP LOCKED")) {
+      return !free.next();
+    }
+  }
+
+  private long number(String query) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet found = statement.executeQuery(query)) {
       found.next();
       return found.getLong(1);
     }
@@ -66,7 +94,7 @@ public final class Bookings implements AutoCloseable {
     try (Statement statement = connection.createStatement();
         ResultSet found = statement.executeQuery(server.inDoubtQuery())) {
       while (found.next()) {
-        names.add(found.getString(1));
+        names.add(found.getString(found.getMetaData().getColumnCount()));
       }
     }
     return names;

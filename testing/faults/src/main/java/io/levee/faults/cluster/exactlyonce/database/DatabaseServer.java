@@ -5,16 +5,11 @@ import java.io.IOException;
 /** A running database server that only this campaign uses. */
 public interface DatabaseServer extends AutoCloseable {
 
-  /** Returns the JDBC URL, with the user name. */
+  /** Returns the JDBC URL, with the administrator's name. */
   String url();
 
-  /** Returns the query that lists the prepared branches by name. */
+  /** Returns the query that lists the prepared branches, with their names in its last column. */
   String inDoubtQuery();
-
-  /** Ends the server without a shutdown, and waits until it has recovered. */
-  default void crashAndRestart() throws IOException {
-    throw new UnsupportedOperationException("Only PostgreSQL can be killed");
-  }
 
   /** Stops the server. Its files stay. */
   @Override
