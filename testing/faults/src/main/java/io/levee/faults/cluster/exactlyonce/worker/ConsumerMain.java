@@ -81,13 +81,14 @@ public final class ConsumerMain implements QueueHandler {
   private final long maxRunMillis;
   private final CommitPause pause = new CommitPause(session -> say(PAUSED + " " + session));
 
-  /** Kills restart an overrun, so without a limit they could take all workers. */
+  /** One overrun at a time, so that they never take all workers. */
   private final Semaphore overrun = new Semaphore(1);
 
   private final XADataSource database;
   private volatile String url;
   private volatile XADataSource driver;
   private volatile Narayana narayana;
+  private volatile long firstOverrun;
   private boolean stopping;
 
   private ConsumerMain(Mode mode, long maxRunMillis) {
@@ -105,9 +106,12 @@ public final class ConsumerMain implements QueueHandler {
       store.declare(ORDERS);
       store.declare(INVOICES);
       store.collections().declare(COUNTS);
-      if (Boolean.parseBoolean(args[5])) {
+      boolean hasEvents = Boolean.parseBoolean(args[5]);
+      if (hasEvents && sent(store) == 0) {
         StoreAging.age(store, ORDERS);
       }
+      // A job that was running at two kills runs alone, so its overrun would delay all others.
+      service.firstOverrun = hasEvents ? sent(store) + 1 : 1;
       say(OPENED);
       service.run(store, directory, Integer.parseInt(args[4]));
     }
@@ -281,7 +285,7 @@ public final class ConsumerMain implements QueueHandler {
       throw new IOException("this order fails once");
     } else if (attempt == 1 && retriesOnce(order)) {
       return Settlement.RETRY;
-    } else if (attempt == 1 && overruns(order) && overrun.tryAcquire()) {
+    } else if (attempt == 1 && overruns(order) && order >= firstOverrun && overrun.tryAcquire()) {
       try {
         Thread.sleep(2 * maxRunMillis);
       } finally {

@@ -29,17 +29,15 @@ public final class ConsumerProcess implements AutoCloseable {
 
   private final Setup setup;
   private final Path directory;
-  private final boolean aged;
+  private final boolean hasEvents;
   private ChildProcess child;
   private int starts;
 
-  /**
-   * Starts nothing yet. If {@code aged}, the first start {@linkplain StoreAging ages} the store.
-   */
-  public ConsumerProcess(Setup setup, Path directory, boolean aged) {
+  /** Starts nothing yet. For a run with database events, the first start ages the store. */
+  public ConsumerProcess(Setup setup, Path directory, boolean hasEvents) {
     this.setup = setup;
     this.directory = directory;
-    this.aged = aged;
+    this.hasEvents = hasEvents;
   }
 
   /** Returns once the store is open, which is just before Narayana starts. */
@@ -49,7 +47,7 @@ public final class ConsumerProcess implements AutoCloseable {
         Launcher.java(setup.classPath(), JVM_OPTIONS, ConsumerMain.class)
             .arguments(directory.toString(), url, setup.mode().name())
             .arguments(Long.toString(setup.maxRunMillis()), Integer.toString(setup.attempts()))
-            .arguments(Boolean.toString(aged && starts == 1))
+            .arguments(Boolean.toString(hasEvents))
             .errorsTo(log())
             .start();
     expect(ConsumerMain.OPENED, "open its store");
