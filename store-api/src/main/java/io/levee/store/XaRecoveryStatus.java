@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * What a transaction manager's recovery last found in its databases.
  *
- * @param unavailableDatabases for each database that is unreachable or cannot prepare, the reason
+ * @param unavailableDatabases for each database that is unreachable, or cannot prepare or write,
+ *     the reason
  * @param pendingBranches how many database branches recovery has yet to complete
  * @param blockedBranches for each pending branch that needs an operator, what to do
  */

@@ -27,7 +27,7 @@ public final class XaRecoveryMeters implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     new Binding<>(registry, () -> Optional.of(source.get()), Tags.empty())
-        .about("Databases that are unreachable or cannot prepare")
+        .about("Databases that are unreachable, or cannot prepare or write")
         .gauge("xa.databases.unavailable", status -> status.unavailableDatabases().size())
         .about("Database branches that recovery has yet to complete")
         .gauge("xa.branches.pending", XaRecoveryStatus::pendingBranches)

@@ -1,5 +1,6 @@
 package io.levee.narayana.jdbc;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
@@ -25,7 +26,8 @@ final class BranchFaults {
   private static final Set<String> WAIT_ENDED = Set.of("55P03", "57014", "70100", "HYT00");
 
   private static final int MARIADB_SESSION_KILLED = 1927;
-  private static final Set<Integer> MARIADB_DISK_FAULT = Set.of(1021, 1114);
+  private static final int MARIADB_DISK_FULL = 1021;
+  private static final int MARIADB_TABLE_FULL = 1114;
   private static final Set<Integer> MARIADB_READ_ONLY = Set.of(1290, 1836);
   private static final int MARIADB_LOCK_TIMEOUT = 1205;
 
@@ -37,6 +39,7 @@ final class BranchFaults {
   private SQLException lost;
   private SQLException serverFault;
   private SQLException refusedWrite;
+  private SQLException fullTable;
   private SQLException endedWait;
   private boolean workEnded;
   private boolean blockedAtEnd;
@@ -75,10 +78,12 @@ final class BranchFaults {
     int code = dialect == Dialect.MARIADB ? error.getErrorCode() : 0;
     if (isConnectionError(error, state) || code == MARIADB_SESSION_KILLED) {
       noteLost(error);
-    } else if (DISK_FAULT.contains(state) || MARIADB_DISK_FAULT.contains(code)) {
+    } else if (DISK_FAULT.contains(state) || code == MARIADB_DISK_FULL) {
       serverFault = error;
     } else if (state.equals(READ_ONLY) || MARIADB_READ_ONLY.contains(code)) {
       refusedWrite = error;
+    } else if (code == MARIADB_TABLE_FULL) {
+      fullTable = error;
     } else if (WAIT_ENDED.contains(state)
         || code == MARIADB_LOCK_TIMEOUT
         || error instanceof SQLTimeoutException) {
@@ -101,17 +106,23 @@ final class BranchFaults {
     return lost != null;
   }
 
-  /** Returns whether a write was refused as read-only, which the job may have asked for itself. */
-  synchronized boolean hasRefusedWrite() {
-    return refusedWrite != null;
+  /** Asks the server about errors that a job can also cause by itself, after the rollback. */
+  synchronized void askServer(Connection connection) {
+    try {
+      if (refusedWrite != null && Dialect.inspect(connection).isReadOnly()) {
+        serverFault = refusedWrite;
+      } else if (fullTable != null && dialect.meansFullDisk(connection, fullTable)) {
+        serverFault = fullTable;
+      }
+    } catch (SQLException e) {
+      note(e);
+    }
   }
 
-  synchronized void noteServerIsReadOnly() {
-    serverFault = refusedWrite;
-  }
-
-  synchronized boolean isServerAtFault() {
-    return serverFault != null;
+  /** Returns why the server refuses the writes of every job. */
+  synchronized Optional<String> serverFault() {
+    return Optional.ofNullable(serverFault)
+        .map(error -> "The database %s cannot write: %s".formatted(database, error.getMessage()));
   }
 
   /** Call it before this branch reports trouble of its own. */
@@ -127,10 +138,12 @@ final class BranchFaults {
   /** {@code timedOut} is whether the job has exceeded its maximum run time. */
   synchronized Optional<Outage> outage(boolean timedOut) {
     if (serverFault != null) {
-      return outage("The database %s cannot write: %s", serverFault, true);
+      return serverFault().map(message -> new Outage(message, serverFault, true));
     }
     if (lost != null) {
-      return outage("The connection to the database %s was lost: %s", lost, false);
+      String message =
+          "A connection has failed in the database %s: %s".formatted(database, lost.getMessage());
+      return Optional.of(new Outage(message, lost, false));
     }
     if (troubledAtEnd && (endedWait != null || (timedOut && waitedNanos >= NOTABLE_WAIT_NANOS))) {
       String message =
@@ -139,9 +152,5 @@ final class BranchFaults {
       return Optional.of(new Outage(message, endedWait, blockedAtEnd));
     }
     return Optional.empty();
-  }
-
-  private Optional<Outage> outage(String format, SQLException cause, boolean certain) {
-    return Optional.of(new Outage(format.formatted(database, cause.getMessage()), cause, certain));
   }
 }

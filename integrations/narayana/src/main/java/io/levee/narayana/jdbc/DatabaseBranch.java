@@ -48,6 +48,7 @@ public final class DatabaseBranch extends NamedResource {
   private volatile boolean prepared;
   private volatile boolean refused; // the database has rolled back instead of preparing
   private volatile boolean completed;
+  private volatile boolean committed;
   private volatile boolean missingIsHazard;
   private volatile long workSeconds; // the network timeout of the application's calls; 0 for none
   private volatile long xaSeconds; // that of the XA calls, if it is lower
@@ -263,6 +264,7 @@ public final class DatabaseBranch extends NamedResource {
     try {
       super.commit(xid, onePhase);
       completed = true;
+      committed = true;
     } catch (XAException e) {
       faults.note(e);
       throw onePhase ? withErrorCode(e) : failedCommit(xid, e);
@@ -345,10 +347,14 @@ public final class DatabaseBranch extends NamedResource {
     }
     boolean reusable =
         completed && !cancelled && !exposed && !settingChanged && restoreAutoCommit();
-    if (faults.hasRefusedWrite() && completed && !disconnected) {
-      checkReadOnly();
+    if (completed && !disconnected) {
+      faults.askServer(driverConnection());
     }
-    if (!reusable || faults.isServerAtFault()) { // a new connection may reach another server
+    Optional<String> serverFault = faults.serverFault();
+    if (serverFault.isPresent() || committed) {
+      health.setWriteFault(serverFault);
+    }
+    if (!reusable || serverFault.isPresent()) { // a new connection may reach another server
       pooled.getHandler().setFlushOnly();
     }
     try {
@@ -358,16 +364,6 @@ public final class DatabaseBranch extends NamedResource {
     }
     if (started && !completed && !refused) {
       health.abandon(session);
-    }
-  }
-
-  private void checkReadOnly() {
-    try {
-      if (Dialect.inspect(driverConnection()).isReadOnly()) {
-        faults.noteServerIsReadOnly();
-      }
-    } catch (SQLException e) {
-      faults.note(e);
     }
   }
 

@@ -2,6 +2,7 @@ package io.levee.narayana.jdbc;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a database's transactions and its recovery tell each other. A transaction reports trouble,
@@ -11,6 +12,7 @@ public final class DatabaseHealth {
 
   private final List<Session.Handle> abandoned = new ArrayList<>();
   private volatile Runnable listener = () -> {};
+  private volatile Optional<String> writeFault = Optional.empty();
   private long reports;
   private long checkedReports;
   private boolean blocking;
@@ -20,6 +22,15 @@ public final class DatabaseHealth {
   /** Sets what runs after each report. It must not block. */
   public void onReport(Runnable action) {
     listener = action;
+  }
+
+  /** Returns why the server has refused a write, unless a branch has committed since. */
+  public Optional<String> writeFault() {
+    return writeFault;
+  }
+
+  void setWriteFault(Optional<String> reason) {
+    writeFault = reason;
   }
 
   void report() {

@@ -172,6 +172,20 @@ enum Dialect {
       }
     }
 
+    /** The server also calls a table in memory or a temporary one full. */
+    @Override
+    boolean meansFullDisk(Connection connection, SQLException tableFull) throws SQLException {
+      String query =
+          "select 1 from information_schema.tables where table_schema = database()"
+              + " and engine = 'InnoDB' and locate(concat('''', table_name, ''''), ?) > 0";
+      try (PreparedStatement find = connection.prepareStatement(query)) {
+        find.setString(1, tableFull.getMessage());
+        try (ResultSet row = find.executeQuery()) {
+          return row.next();
+        }
+      }
+    }
+
     @Override
     boolean hasMoved(Connection connection, Session session) throws SQLException {
       if (!session.mayMove()) {
@@ -240,6 +254,10 @@ enum Dialect {
         .filter(Objects::nonNull)
         .map(xid -> new PreparedBranch(xid, Optional.empty(), Optional.empty(), false))
         .toList();
+  }
+
+  boolean meansFullDisk(Connection connection, SQLException tableFull) throws SQLException {
+    return false;
   }
 
   /** Returns whether the driver has replaced {@code session} with another. */

@@ -3,17 +3,17 @@ package io.levee.narayana.jdbc;
 import io.agroal.api.AgroalDataSourceListener;
 import io.agroal.pool.wrapper.ConnectionWrapper;
 import java.lang.System.Logger.Level;
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Adds to a pooled connection outside XA what users expect of a pool, and Agroal does not do. */
-final class LocalConnection implements InvocationHandler {
+final class LocalConnection {
 
   private static final System.Logger log = System.getLogger(LocalConnection.class.getName());
 
@@ -27,54 +27,64 @@ final class LocalConnection implements InvocationHandler {
         @Override
         public void beforeConnectionReturn(Connection connection) {
           try {
-            if (!connection.getAutoCommit()) {
-              connection.rollback();
-            }
+            connection.setAutoCommit(false); // a transaction may have begun in SQL
+            connection.rollback();
+            connection.setAutoCommit(true);
           } catch (SQLException e) {
             log.log(Level.DEBUG, "Cannot roll back a returned connection; it is broken", e);
           }
         }
       };
 
+  private final String database;
   private final ConnectionWrapper pooled;
+  private final BooleanSupplier inTransaction;
+  private final Connection connection;
 
-  private LocalConnection(ConnectionWrapper pooled) {
+  private LocalConnection(
+      String database, ConnectionWrapper pooled, BooleanSupplier inTransaction) {
+    this.database = database;
     this.pooled = pooled;
+    this.inTransaction = inTransaction;
+    this.connection = (Connection) guard(Connection.class, pooled);
   }
 
   static Connection of(String database, ConnectionWrapper pooled, BooleanSupplier inTransaction) {
-    pooled
-        .getHandler()
-        .transactionCheckCallback(
-            () -> {
-              if (inTransaction.getAsBoolean()) {
-                throw new SQLException(
-                    ("This connection to %s was opened outside the XA transaction, and cannot join"
-                            + " it. Get a connection inside the transaction.")
-                        .formatted(database),
-                    JdbcGuard.INVALID_TRANSACTION_STATE);
-              }
-              return false;
-            });
-    return (Connection)
-        Proxy.newProxyInstance(
-            LocalConnection.class.getClassLoader(),
-            new Class<?>[] {Connection.class},
-            new LocalConnection(pooled));
+    return new LocalConnection(database, pooled, inTransaction).connection;
   }
 
-  @Override
-  public Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
-    if (method.getName().equals("equals")) {
-      return proxy == arguments[0];
+  private Object guard(Class<?> type, Object target) {
+    return Proxy.newProxyInstance(
+        LocalConnection.class.getClassLoader(),
+        new Class<?>[] {type},
+        (proxy, method, arguments) ->
+            method.getName().equals("equals")
+                ? proxy == arguments[0]
+                : call(target, method, arguments));
+  }
+
+  private Object call(Object target, Method method, Object[] arguments) throws Throwable {
+    String name = method.getName();
+    boolean createsStatement = Statement.class.isAssignableFrom(method.getReturnType());
+    if ((createsStatement || name.startsWith("execute")) && inTransaction.getAsBoolean()) {
+      throw new SQLException(
+          ("This connection to %s was opened outside the XA transaction, and cannot join it. Get a"
+                  + " connection inside the transaction.")
+              .formatted(database),
+          JdbcGuard.INVALID_TRANSACTION_STATE);
     }
-    if (LASTING.contains(method.getName()) && !pooled.isClosed()) {
+    if (LASTING.contains(name) && !pooled.isClosed()) {
       pooled.getHandler().setFlushOnly();
     }
+    Object result;
     try {
-      return method.invoke(pooled, arguments);
+      result = method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }
+    if (createsStatement) {
+      return guard(method.getReturnType(), result);
+    }
+    return method.getReturnType() == Connection.class ? connection : result;
   }
 }

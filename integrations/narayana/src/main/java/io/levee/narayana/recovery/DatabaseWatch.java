@@ -16,6 +16,7 @@ final class DatabaseWatch {
   private final RecoveryTimer timer;
   private RecoveryConnection connection; // null while the database is unreachable
   private boolean closed;
+  private volatile boolean reconnecting;
   private volatile Optional<String> problem = Optional.empty();
 
   /** {@code pass} runs after each connection attempt, and returns whether branches remain. */
@@ -49,7 +50,13 @@ final class DatabaseWatch {
 
   /** Returns why the database cannot take part in transactions. */
   Optional<String> problem() {
-    return problem;
+    return problem
+        .or(
+            () ->
+                reconnecting
+                    ? Optional.of("XA recovery is reconnecting to " + name())
+                    : Optional.empty())
+        .or(health()::writeFault);
   }
 
   /** The caller holds the lock. */
@@ -64,6 +71,7 @@ final class DatabaseWatch {
           || (connection != null && connection.refresh() && !connection.session().isReplica())) {
         return;
       }
+      reconnecting |= connection != null && !connection.session().isReplica();
       disconnect();
     }
     try {
@@ -98,6 +106,7 @@ final class DatabaseWatch {
       ConsumerLog.info("The database %s is available.".formatted(name()));
     }
     problem = now;
+    reconnecting = false;
   }
 
   /** The caller holds the lock. */

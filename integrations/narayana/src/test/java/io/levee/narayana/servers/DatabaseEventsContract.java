@@ -1,6 +1,7 @@
 package io.levee.narayana.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.store.BranchId;
@@ -9,6 +10,8 @@ import io.levee.testkit.process.database.SqlServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Properties;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -194,6 +198,13 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
       send(3);
       consume(this::book).drain();
       assertThat(runs).hasValueBetween(1, 3);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(narayana.recoveryStatus().unavailableDatabases())
+                      .singleElement()
+                      .asString()
+                      .contains("shop cannot write"));
     } finally {
       admin(readOnlyStatement(false));
     }
@@ -201,6 +212,24 @@ abstract class DatabaseEventsContract<S extends SqlServer> extends ServerCase<S>
     consume(this::book);
 
     assertBooked(3);
+  }
+
+  @Test
+  void anOrdinaryConnectionNeitherEscapesATransactionNorLeavesOne() throws SQLException {
+    DataSource source = narayana.dataSource(shop.source);
+    try (Connection local = source.getConnection();
+        PreparedStatement early = local.prepareStatement("insert into bookings values (0)")) {
+      assertThatThrownBy(() -> narayana.transact(early::execute))
+          .hasMessageContaining("opened outside the XA transaction");
+      local.createStatement().execute("begin");
+      early.execute();
+    }
+
+    try (Connection next = source.getConnection()) {
+      next.createStatement().execute("insert into bookings values (1)");
+    }
+
+    assertThat(admin("select job from bookings")).containsExactly("1");
   }
 
   /** Each hung session keeps its row locked in the server, and a later job needs that row. */

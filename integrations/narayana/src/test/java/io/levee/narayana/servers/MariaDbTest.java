@@ -159,6 +159,33 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
   }
 
   @Test
+  void aFullTableIsAnOutageOnlyIfItIsOnDisk() throws SQLException {
+    admin("create table scratch (n int) engine = memory max_rows = 10");
+    send(1);
+    consume(
+            (job, tx) -> {
+              execute("insert into scratch select seq from seq_1_to_9000000");
+              return Settlement.ACKNOWLEDGE;
+            })
+        .drain();
+    assertThat(deadLetters()).singleElement().asString().contains("'scratch' is full");
+    store.purge(FAILED);
+    send(1);
+
+    consume(
+        (job, tx) -> {
+          if (runs.get() == 2) {
+            execute(
+                "signal sqlstate 'HY000' set mysql_errno = 1114, message_text = \"'stock' is full\"");
+          }
+          return book(job, tx);
+        });
+
+    assertBooked(1);
+    assertThat(runs).hasValue(3);
+  }
+
+  @Test
   void twoSourcesWithOneUrlHaveSeparateBranches() throws Exception {
     stopNarayana();
     XADataSource first = HookedSource.driver(url());
