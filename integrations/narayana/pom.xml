@@ -87,4 +87,14 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>ci</id>
+      <properties>
+        <!-- The slow tests mostly wait for database servers and timeouts. -->
+        <levee.test.jvms>3</levee.test.jvms>
+      </properties>
+    </profile>
+  </profiles>
 </project>
