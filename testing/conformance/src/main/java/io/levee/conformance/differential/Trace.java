@@ -54,10 +54,21 @@ final class Trace {
    * first in its step, because it races with the step's own results.
    */
   synchronized void notified(String source, Throwable failure) {
+    if (isStaleAcknowledgement(failure)) {
+      note(failure.toString());
+      return;
+    }
     observe(source, failure);
     if (!aborted) {
       Collections.rotate(steps.get(steps.size() - 1), 1);
     }
+  }
+
+  /** Levee does not report these to the exception listener. Their effects are still compared. */
+  private boolean isStaleAcknowledgement(Throwable failure) {
+    String text = String.valueOf(failure.getMessage());
+    return notesAt(steps.size() - 1).contains(RECEIVED_BEFORE_RECONNECT)
+        && (text.startsWith("Unmatched acknowledge") || text.startsWith("Could not correlate"));
   }
 
   /** Adds context to the current step that is not compared, but may explain a difference. */
