@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import javax.transaction.xa.XAException;
+import org.apache.activemq.command.MessageAck;
 import org.slf4j.LoggerFactory;
 
 /** What the clients observed in each step of one run, and which features the run exercised. */
@@ -22,6 +23,7 @@ final class Trace {
   static final String EMPTY_AFTER_RECONNECT = "empty transaction after a reconnect";
   static final String SENT_BEFORE_RECONNECT = "the sends of a transaction were replayed";
   static final String RECEIVED_BEFORE_RECONNECT = "unacknowledged messages at a reconnect";
+  static final String STALE_DISCARD = "a discarded range matched only in part";
 
   private final List<List<String>> steps = new ArrayList<>();
   private final Set<String> covered = new TreeSet<>();
@@ -56,6 +58,9 @@ final class Trace {
   synchronized void notified(String source, Throwable failure) {
     if (isStaleAcknowledgement(failure)) {
       note(failure.toString());
+      if (failure.getMessage().contains("ackType = " + MessageAck.POISON_ACK_TYPE)) {
+        note(STALE_DISCARD);
+      }
       return;
     }
     observe(source, failure);
