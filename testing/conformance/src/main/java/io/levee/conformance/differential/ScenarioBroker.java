@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.activemq.advisory.AdvisorySupport;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.TransportConnector;
@@ -30,6 +31,17 @@ import org.apache.activemq.command.ActiveMQDestination;
 
 /** The broker of one run. It keeps its data directory across restarts. */
 final class ScenarioBroker {
+
+  static {
+    // Parallel brokers share these, and a first use publishes the path before it is filled in.
+    Stream.of(
+            AdvisorySupport.CONNECTION_ADVISORY_TOPIC,
+            AdvisorySupport.QUEUE_ADVISORY_TOPIC,
+            AdvisorySupport.TOPIC_ADVISORY_TOPIC,
+            AdvisorySupport.TEMP_QUEUE_ADVISORY_TOPIC,
+            AdvisorySupport.TEMP_TOPIC_ADVISORY_TOPIC)
+        .forEach(ActiveMQDestination::getDestinationPaths);
+  }
 
   private final Path directory;
   private final StoreSetup store;
