@@ -147,4 +147,13 @@ public interface DtxStore {
    * @param limit the maximum number of operations, 1 to 100,000
    */
   Page<BranchOperation> operations(BranchId branch, int afterOrdinal, int limit);
+
+  /**
+   * Returns the id that this store was given at its creation, or empty if it has none. Backups of
+   * it have the same. A transaction manager can log it, so that it does not look for a branch in
+   * another store.
+   */
+  default Optional<String> storeId() {
+    return Optional.empty();
+  }
 }

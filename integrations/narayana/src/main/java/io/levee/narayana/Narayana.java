@@ -168,6 +168,7 @@ public final class Narayana implements AutoCloseable {
   private void add(String name, MessageStore store) {
     XaResourceManager branches = new XaResourceManager(store);
     NarayanaRecovery recovery = new NarayanaRecovery(name, branches);
+    runtime.decisions().stores().register(name, store);
     runtime.recoverWith(recovery);
     stores.add(new RegisteredStore(name, store, branches, recovery));
   }

@@ -101,6 +101,25 @@ final class LifeCycleTest {
   }
 
   @Test
+  void aDecisionOutlastsAStartWithAnotherStore() throws Exception {
+    start("node");
+    String id = store.dtx().storeId().orElseThrow();
+    closeStoreAfterItsPrepare(true);
+    narayana.close();
+
+    store = LevelDbMessageStore.open(directory.resolve("empty"), StoreOptions.DEFAULT);
+    start("node");
+    assertThat(narayana.recoveryStatus().blockedBranches()).singleElement().asString().contains(id);
+    narayana.close();
+    store.close();
+
+    open();
+    start("node");
+    assertResolvedWith(1);
+    assertThat(narayana.recoveryStatus().pendingBranches()).isZero();
+  }
+
+  @Test
   void timeoutsStillFireAfterARestart() throws Exception {
     start("node");
     narayana.transact(this::send);

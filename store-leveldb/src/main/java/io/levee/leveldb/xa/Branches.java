@@ -10,6 +10,7 @@ import io.levee.leveldb.commit.Commit;
 import io.levee.leveldb.commit.StoreGateway;
 import io.levee.leveldb.damage.DamageErrors;
 import io.levee.leveldb.key.EntryRecord;
+import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.HoldRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.PreparedRecord;
@@ -159,6 +160,16 @@ public final class Branches implements DtxStore {
         endedAtMillis == 0 ? OptionalLong.empty() : OptionalLong.of(endedAtMillis),
         branch.record().operations(),
         branch.record().bytes());
+  }
+
+  @Override
+  public Optional<String> storeId() {
+    byte[] key = Keys.store(FormatRecord.NAME);
+    return access.reading(
+        () ->
+            engine
+                .get(key)
+                .map(stored -> FormatRecord.fromBytes(key, stored).storeId().toString()));
   }
 
   @Override

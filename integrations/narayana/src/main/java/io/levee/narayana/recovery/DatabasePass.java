@@ -121,6 +121,9 @@ final class DatabasePass {
   private Problem whyNotCommitted(
       BranchId id, LoggedBranch branch, Optional<Survey> own, boolean last) {
     String subject = "Cannot commit the XA branch %s in %s".formatted(id, branch.database());
+    if (branch.wrongStore().isPresent()) {
+      return unreachable(subject + ": " + branch.wrongStore().get(), branch, last);
+    }
     if (isRegistered(branch) && own.isEmpty()) {
       return new Problem(Kind.WAITING, subject);
     }
@@ -136,8 +139,12 @@ final class DatabasePass {
     String message =
         "%s: it was prepared on %s, but %s. Start the program with the earlier database and user."
             .formatted(subject, prepared, now);
+    return unreachable(message, branch, last);
+  }
+
+  private Problem unreachable(String message, LoggedBranch branch, boolean last) {
     String discard =
-        " If you have made sure that its rows are committed, delete the file %s below %s instead."
+        " If you have made sure that it has committed, delete the file %s below %s instead."
             .formatted(Survey.transactionOf(branch.xid()).fileStringForm(), log);
     return new Problem(Kind.BLOCKED, last ? message + discard : message);
   }

@@ -7,7 +7,7 @@ import io.levee.narayana.jdbc.DatabaseBranch;
 import javax.transaction.xa.XAResource;
 
 /**
- * Logs each resource's name, and a database's location too. The location goes into the field for
+ * Logs each resource's name, and a database's location or a store's id. Those go into the field for
  * the product's version, which 1.0.0 leaves empty and ignores.
  */
 public final class LocationLogger implements XAResourceRecordWrappingPlugin {
@@ -19,6 +19,10 @@ public final class LocationLogger implements XAResourceRecordWrappingPlugin {
     names.transcribeWrapperData(entry);
     if (entry.value() instanceof DatabaseBranch branch) {
       entry.setProductVersion(branch.loggedLocation());
+    } else {
+      ResourceScan.stores()
+          .flatMap(stores -> stores.loggedForm(entry.getJndiName()))
+          .ifPresent(entry::setProductVersion);
     }
   }
 

@@ -16,15 +16,22 @@ final class LoggedBranch implements XAResource {
   private final Xid xid;
   private final String database;
   private final Optional<Location> location;
+  private final Optional<String> wrongStore;
   private boolean ended;
   private XAException heuristic; // null unless the database has reported one
 
   /** {@code database} is null if the resource was enlisted without a name. */
-  LoggedBranch(Recovery recovery, Xid xid, String database, Optional<Location> location) {
+  LoggedBranch(
+      Recovery recovery,
+      Xid xid,
+      String database,
+      Optional<Location> location,
+      Optional<String> wrongStore) {
     this.recovery = recovery;
     this.xid = xid;
     this.database = database;
     this.location = location;
+    this.wrongStore = wrongStore;
   }
 
   Xid xid() {
@@ -38,6 +45,11 @@ final class LoggedBranch implements XAResource {
   /** Empty in an entry of 1.0.0, and for a resource that the application has enlisted. */
   Optional<Location> location() {
     return location;
+  }
+
+  /** Returns what to do if this is instead the branch of a store that has been exchanged. */
+  Optional<String> wrongStore() {
+    return wrongStore;
   }
 
   void committed() {

@@ -46,6 +46,7 @@ public final class Recovery implements RecoveryModule {
 
   private final Object lock = new Object(); // held for a whole pass
   private final Map<Uid, Scope> scopes = new HashMap<>(); // of the decisions read so far
+  private final StoreIds stores = new StoreIds();
   private final Problems problems = new Problems();
   private final List<RecoveryTimer> timers = new ArrayList<>();
   private final RecoveryTimer otherResources;
@@ -72,6 +73,10 @@ public final class Recovery implements RecoveryModule {
   /** Returns the module that must follow this one in Narayana's scans. */
   public ResourceScan resourceScan() {
     return resources;
+  }
+
+  public StoreIds stores() {
+    return stores;
   }
 
   /** Call it after the first scan, when every resource is registered. */
@@ -202,8 +207,18 @@ public final class Recovery implements RecoveryModule {
             || databases.stream().anyMatch(known -> known.name().equals(name))
             || (Thread.holdsLock(lock) && current != null && current.lists(logged.getXid()));
     return database
-        ? Optional.of(new LoggedBranch(this, logged.getXid(), name, location))
+        ? Optional.of(new LoggedBranch(this, logged.getXid(), name, location, Optional.empty()))
         : Optional.empty();
+  }
+
+  /** Narayana would take a branch for committed because the wrong store does not list it. */
+  Optional<XAResource> branchOfAnotherStore(XAResourceRecord logged) {
+    String name = logged.getJndiName();
+    return stores
+        .mismatch(name, logged.getProductVersion())
+        .map(
+            why ->
+                new LoggedBranch(this, logged.getXid(), name, Optional.empty(), Optional.of(why)));
   }
 
   /** Passes on an operator's request to forget a heuristic outcome. */

@@ -2,6 +2,7 @@ package io.levee.narayana.recovery;
 
 import com.arjuna.ats.internal.jta.recovery.arjunacore.XARecoveryModule;
 import com.arjuna.ats.internal.jta.resources.arjunacore.XAResourceRecord;
+import java.util.Optional;
 import javax.transaction.xa.XAResource;
 
 /** Narayana's scan of resources, except that {@link Recovery} answers for the databases. */
@@ -29,7 +30,13 @@ public final class ResourceScan extends XARecoveryModule {
       return database;
     }
     synchronized (this) {
-      return super.getNewXAResource(logged);
+      XAResource listing = super.getNewXAResource(logged);
+      return listing != null ? listing : recovery.branchOfAnotherStore(logged).orElse(null);
     }
+  }
+
+  /** Returns the stores of the Narayana that was started last. */
+  static synchronized Optional<StoreIds> stores() {
+    return Optional.ofNullable(instance).map(scan -> scan.recovery.stores());
   }
 }

@@ -111,6 +111,20 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
   }
 
   @Test
+  void aLoggedStoreIdIsRead() throws Exception {
+    stopNarayana();
+    restoreLogOf("1.1.0-store-id");
+
+    startNarayana();
+
+    assertThat(narayana.recoveryStatus().blockedBranches())
+        .hasSize(2)
+        .anyMatch(problem -> problem.contains("2a9fc248-af70-497e-8c09-df7ea80bffbc"))
+        .noneMatch(problem -> problem.contains("delete the file"));
+    Files.delete(decisions().get(0));
+  }
+
+  @Test
   void aBranchThatHasSetItsRoleIsCommitted() throws SQLException {
     send(1);
 

@@ -1,0 +1,45 @@
+package io.levee.narayana.recovery;
+
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.worker.ConsumerLog;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Which store each name stands for. Its id is logged, as a database's location is. */
+public final class StoreIds {
+
+  private static final String PREFIX = "levee-store-1 ";
+
+  private final Map<String, String> logged = new ConcurrentHashMap<>();
+
+  StoreIds() {}
+
+  /** Call it before the store takes part in a scan. */
+  public void register(String name, MessageStore store) {
+    Optional<String> id = Optional.empty();
+    try {
+      id = store.dtx().storeId();
+    } catch (StoreException e) {
+      ConsumerLog.warn("Cannot read the id of the store %s.".formatted(name), e);
+    }
+    id.ifPresentOrElse(known -> logged.put(name, PREFIX + known), () -> logged.remove(name));
+  }
+
+  /** {@code name} is null for a resource without one. */
+  Optional<String> loggedForm(String name) {
+    return Optional.ofNullable(name).map(logged::get);
+  }
+
+  /** Returns what to do if {@code name} is no longer the store that an entry has logged. */
+  Optional<String> mismatch(String name, String entry) {
+    return loggedForm(name)
+        .filter(now -> entry != null && entry.startsWith(PREFIX) && !entry.equals(now))
+        .map(
+            now ->
+                ("it was prepared in the store with the id %s, but that name now has the store %s."
+                        + " Start the program with the earlier store's directory.")
+                    .formatted(entry.substring(PREFIX.length()), now.substring(PREFIX.length())));
+  }
+}
