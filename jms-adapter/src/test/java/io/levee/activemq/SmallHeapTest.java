@@ -177,15 +177,19 @@ final class SmallHeapTest {
     assertInputIsConsumedAndNoPartIsLeft();
   }
 
+  /**
+   * With less than 43 MiB free the branch is prepared in parts, and its second phase needs no room.
+   * With more than 34 MiB free the second phase fits. The sizes keep about 8 MiB from both limits.
+   */
   @Test
   void aSecondPhaseThatWouldExhaustTheHeapStaysInDoubtUntilThereIsRoom() throws Exception {
-    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "96m");
+    try (BrokerProcess broker = BrokerProcess.withHeap(directory, "104m");
         TransactedClient branch = new TransactedClient(url(broker), Kind.XA_TWO_PHASE);
         TransactedClient other = new TransactedClient(url(broker), Kind.LOCAL)) {
       branch.begin();
       branch.send(QUEUE, 26_000, 1, 0);
       branch.prepare();
-      other.send(QUEUE, 700, BODY, 0);
+      other.send(QUEUE, 920, BODY, 0);
       assertThatThrownBy(() -> branch.resource().commit(XaBrokerCase.xid(1), false))
           .hasMessageContainingAll("still in doubt", "-Xmx");
 
