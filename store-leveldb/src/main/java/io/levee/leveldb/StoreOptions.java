@@ -58,8 +58,9 @@ import java.util.function.Function;
  *     smaller ones are copied into the index. At the maximum, all are copied, which compresses them
  *     but writes each several times. 1 byte to 1 MiB; default 256
  * @param index the index of a new store. If empty, the default, the system property {@code
- *     levee.index} decides, or else LevelDB is used where its library loads and RocksDB elsewhere.
- *     An existing store keeps its index
+ *     levee.index} decides, or else RocksDB is preferred on a network mount, macOS and Windows, and
+ *     LevelDB elsewhere. If that library does not load, the other one is used. An existing store
+ *     keeps its index
  * @param scrubIntervalMillis the time between two passes of the {@link io.levee.store.Scrubber},
  *     which verifies all checksums in the background; 0 for passes on request only. Up to 3,650
  *     days; default 7 days

@@ -6,6 +6,7 @@ import io.levee.engine.KeyRange;
 import io.levee.leveldb.commit.EngineErrors;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.StoreCopier;
 import io.levee.leveldb.engine.salvage.Findings;
 import io.levee.leveldb.engine.salvage.RepairTarget;
 import io.levee.leveldb.engine.salvage.Salvage;
@@ -85,8 +86,7 @@ public final class StoreRepair {
       ProgressListener progress)
       throws IOException {
     EngineOptions engineOptions =
-        options
-            .engineOptions()
+        StoreCopier.withLibraryIn(target.libraryHome(), options.engineOptions())
             .withToleratesDamage(false)
             .withIndex(options.index().orElse(target.index()));
     byte[] firstKey = Keys.store(FormatRecord.NAME);

@@ -1,6 +1,9 @@
 package io.levee.activemq.lifecycle;
 
 import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.BranchInfo;
 import io.levee.store.CollectionInfo;
 import io.levee.store.MessageStore;
@@ -11,14 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.apache.activemq.util.IOHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Deletes all messages before a broker starts. Scheduled ones stay, as they do with ActiveMQ's own
- * stores; where there are none the whole directory goes, and so does a store that is damaged. One
- * that does not open for another reason stays, and the broker does not start.
+ * stores; where there are none all files go, and so does a store that is damaged. One that does not
+ * open for another reason stays, and the broker does not start.
  */
 final class StartClean {
 
@@ -29,9 +31,27 @@ final class StartClean {
 
   /** Deletes what is in {@code place}; {@code opening} opens the store that is there. */
   static void run(Path place, Callable<MessageStore> opening) throws Exception {
-    boolean emptied = Files.exists(place.resolve("CURRENT")) && emptiedAroundJobs(place, opening);
-    if (!emptied && !IOHelper.deleteFile(place.toFile())) {
-      throw new IOException("Cannot delete " + place.toAbsolutePath());
+    boolean emptied = StoreDirectory.hasIndex(place) && emptiedAroundJobs(place, opening);
+    if (!emptied) {
+      delete(place);
+    }
+  }
+
+  /** Follows a symbolic link, because the store may be on another disk. */
+  private static void delete(Path place) throws IOException {
+    try {
+      if (Files.isDirectory(place)) {
+        for (Path file : DurableFiles.list(place)) {
+          // A former owner would take a new epoch of the same number for its own.
+          if (!file.getFileName().toString().startsWith(Epoch.PREFIX)) {
+            DurableFiles.deleteTree(file);
+          }
+        }
+      } else {
+        Files.deleteIfExists(place);
+      }
+    } catch (IOException e) {
+      throw new IOException("Cannot delete %s: %s".formatted(place.toAbsolutePath(), e), e);
     }
   }
 

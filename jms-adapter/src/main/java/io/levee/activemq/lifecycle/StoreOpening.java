@@ -45,7 +45,7 @@ public final class StoreOpening {
    * A broker that has its store there already keeps it.
    */
   public static void requireNotAStore(Path place) throws IOException {
-    if (Files.exists(place.resolveSibling("CURRENT")) && !Files.exists(place)) {
+    if (StoreDirectory.hasIndex(place.getParent()) && !Files.exists(place)) {
       throw new IOException(
           ("%s is itself a store, but a broker keeps its store in the subdirectory 'store'. Set"
                   + " directory to the parent of 'store', or move this store to NEW/store and set"

@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.topic.NoLocalNote;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
@@ -102,9 +103,7 @@ public final class StoreCopy implements AutoCloseable {
     MessageStore empty = opening.call();
     try {
       note(empty, STATE, BEGUN);
-      if (!IOHelper.deleteFile(partial.toFile())) {
-        throw new IOException("Cannot delete " + partial);
-      }
+      DurableFiles.deleteTree(partial);
       return empty;
     } catch (Exception e) {
       empty.close();

@@ -9,6 +9,7 @@ import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.EngineOptions;
 import io.levee.leveldb.engine.LevelDbEngine;
 import io.levee.leveldb.engine.OpenedEngine;
+import io.levee.leveldb.engine.directory.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,8 +101,10 @@ public final class TemporaryLists implements PListStore {
   }
 
   private static void delete(File database) throws IOException {
-    if (!IOHelper.deleteFile(database)) {
-      throw new IOException("Cannot delete " + database.getAbsolutePath());
+    try {
+      DurableFiles.deleteTree(database.toPath());
+    } catch (IOException e) {
+      throw new IOException("Cannot delete %s: %s".formatted(database.getAbsolutePath(), e), e);
     }
   }
 

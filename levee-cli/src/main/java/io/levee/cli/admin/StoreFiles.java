@@ -48,13 +48,16 @@ final class StoreFiles extends SimpleFileVisitor<Path> {
   }
 
   private void add(Path file) throws IOException {
-    String name = store.relativize(file).toString();
+    // On a network mount, a subdirectory holds the files of a store that is open or was killed.
+    Path first = store.resolve(store.relativize(file).getName(0));
+    Path home = first.getFileName().toString().startsWith("owner-") ? first : store;
+    String name = home.relativize(file).toString();
     if (name.startsWith("levee.damaged.")) {
       bytes.merge("damaged originals", Files.size(file), Long::sum);
     } else if (!name.startsWith("levee.kept")) {
       bytes.merge(use(file), Files.size(file), Long::sum);
     } else if (!isSameFile(
-        store.resolve(file.getFileName().toString().replace("dropped-", "")), file)) {
+        home.resolve(file.getFileName().toString().replace("dropped-", "")), file)) {
       bytes.merge("kept for repair", Files.size(file), Long::sum);
     }
   }

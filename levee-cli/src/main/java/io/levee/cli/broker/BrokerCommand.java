@@ -100,7 +100,7 @@ public final class BrokerCommand implements Callable<Integer> {
       paramLabel = "INDEX",
       converter = IndexConverter.class,
       description =
-          "Index of a new store: leveldb or rocksdb (default: leveldb where its library loads).")
+          "Index of a new store: leveldb or rocksdb (default: leveldb on a local Linux disk).")
   private IndexType index;
 
   @Option(names = "--jmx", description = "Register the broker's JMX MBeans.")

@@ -97,7 +97,7 @@ public final class DemoCommand implements Callable<Integer> {
       paramLabel = "INDEX",
       converter = IndexConverter.class,
       description =
-          "Index of a new store: leveldb or rocksdb (default: leveldb where its library loads).")
+          "Index of a new store: leveldb or rocksdb (default: leveldb on a local Linux disk).")
   private IndexType index;
 
   @Mixin private Output output;

@@ -86,7 +86,7 @@ final class BackgroundScrubber implements Scrubber {
     } catch (IOException e) {
       log.warn(
           "Ignoring {}, which cannot be read: {}. The next scrub starts from the beginning.",
-          location.directory().resolve(ScrubState.FILE),
+          location.files().resolve(ScrubState.FILE),
           location.plain(e));
     }
     state = saved;

@@ -36,8 +36,8 @@ import java.util.function.Consumer;
  *     levee.native.dir} decides, or else it is unpacked beside the data; for another user's store,
  *     in a private temporary directory
  * @param index the index of a new store. If empty, the system property {@code levee.index} decides,
- *     or else LevelDB is used where its library loads and RocksDB elsewhere. An existing store
- *     keeps its index
+ *     or else RocksDB is preferred on a network mount, macOS and Windows, and LevelDB elsewhere. If
+ *     that library does not load, the other one is used. An existing store keeps its index
  * @param scrub how often and how fast the files are verified in the background
  */
 public record EngineOptions(

@@ -8,6 +8,7 @@ import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.Mount;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.IndexFiles;
 import io.levee.leveldb.engine.index.IndexLibraries;
@@ -70,9 +71,13 @@ public final class IndexConversion {
     try {
       StoreDirectory store = StoreDirectory.existing(directory);
       try (DirectoryLock lock = DirectoryLock.take(store.path())) {
-        store.requireCurrentFile();
-        Epoch epoch = Epoch.raise(store.path());
-        return new IndexConversion(store, epoch, target, options, progress).convert();
+        Epoch epoch = Epoch.raise(store.path(), Mount.of(store.path()).isNetwork());
+        try {
+          return new IndexConversion(store.ownedBy(epoch), epoch, target, options, progress)
+              .convert();
+        } finally {
+          epoch.release();
+        }
       }
     } catch (IOException e) {
       throw new EngineException(
@@ -84,6 +89,7 @@ public final class IndexConversion {
   }
 
   private Result convert() throws IOException {
+    store.requireCurrentFile();
     StoreValidation validation = StoreValidation.of(store);
     IndexType from = validation.files().type();
     boolean format1 = validation.format1().isPresent();
@@ -102,7 +108,7 @@ public final class IndexConversion {
       boolean migrated = format1 && from != target;
       if (migrated || !format1) {
         // Also completes a conversion that was interrupted after the switch.
-        StoreDirectory.markFormat(epoch.fencedPath(), target);
+        StoreDirectory.markFormat(epoch, target);
       }
       return new Result(from, entries, migrated, warnings);
     }
@@ -111,7 +117,7 @@ public final class IndexConversion {
   /** Refuses a store that an opening would refuse, so that repair still finds the old index. */
   private List<String> checkLog(StoreValidation validation, IndexReader source) throws IOException {
     RecoveredState state =
-        RecoveredState.read(store.path(), source, validation.files().wasClosed(), false);
+        RecoveredState.read(store.files(), source, validation.files().wasClosed(), false);
     return validation.report(state, false, false, List.of()).warnings(store.path());
   }
 
@@ -144,7 +150,7 @@ public final class IndexConversion {
   /** Older releases are locked out before they could meet an index that they cannot read. */
   private void install(StoreValidation validation, StagedIndex staged) throws IOException {
     validation.prepare(epoch);
-    StoreDirectory.markFormat(epoch.fencedPath(), IndexType.ROCKSDB);
+    StoreDirectory.markFormat(epoch, IndexType.ROCKSDB);
     staged.install();
     IndexFiles.markClosed(epoch.fencedPath());
   }

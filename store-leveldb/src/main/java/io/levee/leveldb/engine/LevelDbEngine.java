@@ -16,6 +16,7 @@ import io.levee.leveldb.engine.Opening.Held;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
 import io.levee.leveldb.engine.backup.SnapshotServer;
 import io.levee.leveldb.engine.directory.DiskSpace;
+import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.Index;
@@ -25,7 +26,6 @@ import io.levee.leveldb.engine.log.SegmentFiles;
 import io.levee.leveldb.engine.migration.Format1Values;
 import io.levee.store.Scrubber;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -93,7 +93,10 @@ public final class LevelDbEngine implements RawEngine {
     appender = new LogAppender(location, commitLog, views, state);
     usage =
         new DiskUsage(
-            directory, commitLog::unusedBytes, commitLog::appendedBytes, scheduler::nanoTime);
+            location.files(),
+            commitLog::unusedBytes,
+            commitLog::appendedBytes,
+            scheduler::nanoTime);
     long indexBufferBytes = options.indexSettings(directory).writeBufferBytes();
     writer =
         new IndexWriter(
@@ -120,7 +123,7 @@ public final class LevelDbEngine implements RawEngine {
             () -> approximateSizeBytes(EngineOptions.ALL_KEYS),
             space::usableBytes,
             options.floorBytes());
-    backups = new SnapshotServer(directory, location.fencedPath(), snapshot);
+    backups = new SnapshotServer(directory, epoch().fencedDirectory(), snapshot);
     created = state.log().segments().isEmpty();
     scrubber =
         new BackgroundScrubber(
@@ -174,6 +177,10 @@ public final class LevelDbEngine implements RawEngine {
    */
   public static OpenedEngine openReadOnly(Path directory, EngineOptions options) {
     return new Opening(directory, options).readOnly();
+  }
+
+  private Epoch epoch() {
+    return location.epoch().orElseThrow();
   }
 
   void start() {
@@ -299,7 +306,7 @@ public final class LevelDbEngine implements RawEngine {
   @Override
   public void checkpointTo(Path directory) {
     checkpointer.checkpoint();
-    IndexType type = StoreDirectory.recordedIndex(location.fencedPath());
+    IndexType type = StoreDirectory.recordedIndex(epoch().fencedDirectory());
     StoreCopier.write(directory, options.withIndex(type), snapshot::forEachEntry);
   }
 
@@ -334,15 +341,16 @@ public final class LevelDbEngine implements RawEngine {
     scrubber.stop();
     backups.stop();
     maintenance.stop();
-    try (var lock = held.lock();
-        segments;
-        commitLog) {
+    try (var lock = held.lock()) {
       boolean clean;
-      try (watched) {
+      try (segments;
+          commitLog;
+          watched) {
         clean = isOwned() && !appender.hasFailed() && finish();
       }
       if (clean && lock.isOn(location.directory())) {
         IndexFiles.markClosed(location.fencedPath());
+        epoch().release();
       }
     } catch (IOException e) {
       throw location.failure(Code.DIRECTORY, "the store's files cannot be closed: ", e);
@@ -351,7 +359,7 @@ public final class LevelDbEngine implements RawEngine {
 
   /** False if the store was taken over, or its directory was deleted or replaced. */
   private boolean isOwned() throws IOException {
-    return Files.isDirectory(location.fencedPath()) && held.lock().isOn(location.directory());
+    return epoch().isCurrent() && held.lock().isOn(location.directory());
   }
 
   /** Returns whether the index is at rest. Only a log that cannot be synced fails the close. */

@@ -60,6 +60,9 @@ final class LogAppender {
             log.append(batch, sync, active);
           }
           log.requireOwned();
+          if (sync) {
+            location.confirm();
+          }
           active.publish();
           return null;
         });
@@ -72,13 +75,16 @@ final class LogAppender {
           Overlay overlay = active;
           PendingRecord record = log.begin(batch, sync, overlay);
           int number = overlay.endBatch();
-          return () -> confirm(record, overlay, number);
+          return () -> confirm(record, sync, overlay, number);
         });
   }
 
-  private void confirm(PendingRecord record, Overlay overlay, int batch) {
+  private void confirm(PendingRecord record, boolean sync, Overlay overlay, int batch) {
     try {
       record.awaitSyncs(); // without the lock, so that the next batch can be written
+      if (sync) {
+        location.confirm();
+      }
     } catch (IOException e) {
       locked(
           () -> {

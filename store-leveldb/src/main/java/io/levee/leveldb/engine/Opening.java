@@ -11,6 +11,7 @@ import io.levee.leveldb.engine.directory.Ballast;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.Mount;
 import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.directory.UninterruptibleIo;
 import io.levee.leveldb.engine.index.Index;
@@ -85,9 +86,10 @@ record Opening(
   }
 
   private OpenedEngine openReadOnly() throws IOException {
-    StoreDirectory store = StoreDirectory.existing(directory);
-    DirectoryLock lock = DirectoryLock.takeForReading(store.path());
+    StoreDirectory found = StoreDirectory.existing(directory);
+    DirectoryLock lock = DirectoryLock.takeForReading(found.path());
     try {
+      StoreDirectory store = found.forReading();
       store.requireCurrentFile();
       StoreValidation validation = StoreValidation.of(store);
       DiskSpace space = new DiskSpace(store.path(), 0);
@@ -95,9 +97,9 @@ record Opening(
       try {
         RecoveredState state =
             RecoveredState.read(
-                store.path(), index, validation.files().wasClosed(), options.toleratesDamage());
+                store.files(), index, validation.files().wasClosed(), options.toleratesDamage());
         Engine engine =
-            ReadOnlyEngine.over(store.path(), index, state, space, () -> release(index, lock));
+            ReadOnlyEngine.over(store.files(), index, state, space, () -> release(index, lock));
         return new OpenedEngine(engine, validation.report(state, false, false, List.of()));
       } catch (IOException | RuntimeException | Error e) {
         index.close();
@@ -122,34 +124,60 @@ record Opening(
     try {
       DiskSpace space = new DiskSpace(store.path(), options.floorBytes());
       boolean released = ballast(store, space).releaseIfNeeded();
-      Epoch epoch = Epoch.raise(store.path()); // from here on, no former owner confirms a write
+      Mount mount = Mount.of(store.path());
+      mount.warnings(store.path()).forEach(log::warn);
+      // From here on, no former owner confirms a write.
+      Epoch epoch = Epoch.raise(store.path(), mount.isNetwork());
       Held held = new Held(new StoreLocation(store.path(), Optional.of(epoch)), space, lock);
-      try {
-        return store.isFresh()
-            ? create(store, epoch, held, released)
-            : recover(store, epoch, held, released, check);
-      } catch (ClosedByInterruptException e) {
-        throw e; // and the opening is repeated
-      } catch (IOException e) {
-        throw epoch.explain(unusable(e));
-      }
+      return open(store.ownedBy(epoch), epoch, held, released, check);
     } catch (IOException | RuntimeException | Error e) {
       lock.close();
       throw e;
     }
   }
 
+  private OpenedEngine open(
+      StoreDirectory store, Epoch epoch, Held held, boolean released, Consumer<Engine> check)
+      throws IOException {
+    try {
+      return store.isFresh()
+          ? create(store, epoch, held, released)
+          : recover(store, epoch, held, released, check);
+    } catch (ClosedByInterruptException e) {
+      throw e; // and the opening is repeated
+    } catch (IOException e) {
+      throw refusal(epoch, unusable(e));
+    } catch (EngineException e) {
+      throw refusal(epoch, e);
+    } catch (RuntimeException e) { // from the check
+      epoch.release();
+      throw e;
+    }
+  }
+
+  /** Files that a later owner has moved away look like damage, which would invite a repair. */
+  private static EngineException refusal(Epoch epoch, EngineException cause) {
+    EngineException refusal = cause.code() == Code.TAKEN_OVER ? cause : epoch.explain(cause);
+    if (!epoch.release()) {
+      return refusal;
+    }
+    String detail = refusal.detail();
+    String moved = detail.replace(epoch.files().toString(), epoch.mark().getParent().toString());
+    return moved.equals(detail) ? refusal : new EngineException(refusal.code(), moved, refusal);
+  }
+
   private OpenedEngine create(StoreDirectory store, Epoch epoch, Held held, boolean released)
       throws IOException {
-    IndexFiles.requireNoStore(store.path());
-    RecoveredState state = RecoveredState.empty(store.path());
+    IndexFiles.requireNoStore(store.files());
+    RecoveredState state = RecoveredState.empty(store.files());
     held.space().requireToOpen(Long.MAX_VALUE);
     DatabaseSettings settings = options.indexSettings(store.path());
-    IndexType type = IndexLibraries.choose(options.index(), settings.nativeDirectory());
+    IndexType type =
+        IndexLibraries.choose(options.index(), store.path(), settings.nativeDirectory());
     ballast(store, held.space()).refill();
     store.beginCreation();
-    StoreDirectory.markFormat(epoch.fencedPath(), type);
-    Index index = NativeIndex.open(type, store.path(), epoch, settings, true);
+    StoreDirectory.markFormat(epoch, type);
+    Index index = NativeIndex.open(type, store.files(), epoch, settings, true);
     try {
       store.endCreation();
     } catch (IOException | RuntimeException e) {
@@ -169,8 +197,9 @@ record Opening(
     try (IndexReader reader = validation.files().openReader()) {
       state =
           RecoveredState.read(
-              store.path(), reader, validation.files().wasClosed(), options.toleratesDamage());
-      try (Engine view = ReadOnlyEngine.over(store.path(), reader, state, held.space(), () -> {})) {
+              store.files(), reader, validation.files().wasClosed(), options.toleratesDamage());
+      try (Engine view =
+          ReadOnlyEngine.over(store.files(), reader, state, held.space(), () -> {})) {
         check.accept(view);
       }
     }
@@ -186,12 +215,12 @@ record Opening(
     List<String> damage =
         new ArrayList<>(
             validation.keepOriginals(
-                store.path(), epoch.fencedPath(), state, options.toleratesDamage()));
+                store.files(), epoch.fencedPath(), state, options.toleratesDamage()));
     LastStop lastStop = validation.files().wasClosed() ? LastStop.CLEAN : LastStop.UNCLEAN;
     ballast(store, held.space()).refill();
     validation.prepare(epoch);
-    StoreDirectory.markFormat(epoch.fencedPath(), type);
-    Index index = NativeIndex.open(type, store.path(), epoch, settings, false);
+    StoreDirectory.markFormat(epoch, type);
+    Index index = NativeIndex.open(type, store.files(), epoch, settings, false);
     LevelDbEngine engine = start(held, index, state, new StartState(type, lastStop));
     try {
       damage.addAll(engine.moveFormat1Values());
@@ -212,6 +241,15 @@ record Opening(
         asked.id());
   }
 
+  private static void warnOfLevelDb(StoreLocation location, IndexType type) {
+    if (type == IndexType.LEVELDB && location.isOnNetwork()) {
+      log.warn(
+          "The store in {} has a LevelDB index on a network mount, where an I/O error can crash the JVM. To avoid that, stop the store and run: levee convert {} --to rocksdb",
+          location.directory(),
+          location.directory());
+    }
+  }
+
   private LevelDbEngine start(Held held, Index opened, RecoveredState state, StartState found)
       throws IOException {
     Index index = indexDecorator.apply(opened);
@@ -226,6 +264,7 @@ record Opening(
         new LevelDbEngine(held, options, state, found, commitLog, index, stallTime, scheduler);
     try {
       engine.start();
+      warnOfLevelDb(held.location(), found.index());
       return engine;
     } catch (RuntimeException | Error e) { // no memory for a thread, perhaps
       closeAfter(e, engine::close);

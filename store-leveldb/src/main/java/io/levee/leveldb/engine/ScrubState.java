@@ -101,7 +101,7 @@ record ScrubState(Optional<Instant> lastPassEnd, Optional<Pass> pass, List<Scrub
     for (int left = in.readInt(); left > 0; left--) {
       findings.add(
           new ScrubFinding(
-              location.directory().resolve(in.readUTF()),
+              location.files().resolve(in.readUTF()),
               in.readLong(),
               in.readUTF(),
               in.readBoolean(),

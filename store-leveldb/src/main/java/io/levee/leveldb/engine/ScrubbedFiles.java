@@ -262,7 +262,7 @@ final class ScrubbedFiles {
   private void warnOfTransient(FileDamage damage) {
     log.warn(
         "{} failed verification at byte {}, but passed a second one: {}. Check the disk.",
-        location.directory().resolve(damage.name()),
+        location.files().resolve(damage.name()),
         damage.offset(),
         damage.problem());
   }
@@ -286,7 +286,7 @@ final class ScrubbedFiles {
       FileDamage damage, boolean live, UnreadableValues values, String advice) {
     requireWorking();
     return new ScrubFinding(
-        location.directory().resolve(damage.name()),
+        location.files().resolve(damage.name()),
         damage.offset(),
         damage.problem(),
         live,

@@ -151,7 +151,7 @@ final class SegmentCollector {
       unmovable.add(segment);
       log.warn(
           "Cannot reclaim {}, because {} bytes of its values are unreadable: {}. Run 'levee repair'.",
-          SegmentFiles.path(location.directory(), segment),
+          SegmentFiles.path(location.files(), segment),
           usage.liveBytes(),
           move.problem);
     }

@@ -63,8 +63,8 @@ public final class StoreCopier {
     }
   }
 
-  /** A library that is loaded must not move. */
-  private static EngineOptions withLibraryIn(Path directory, EngineOptions options) {
+  /** Unpacks the native library in {@code directory}, because a loaded one must not move. */
+  public static EngineOptions withLibraryIn(Path directory, EngineOptions options) {
     return options.withNativeDirectory(options.indexSettings(directory).nativeDirectory());
   }
 

@@ -16,6 +16,22 @@ import java.util.Optional;
  */
 record StoreLocation(Path directory, Optional<Epoch> epoch) {
 
+  /** The directory of the log and the index, as users know it. */
+  Path files() {
+    return epoch.map(Epoch::files).orElse(directory);
+  }
+
+  boolean isOnNetwork() {
+    return epoch.filter(Epoch::isOnNetwork).isPresent();
+  }
+
+  /** As {@link Epoch#confirm}. Call it between a sync and the confirmation of its commits. */
+  void confirm() throws IOException {
+    if (epoch.isPresent()) {
+      epoch.get().confirm();
+    }
+  }
+
   /** The name to reach files by. It stops working when another process takes the store over. */
   Path fencedPath() {
     return epoch.map(Epoch::fencedPath).orElse(directory);
@@ -30,7 +46,7 @@ record StoreLocation(Path directory, Optional<Epoch> epoch) {
   String plain(Exception e) {
     boolean onlyAFileName = e instanceof FileSystemException failed && failed.getReason() == null;
     String message = onlyAFileName || e.getMessage() == null ? e.toString() : e.getMessage();
-    return message.replace(fencedPath().toString(), directory.toString());
+    return message.replace(fencedPath().toString(), files().toString());
   }
 
   /** {@code TAKEN_OVER} if that is the cause of {@code failure}; otherwise {@code failure}. */

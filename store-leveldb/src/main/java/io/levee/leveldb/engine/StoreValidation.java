@@ -26,10 +26,10 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
 
   static StoreValidation of(StoreDirectory store) throws IOException {
     if (store.isFormat1()) {
-      Format1Logs logs = Format1Logs.validate(store.path());
+      Format1Logs logs = Format1Logs.validate(store.files());
       return new StoreValidation(logs.files(), Optional.of(logs));
     }
-    return new StoreValidation(IndexFiles.validateWithOptionalLog(store.path()), Optional.empty());
+    return new StoreValidation(IndexFiles.validateWithOptionalLog(store.files()), Optional.empty());
   }
 
   /**

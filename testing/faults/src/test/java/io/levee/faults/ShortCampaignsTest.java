@@ -46,7 +46,8 @@ class ShortCampaignsTest {
             .filter(entry -> Files.isDirectory(entry) || isStoreJar(entry))
             .toList();
     // A format 1 store has a LevelDB index.
-    boolean migrates = IndexLibraries.choose(index, work.resolve("native")) == IndexType.LEVELDB;
+    boolean migrates =
+        IndexLibraries.choose(index, work, work.resolve("native")) == IndexType.LEVELDB;
     Optional<Path> fixtures = migrates ? Optional.of(FIXTURES) : Optional.empty();
     return new Testbed(classPath, work, Optional.empty(), fixtures, index);
   }

@@ -3,10 +3,10 @@ package io.levee.ratis.directory;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import io.levee.ratis.log.ReplicationFormat;
 import io.levee.store.cluster.Peer;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -212,21 +212,11 @@ public final class RaftFiles {
   public void addSegments(List<Segment> segments) throws IOException {
     for (Segment segment : segments) {
       Path target = current.resolve(segment.file().getFileName());
-      if (segment.lastIndex().isEmpty() || !link(target, segment.file())) {
+      if (segment.lastIndex().isEmpty() || !FileSystemSupport.tryHardLink(target, segment.file())) {
         Files.copy(segment.file(), target);
       }
       DurableFiles.force(target);
     }
     DurableFiles.force(current);
-  }
-
-  /** Returns false if the file system has no hard links. */
-  private static boolean link(Path link, Path existing) throws IOException {
-    try {
-      Files.createLink(link, existing);
-      return true;
-    } catch (UnsupportedOperationException | FileSystemException e) {
-      return false;
-    }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class ReplicaDirectory implements AutoCloseable {
 
   /** Locks {@code path}, and creates it if it is missing. */
   public static ReplicaDirectory lock(Path path) throws IOException {
-    if (Files.exists(path.resolve("CURRENT"))) {
+    if (StoreDirectory.hasIndex(path)) {
       throw new StoreException(
           Code.DIRECTORY_UNUSABLE,
           ("%s is itself a store, but a node keeps its store in the subdirectory 'store'. To seed a"

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,16 +19,13 @@ import java.nio.file.Path;
  */
 final class ClientLock {
 
-  /** Beyond the content, because Windows does not let others read what is locked. */
-  private static final long POSITION = Integer.MAX_VALUE - 1;
-
   private ClientLock() {}
 
   /** Locks {@code request} until the result is closed. */
   static Closeable take(Path request) throws IOException {
     FileChannel channel = FileChannel.open(request, WRITE, NOFOLLOW_LINKS);
     try {
-      channel.lock(POSITION, 1, false);
+      channel.lock(FileSystemSupport.LOCK_POSITION, 1, false);
       return channel;
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -40,7 +38,7 @@ final class ClientLock {
       return false;
     }
     try (FileChannel channel = FileChannel.open(request, READ, NOFOLLOW_LINKS)) {
-      return channel.tryLock(POSITION, 1, true) == null;
+      return channel.tryLock(FileSystemSupport.LOCK_POSITION, 1, true) == null;
     } catch (OverlappingFileLockException e) { // the client is in this process
       return true;
     } catch (NoSuchFileException e) { // withdrawn meanwhile

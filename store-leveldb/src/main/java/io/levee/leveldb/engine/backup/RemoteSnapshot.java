@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -18,7 +19,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -133,11 +133,8 @@ public final class RemoteSnapshot implements Snapshot {
     String names = known.stream().limit(Spool.MAX_KNOWN_PIECES).collect(Collectors.joining("\n"));
     Files.writeString(
         unfinished, purpose == Purpose.INSPECTION ? purpose.word() : names, ISO_8859_1, CREATE_NEW);
-    PosixFileAttributeView posix =
-        Files.getFileAttributeView(unfinished, PosixFileAttributeView.class, NOFOLLOW_LINKS);
-    if (posix != null) { // the server may run as another user
-      posix.setPermissions(PosixFilePermissions.fromString("rw-r--r--"));
-    }
+    // The server may run as another user.
+    FileSystemSupport.trySetPermissions(unfinished, PosixFilePermissions.fromString("rw-r--r--"));
     if (purpose == Purpose.INSPECTION) {
       lock.close();
       lock = ClientLock.take(unfinished);

@@ -1,7 +1,9 @@
 package io.levee.leveldb.engine.backup;
 
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -75,6 +77,8 @@ public final class SnapshotServer {
         try {
           answerBell();
           warned = false;
+        } catch (NoSuchFileException e) {
+          log.debug("{} is gone, which the store's next write reports", directory, e);
         } catch (IOException e) {
           if (!warned) {
             log.warn("Cannot read the backup requests in {}", directory, e);
@@ -93,6 +97,7 @@ public final class SnapshotServer {
   }
 
   private void answerBell() throws IOException {
+    FileSystemSupport.refresh(directory); // or a request from another host waits for a minute
     Path bell = fencedPath.resolve(Spool.BELL);
     if (!Spool.exists(bell)) {
       return;

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -77,13 +78,7 @@ record Spool(Path directory, String id) {
       Thread.currentThread().interrupt();
       throw new EngineException(Code.FAILED, "The transfer of the snapshot was interrupted.", e);
     }
-    refresh(directory);
-  }
-
-  /** Opening a directory makes an NFS client drop the names that it has cached. */
-  @SuppressWarnings("StreamResourceLeak") // closed at once
-  private static void refresh(Path directory) throws IOException {
-    Files.newDirectoryStream(directory).close();
+    FileSystemSupport.refresh(directory);
   }
 
   /** Deletes the request first, so that the server stops adding parts. */

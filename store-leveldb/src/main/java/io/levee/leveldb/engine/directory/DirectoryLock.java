@@ -9,6 +9,7 @@ import io.levee.engine.EngineException.Code;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -99,9 +100,9 @@ public final class DirectoryLock implements AutoCloseable {
     FileChannel channel =
         shared ? FileChannel.open(file, READ) : FileChannel.open(file, CREATE, READ, WRITE);
     try {
-      FileLock lock = channel.tryLock(0, Long.MAX_VALUE, shared);
+      FileLock lock = tryLock(channel, shared);
       if (lock == null) {
-        boolean readersOnly = !shared && channel.tryLock(0, Long.MAX_VALUE, true) != null;
+        boolean readersOnly = !shared && tryLock(channel, true) != null;
         String owner = readersOnly ? ", read-only" : readOwner(channel);
         channel.close();
         throw new EngineException(
@@ -120,9 +121,20 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
+  /** The range overlaps the whole-file lock of earlier releases. */
+  private static FileLock tryLock(FileChannel channel, boolean shared) throws IOException {
+    return channel.tryLock(FileSystemSupport.LOCK_POSITION, 1, shared);
+  }
+
   private static String readOwner(FileChannel channel) throws IOException {
     ByteBuffer text = ByteBuffer.allocate(32);
-    channel.read(text, 0);
+    try {
+      channel.read(text, 0);
+    } catch (ClosedByInterruptException e) {
+      throw e;
+    } catch (IOException e) {
+      return ""; // on Windows and SMB, the lock of an earlier release keeps readers out
+    }
     String owner = new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
     return owner.isEmpty() ? "" : ", process " + owner;
   }

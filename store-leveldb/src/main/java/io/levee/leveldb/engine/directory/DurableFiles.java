@@ -2,18 +2,24 @@ package io.levee.leveldb.engine.directory;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Forces to stable storage what LevelDB 1.13 leaves in memory: the file {@code CURRENT}, and the
@@ -24,8 +30,9 @@ import java.util.stream.Stream;
  */
 public final class DurableFiles {
 
-  /** Opens no directory, and forces no file that is open for reading; elsewhere both work. */
-  public static final boolean WINDOWS = System.getProperty("os.name").startsWith("Windows");
+  private static final Logger log = LoggerFactory.getLogger(DurableFiles.class);
+
+  private static final String TRASH = ".levee-trash-";
 
   private DurableFiles() {}
 
@@ -38,10 +45,14 @@ public final class DurableFiles {
   }
 
   public static void force(Path path) throws IOException {
-    if (!WINDOWS || !Files.isDirectory(path)) {
-      try (AsynchronousFileChannel file = openToForce(path, WINDOWS ? WRITE : READ)) {
-        file.force(true);
-      }
+    if (Files.isDirectory(path)) {
+      FileSystemSupport.syncDirectory(path);
+      return;
+    }
+    // Windows syncs no file that is open only for reading.
+    try (AsynchronousFileChannel file =
+        openToForce(path, FileSystemSupport.WINDOWS ? WRITE : READ)) {
+      file.force(true);
     }
   }
 
@@ -74,18 +85,65 @@ public final class DurableFiles {
   }
 
   /**
-   * Deletes a file or a directory tree if it exists. Follows no symbolic link, and does not sync.
+   * Deletes a file or a directory tree if it exists. Follows no symbolic link, and does not sync. A
+   * tree whose deleted files are still open on a network mount moves to a hidden name instead.
    */
   public static void deleteTree(Path root) throws IOException {
+    if (!delete(root) && Files.isDirectory(root, NOFOLLOW_LINKS)) {
+      moveToTrash(root);
+    }
+  }
+
+  /** Returns false if files remain that were deleted while they are open. */
+  private static boolean delete(Path path) throws IOException {
     try {
-      if (Files.isDirectory(root, NOFOLLOW_LINKS)) {
-        for (Path entry : list(root)) {
-          deleteTree(entry);
+      if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+        boolean emptied = true;
+        for (Path entry : list(path)) {
+          emptied &= delete(entry);
+        }
+        if (!emptied) {
+          return false;
         }
       }
-      Files.delete(root);
+      Files.delete(path);
+      return true;
     } catch (NoSuchFileException e) {
-      // It is already gone.
+      return true;
+    } catch (DirectoryNotEmptyException e) {
+      if (list(path).stream().allMatch(FileSystemSupport::isDeletedWhileOpen)) {
+        return false;
+      }
+      throw e;
+    } catch (FileSystemException e) {
+      if (FileSystemSupport.isDeletedWhileOpen(path)) {
+        return false;
+      }
+      throw e;
     }
+  }
+
+  /** Deletes a file or tree that does no harm if it stays. */
+  static void deleteIfPossible(Path path) {
+    try {
+      delete(path);
+    } catch (IOException e) {
+      log.debug("Cannot delete {} yet", path, e);
+    }
+  }
+
+  /** Frees the name of a directory that holds only deleted files. */
+  static void moveToTrash(Path directory) throws IOException {
+    emptyTrash(directory.toAbsolutePath().getParent());
+    Files.move(directory, directory.resolveSibling(TRASH + UUID.randomUUID()), ATOMIC_MOVE);
+  }
+
+  static boolean isTrash(Path path) {
+    return path.getFileName().toString().startsWith(TRASH);
+  }
+
+  /** Deletes what {@link #deleteTree} has left in {@code directory}, unless it is still open. */
+  static void emptyTrash(Path directory) throws IOException {
+    list(directory).stream().filter(DurableFiles::isTrash).forEach(DurableFiles::deleteIfPossible);
   }
 }

@@ -35,7 +35,7 @@ public final class PositionalFile implements AutoCloseable {
   /** Opens {@code path}. */
   public static PositionalFile open(Path path, OpenOption... options) throws IOException {
     // Windows runs its completion loop on the executor, so it keeps the default pool.
-    ExecutorService executor = DurableFiles.WINDOWS ? null : CALLING_THREAD;
+    ExecutorService executor = FileSystemSupport.WINDOWS ? null : CALLING_THREAD;
     return new PositionalFile(AsynchronousFileChannel.open(path, Set.of(options), executor));
   }
 

@@ -8,6 +8,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -159,7 +160,13 @@ public final class StagedTarget implements Closeable {
     if (Files.exists(path)) {
       // An operator may have prepared the empty target to restrict who can read the messages.
       if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-        Files.setPosixFilePermissions(staging, Files.getPosixFilePermissions(path));
+        Set<PosixFilePermission> wanted = Files.getPosixFilePermissions(path);
+        if (!FileSystemSupport.trySetPermissions(staging, wanted)
+            && !wanted.equals(Files.getPosixFilePermissions(staging))) {
+          throw new IOException(
+              "Cannot give the output the permissions of %s. Delete that empty target first."
+                  .formatted(path));
+        }
       }
       Files.delete(path);
     }

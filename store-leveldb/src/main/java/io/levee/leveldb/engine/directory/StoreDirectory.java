@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The directory of one store, and what may lie in it:
@@ -26,6 +27,8 @@ import java.util.stream.Stream;
  *   levee.closed                                 the store was closed, with files of this length
  *   levee.lock  levee.ballast  levee.native/     ours, without data
  *   levee.epoch.n  levee.names.n  levee.former.n who may change the others, see Epoch, EpochSymlink
+ *   owner-n/                                     on a network mount, the log and the index of a
+ *                                                store that is open or was killed; see OwnerDirectory
  *   lost+found  .*                               the file system's
  * </pre>
  *
@@ -64,7 +67,9 @@ public final class StoreDirectory {
   private static final Pattern WITHOUT_DATA =
       Pattern.compile(
           "LOCK|LOG|LOG\\.old|\\d+\\.dbtmp|lost|levee\\..*|lost\\+found|\\..*|"
-              + ROCKSDB_NOTES.pattern());
+              + ROCKSDB_NOTES.pattern()
+              + "|"
+              + OwnerDirectory.NAME.pattern());
   private static final Pattern OWN_MARKS =
       Pattern.compile("FORMAT-\\d+|LOCK|levee\\.(?:lock|epoch\\.\\d+)");
   private static final String CREATING = "levee.creating";
@@ -72,8 +77,16 @@ public final class StoreDirectory {
 
   private final Path path;
 
+  /** Empty until the store is locked, because its owner may be moving the files. */
+  private final Optional<Path> files;
+
   private StoreDirectory(Path path) {
+    this(path, Optional.empty());
+  }
+
+  private StoreDirectory(Path path, Optional<Path> files) {
     this.path = path;
+    this.files = files;
   }
 
   /** The directory at {@code path}, made with its parents if it is missing. */
@@ -104,8 +117,7 @@ public final class StoreDirectory {
    */
   public static boolean holdsStore(Path path) throws IOException {
     if (!Files.isDirectory(path) || !Files.isReadable(path)) {
-      return Files.exists(path.resolve("CURRENT"))
-          && Files.exists(path.resolve(DirectoryLock.FILE));
+      return hasIndex(path) && Files.exists(path.resolve(DirectoryLock.FILE));
     }
     boolean data = false;
     boolean marked = false;
@@ -172,6 +184,50 @@ public final class StoreDirectory {
     return path;
   }
 
+  /** This store as {@code epoch} owns it. */
+  public StoreDirectory ownedBy(Epoch epoch) {
+    return new StoreDirectory(path, Optional.of(epoch.files()));
+  }
+
+  /** This store for a process that has locked it for reading. */
+  public StoreDirectory forReading() throws IOException {
+    return new StoreDirectory(path, Optional.of(filesForReading(path)));
+  }
+
+  /** As {@link #files}, for a process that has locked the store in {@code path} for reading. */
+  public static Path filesForReading(Path path) throws IOException {
+    return OwnerDirectory.locate(path);
+  }
+
+  /** The directory that holds the log and the index. Known only for a locked store. */
+  public Path files() {
+    return files.orElseThrow();
+  }
+
+  /** The entries of the store in {@code path} and of its owner directories. Needs no lock. */
+  public static List<Path> entries(Path path) throws IOException {
+    return new StoreDirectory(path).entries();
+  }
+
+  private List<Path> entries() throws IOException {
+    List<Path> found = new ArrayList<>(DurableFiles.list(path));
+    for (Path owner : files.isPresent() ? List.of(files()) : OwnerDirectory.in(path).values()) {
+      if (!owner.equals(path)) {
+        found.addAll(OwnerDirectory.entries(owner));
+      }
+    }
+    return found;
+  }
+
+  /** Whether {@code path} is itself the directory of a store that has been created. */
+  public static boolean hasIndex(Path path) {
+    return Files.exists(path.resolve("CURRENT")) || Files.exists(path.resolve(FORMAT));
+  }
+
+  static boolean isData(Path file) {
+    return DATA.matcher(file.getFileName().toString()).matches();
+  }
+
   /**
    * Whether a store is to be made here. What a creation that never ended has left behind is removed
    * first: nobody was handed that store, so nothing in it was ever acknowledged.
@@ -190,7 +246,7 @@ public final class StoreDirectory {
     if (!data.isEmpty() && !data.contains("CURRENT")) {
       throw new EngineException(
           Code.CORRUPT,
-          path.resolve("CURRENT")
+          files().resolve("CURRENT")
               + " is missing beside "
               + data.get(0)
               + "; put it back if you can");
@@ -202,13 +258,17 @@ public final class StoreDirectory {
     return !Files.exists(path.resolve(FORMAT)) && names(NumberedFiles.SEGMENT).isEmpty();
   }
 
-  /** Durably marks the store in {@code fencedPath} as format 2 with an index of {@code type}. */
-  public static void markFormat(Path fencedPath, IndexType type) throws IOException {
+  /** Durably marks the store as format 2 with an index of {@code type}. */
+  public static void markFormat(Epoch epoch, IndexType type) throws IOException {
+    Path fencedPath = epoch.fencedDirectory();
+    epoch.confirm();
     if (type == IndexType.ROCKSDB) {
       mark(fencedPath.resolve(ROCKSDB), "This Levee store has a RocksDB index. Keep this file.\n");
     } else {
-      for (String name : new StoreDirectory(fencedPath).names(ROCKSDB_NOTES)) {
-        Files.delete(fencedPath.resolve(name));
+      for (Path file : DurableFiles.list(epoch.fencedPath())) {
+        if (ROCKSDB_NOTES.matcher(file.getFileName().toString()).matches()) {
+          Files.delete(file);
+        }
       }
       if (Files.deleteIfExists(fencedPath.resolve(ROCKSDB))) {
         DurableFiles.force(fencedPath);
@@ -237,8 +297,8 @@ public final class StoreDirectory {
 
   /** Notes, for good, that a store is being made. */
   public void beginCreation() throws IOException {
-    Files.write(path.resolve(CREATING), new byte[0]);
-    DurableFiles.force(path);
+    Files.write(files().resolve(CREATING), new byte[0]);
+    DurableFiles.force(files());
   }
 
   /** Notes, for good, that the store is made; its parents' entries are durable as well. */
@@ -246,22 +306,25 @@ public final class StoreDirectory {
     for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
       DurableFiles.forceIfPossible(parent);
     }
-    Files.delete(path.resolve(CREATING));
-    DurableFiles.force(path);
+    Files.delete(files().resolve(CREATING));
+    DurableFiles.force(files());
   }
 
   /** Whether a creation was begun here and never ended; one that has left data is refused. */
   private boolean isUnfinished() throws IOException {
-    if (!Files.exists(path.resolve(CREATING))) {
+    List<Path> entries = entries();
+    Optional<Path> marker = entries.stream().filter(file -> file.endsWith(CREATING)).findAny();
+    if (marker.isEmpty()) {
       return false;
     }
-    for (String name : names(DATA)) {
+    for (Path file : entries) {
+      String name = file.getFileName().toString();
       if (NumberedFiles.TABLE.matcher(name).matches()
           || NumberedFiles.SEGMENT.matcher(name).matches()
-          || (name.endsWith(".log") && holdsBytes(name))) {
+          || (NumberedFiles.LOG.matcher(name).matches() && holdsBytes(file))) {
         throw new EngineException(
             Code.CORRUPT,
-            path.resolve(CREATING)
+            marker.get()
                 + " marks this store as incomplete, but "
                 + name
                 + " holds data; delete the marker to keep the store");
@@ -271,15 +334,17 @@ public final class StoreDirectory {
   }
 
   private void removeUnfinishedCreation() throws IOException {
-    Files.deleteIfExists(path.resolve("levee.closed")); // before the files that it lists
-    for (String name : names(DATA)) {
-      Files.delete(path.resolve(name));
+    Files.deleteIfExists(files().resolve("levee.closed")); // before the files that it lists
+    for (Path file : entries()) {
+      if (isData(file)) {
+        Files.delete(file);
+      }
     }
   }
 
   /** Whether a file holds anything but the zeros that LevelDB reserves. */
-  private boolean holdsBytes(String name) throws IOException {
-    try (InputStream in = Files.newInputStream(path.resolve(name))) {
+  private static boolean holdsBytes(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
       byte[] part = new byte[1 << 16];
       for (int read = in.read(part); read >= 0; read = in.read(part)) {
         for (int i = 0; i < read; i++) {
@@ -318,7 +383,8 @@ public final class StoreDirectory {
   }
 
   private StoreDirectory withoutForeignFiles() throws IOException {
-    for (String name : names(Pattern.compile(".*"))) {
+    for (Path file : DurableFiles.list(path)) {
+      String name = file.getFileName().toString();
       if (OTHER_FORMAT.matcher(name).matches() && !name.equals(FORMAT)) {
         throw new EngineException(
             Code.DIRECTORY,
@@ -326,7 +392,9 @@ public final class StoreDirectory {
       }
       if (name.equals(ImportMarker.FILE)) {
         ImportMarker.requireClaimed(path);
-      } else if (!DATA.matcher(name).matches() && !WITHOUT_DATA.matcher(name).matches()) {
+      } else if (!isData(file)
+          && !WITHOUT_DATA.matcher(name).matches()
+          && !FileSystemSupport.isDeletedWhileOpen(file)) {
         throw new EngineException(
             Code.DIRECTORY,
             path
@@ -339,12 +407,10 @@ public final class StoreDirectory {
   }
 
   private List<String> names(Pattern pattern) throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(pattern.asMatchPredicate())
-          .sorted()
-          .toList();
-    }
+    return entries().stream()
+        .map(file -> file.getFileName().toString())
+        .filter(pattern.asMatchPredicate())
+        .sorted()
+        .toList();
   }
 }

@@ -1,6 +1,7 @@
 /**
  * Guards for a store's directory: the lock, the epoch that fences a former owner, free disk space,
- * file access that interrupts cannot break, and the targets that commands write.
+ * what its file system can do, file access that interrupts cannot break, and the targets that
+ * commands write.
  *
  * <p>This package knows the names of the store's files, but not their contents.
  */

@@ -4,10 +4,12 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,7 +40,7 @@ public final class EpochSymlink {
   private static final String UNFINISHED = "levee.names.new";
 
   private final Epoch epoch;
-  private final Path name;
+  private final Path name; // null on a network mount, where the epoch's own directory fences
   private final Path aside;
   private AsciiAlias alias; // null unless file() needed one
 
@@ -49,16 +51,19 @@ public final class EpochSymlink {
   }
 
   /** The name for {@code epoch}, which has just begun. */
-  public static EpochSymlink of(Epoch epoch) {
+  public static EpochSymlink of(Epoch epoch) throws IOException {
+    if (epoch.isOnNetwork()) {
+      return new EpochSymlink(epoch, null, null);
+    }
     Path mark = epoch.mark();
     String number = mark.getFileName().toString().substring(Epoch.PREFIX.length());
     Path link = mark.resolveSibling(LINK_PREFIX + number);
     Path aside = mark.resolveSibling(ASIDE_PREFIX + number);
     try {
-      Files.createSymbolicLink(link, mark.getFileName());
-      return new EpochSymlink(epoch, link, aside);
-    } catch (UnsupportedOperationException | IOException e) {
-      return new EpochSymlink(epoch, mark, aside); // a file system without links
+      boolean linked = FileSystemSupport.trySymbolicLink(link, mark.getFileName());
+      return new EpochSymlink(epoch, linked ? link : mark, aside);
+    } catch (FileAlreadyExistsException e) {
+      return new EpochSymlink(epoch, mark, aside); // a copy of the store has left that name
     }
   }
 
@@ -82,13 +87,15 @@ public final class EpochSymlink {
     }
   }
 
-  /** Returns false if the owner of the link is deleting it concurrently. */
+  /** Returns false if no link can be made, or its owner is deleting it concurrently. */
   private static boolean redirect(Path link, Path aside) throws IOException {
     Path unfinished = link.resolveSibling(UNFINISHED);
     try {
       Path place = Files.createDirectories(aside.resolve("names"));
       Files.deleteIfExists(unfinished);
-      Files.createSymbolicLink(unfinished, link.getParent().relativize(place));
+      if (!FileSystemSupport.trySymbolicLink(unfinished, link.getParent().relativize(place))) {
+        return false;
+      }
       Files.move(unfinished, link, ATOMIC_MOVE);
       return true;
     } catch (NoSuchFileException e) {
@@ -129,13 +136,13 @@ public final class EpochSymlink {
 
   /** The store's directory by way of the link. */
   public Path fencedPath() {
-    return name.resolve("..");
+    return name == null ? epoch.fencedPath() : name.resolve("..");
   }
 
   /** The directory to open LevelDB in. It is valid until {@link #release}. */
   File file() throws IOException {
-    if (alias == null && AsciiAlias.isNeeded(name)) {
-      alias = AsciiAlias.of(name.getParent());
+    if (alias == null && AsciiAlias.isNeeded(fencedPath())) {
+      alias = AsciiAlias.of(epoch.mark().getParent());
     }
     return new UnresolvedFile(nativePath());
   }
@@ -149,7 +156,12 @@ public final class EpochSymlink {
 
   /** An alias replaces only the store's directory, so the path still passes through the link. */
   private Path nativePath() {
-    return alias == null ? fencedPath() : alias.path().resolve(name.getFileName()).resolve("..");
+    if (alias == null) {
+      return fencedPath();
+    }
+    return name == null
+        ? alias.path().resolve(epoch.files().getFileName())
+        : alias.path().resolve(name.getFileName()).resolve("..");
   }
 
   /** Removes the link and the alias once LevelDB is closed. The next opening deletes leftovers. */
@@ -157,6 +169,9 @@ public final class EpochSymlink {
     try {
       if (alias != null) {
         alias.close();
+      }
+      if (name == null) {
+        return;
       }
       if (Files.isSymbolicLink(name)) {
         Files.deleteIfExists(name);

@@ -4,6 +4,8 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.engine.spi.DatabaseProvider;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
+import io.levee.leveldb.engine.directory.Mount;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -26,33 +28,51 @@ public final class IndexLibraries {
   private IndexLibraries() {}
 
   /**
-   * Chooses the index of a new store and loads its library: {@code requested}, else the one in
-   * {@value #INDEX_PROPERTY}, else LevelDB if it loads, else RocksDB.
+   * Chooses the index of a new store in {@code directory} and loads its library: {@code requested},
+   * else the one in {@value #INDEX_PROPERTY}, else the better one for the place that loads.
    *
    * @throws EngineException {@code NATIVE_LIBRARY} if that library cannot be used
    */
-  public static IndexType choose(Optional<IndexType> requested, Path nativeDirectory)
-      throws IOException {
+  public static IndexType choose(
+      Optional<IndexType> requested, Path directory, Path nativeDirectory) throws IOException {
     Optional<IndexType> named = requested.or(IndexLibraries::fromProperty);
     if (named.isPresent()) {
       load(named.get(), nativeDirectory);
       return named.get();
     }
+    Optional<String> reason = reasonForRocksDb(directory);
+    IndexType first = reason.isPresent() ? IndexType.ROCKSDB : IndexType.LEVELDB;
+    IndexType second = reason.isPresent() ? IndexType.LEVELDB : IndexType.ROCKSDB;
     try {
-      load(IndexType.LEVELDB, nativeDirectory);
-      return IndexType.LEVELDB;
-    } catch (EngineException levelDb) {
+      load(first, nativeDirectory);
+      reason.ifPresent(why -> log.info("Using RocksDB for a new store, because {}.", why));
+      return first;
+    } catch (EngineException preferred) {
       try {
-        load(IndexType.ROCKSDB, nativeDirectory);
-      } catch (EngineException rocksDb) {
+        load(second, nativeDirectory);
+      } catch (EngineException other) {
         throw unavailable(
-            "neither index can be used. LevelDB: %s. RocksDB: %s"
-                .formatted(levelDb.detail(), rocksDb.detail()),
-            rocksDb);
+            "neither index can be used. %s: %s. %s: %s"
+                .formatted(first, preferred.detail(), second, other.detail()),
+            other);
       }
-      log.info("Using RocksDB for a new store, because LevelDB cannot run: {}", levelDb.detail());
-      return IndexType.ROCKSDB;
+      log.info(
+          "Using {} for a new store, because {} cannot run: {}", second, first, preferred.detail());
+      return second;
     }
+  }
+
+  /** LevelDB writes through memory maps, where an I/O error is a signal that ends the JVM. */
+  private static Optional<String> reasonForRocksDb(Path directory) throws IOException {
+    if (FileSystemSupport.WINDOWS || FileSystemSupport.MACOS) {
+      return Optional.of("it is the default on " + System.getProperty("os.name"));
+    }
+    if (Mount.of(directory).isNetwork()) {
+      return Optional.of(directory + " is on a network mount");
+    }
+    return FileSystemSupport.lacksSharedMaps(directory)
+        ? Optional.of("the file system of " + directory + " has no shared memory maps")
+        : Optional.empty();
   }
 
   /**

@@ -93,7 +93,7 @@ final class ManifestGuard {
         needed.add(name);
         log.warn(
             "Another program has deleted {}. It was put back from {}, and nothing is lost.",
-            epoch.mark().resolveSibling(name),
+            epoch.files().resolve(name),
             RetainedFiles.DIRECTORY);
       }
     }
@@ -128,7 +128,7 @@ final class ManifestGuard {
       log.warn(
           "Cannot update the hard links in {}: {}. Until that works, a power cut after a failed sync"
               + " may need 'levee repair'.",
-          epoch.mark().resolveSibling(RetainedFiles.DIRECTORY),
+          epoch.files().resolve(RetainedFiles.DIRECTORY),
           e.toString());
     }
   }

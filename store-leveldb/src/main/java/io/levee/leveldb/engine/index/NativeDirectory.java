@@ -8,6 +8,8 @@ import io.levee.engine.IndexType;
 import io.levee.engine.spi.DatabaseProvider;
 import io.levee.leveldb.engine.directory.DirectoryLock;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
+import io.levee.leveldb.engine.directory.Mount;
 import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -26,7 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chooses where a native library is unpacked. The owner of a store could swap a library in it, so
- * for another user's store it is loaded from a private temporary directory.
+ * for another user's store it is loaded from a private temporary directory. The same goes for a
+ * network mount, where a page of the library that cannot be read would crash the JVM.
  */
 final class NativeDirectory {
 
@@ -43,15 +46,15 @@ final class NativeDirectory {
 
   /** Loads the library from {@code directory}, unless that is in another user's store. */
   static void load(DatabaseProvider provider, Path directory) throws IOException {
-    Optional<Path> foreign =
-        isDefault(provider.type(), directory)
-            ? firstForeign(directory.toAbsolutePath())
-            : Optional.empty();
+    boolean movable = isDefault(provider.type(), directory);
+    Optional<Path> foreign = movable ? firstForeign(directory.toAbsolutePath()) : Optional.empty();
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
     if (foreign.isEmpty()) {
-      provider.loadLibrary(directory);
+      if (!(movable && loadedOffNetwork(provider, directory, temporary))) {
+        provider.loadLibrary(directory);
+      }
       return;
     }
-    Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
     String reason =
         "%s belongs to another user, so the native library is unpacked in %s"
             .formatted(foreign.get(), temporary);
@@ -65,6 +68,21 @@ final class NativeDirectory {
           "%s, which failed (%s); set -D%s to a directory that only this user can write"
               .formatted(reason, e, PROPERTY),
           e);
+    }
+  }
+
+  private static boolean loadedOffNetwork(DatabaseProvider provider, Path directory, Path temporary)
+      throws IOException {
+    // Windows cannot delete a loaded library, so each start would leave a copy.
+    if (FileSystemSupport.WINDOWS || !Mount.of(directory).isNetwork()) {
+      return false;
+    }
+    try {
+      loadPrivately(provider, temporary);
+      return true;
+    } catch (EngineException | IOException e) {
+      log.debug("Cannot load the native library from {}, so {} is used", temporary, directory, e);
+      return false;
     }
   }
 

@@ -10,6 +10,7 @@ import io.levee.engine.spi.DatabaseProvider;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,8 +78,15 @@ public final class NativeIndex implements Index {
       return index;
     } catch (IOException | RuntimeException e) {
       String reason = names.plainMessage(e, directory);
-      throw epoch.explain(
-          new EngineException(openFailure(reason), directory + " cannot be opened: " + reason, e));
+      Code code = openFailure(reason);
+      if (code == Code.DIRECTORY
+          && type == IndexType.LEVELDB
+          && FileSystemSupport.lacksSharedMaps(epoch.fencedPath())) {
+        reason +=
+            ". LevelDB needs shared memory maps, which this file system lacks. Install RocksDB and"
+                + " use it as the index; 'levee convert' changes that of an existing store";
+      }
+      throw epoch.explain(new EngineException(code, directory + " cannot be opened: " + reason, e));
     } finally {
       if (index == null) {
         release(db, guard, names);

@@ -5,6 +5,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -85,12 +86,12 @@ final class RetainedFiles {
 
   private boolean link(String name) throws IOException {
     try {
-      Files.createLink(links.resolve(name), store.resolve(name));
+      if (!FileSystemSupport.tryHardLink(links.resolve(name), store.resolve(name))) {
+        throw new IOException("the file system refuses a hard link to " + name);
+      }
       return linked.add(name);
     } catch (NoSuchFileException e) {
       return false;
-    } catch (UnsupportedOperationException e) {
-      throw new IOException("the file system has no hard links", e);
     }
   }
 
@@ -226,7 +227,10 @@ final class RetainedFiles {
     for (Path file : files) {
       Path own = store.resolve(file.getFileName());
       if (!Files.exists(own)) {
-        Files.createLink(own, store.resolve(DIRECTORY).resolve(file.getFileName()));
+        Path link = store.resolve(DIRECTORY).resolve(file.getFileName());
+        if (!FileSystemSupport.tryHardLink(own, link)) { // the store was copied to such a disk
+          Files.move(link, own, ATOMIC_MOVE);
+        }
       }
     }
     Path current = store.resolve(NEW_CURRENT);

@@ -1,6 +1,5 @@
 package io.levee.leveldb.engine.index;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.levee.engine.IndexType;
@@ -13,10 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A new index that is built in a subdirectory of a store and then replaces the store's index.
@@ -47,14 +44,7 @@ public final class StagedIndex implements Closeable {
 
   /** Deletes the subdirectory, which an interrupted conversion leaves behind. */
   public static void discard(Path fencedPath) throws IOException {
-    Path staging = fencedPath.resolve(DIRECTORY);
-    if (Files.exists(staging, NOFOLLOW_LINKS)) {
-      try (Stream<Path> files = Files.walk(staging)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
+    DurableFiles.deleteTree(fencedPath.resolve(DIRECTORY));
   }
 
   /** Creates the empty index. The caller fills and closes it, and then calls {@link #seal}. */

@@ -1,10 +1,10 @@
 package io.levee.leveldb.engine.log;
 
 import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -69,7 +69,7 @@ public final class KeptFiles {
     long copiedBytes = 0;
     for (Map.Entry<String, Path> file : byName.entrySet()) {
       Path kept = directory.resolve(file.getKey());
-      if (!Files.exists(kept) && !link(file.getValue(), kept)) {
+      if (!Files.exists(kept) && !FileSystemSupport.tryHardLink(kept, file.getValue())) {
         unlinked.put(kept, file.getValue());
         copiedBytes += Files.size(file.getValue());
       }
@@ -97,15 +97,6 @@ public final class KeptFiles {
   private Path note(String damage) {
     UUID id = UUID.nameUUIDFromBytes(damage.getBytes(StandardCharsets.UTF_8));
     return fencedPath.resolve(DIRECTORY).resolve("reason-" + id + ".txt");
-  }
-
-  private static boolean link(Path file, Path kept) throws IOException {
-    try {
-      Files.createLink(kept, file);
-      return true;
-    } catch (UnsupportedOperationException | FileSystemException noHardLinks) {
-      return false;
-    }
   }
 
   private static void copy(Path file, Path kept) throws IOException {

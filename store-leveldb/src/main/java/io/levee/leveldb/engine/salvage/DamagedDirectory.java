@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The directory of a store that may lack any file. Unlike {@link StoreDirectory} it ignores foreign
@@ -25,9 +24,8 @@ record DamagedDirectory(Path path, boolean isFormat1) {
     StoreDirectory.refuseBackup(path);
     List<String> names = List.of();
     if (Files.isDirectory(path)) {
-      try (Stream<Path> files = Files.list(path)) {
-        names = files.map(file -> file.getFileName().toString()).toList();
-      }
+      names =
+          StoreDirectory.entries(path).stream().map(file -> file.getFileName().toString()).toList();
     }
     if (names.stream().anyMatch(LATER_FORMAT.asMatchPredicate())
         || names.contains(RepairSwap.IN_PROGRESS)

@@ -1,6 +1,5 @@
 package io.levee.leveldb.engine.salvage;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.levee.leveldb.engine.directory.DirectoryLock;
@@ -9,7 +8,6 @@ import io.levee.leveldb.engine.directory.NumberedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -72,7 +70,7 @@ public final class RepairSwap {
   @SuppressWarnings("try") // the lock is only held
   public Path emptyCopy() throws IOException {
     try (DirectoryLock lock = DirectoryLock.take(store)) {
-      deleteTree(store.resolve(COPY));
+      DurableFiles.deleteTree(store.resolve(COPY));
     }
     return store.resolve(COPY);
   }
@@ -122,10 +120,9 @@ public final class RepairSwap {
     return store.resolve(ORIGINALS + number);
   }
 
-  /** NFS keeps the copy's native library while this process has it loaded. */
   private void deleteRemains() {
     try {
-      deleteTree(store.resolve(COPY));
+      DurableFiles.deleteTree(store.resolve(COPY));
     } catch (IOException e) {
       log.warn(
           "Cannot delete {}, which is no longer needed: {}", store.resolve(COPY), e.toString());
@@ -152,16 +149,6 @@ public final class RepairSwap {
   private void move(Path from, Path to) throws IOException {
     steps.next();
     Files.move(from, to, ATOMIC_MOVE);
-  }
-
-  private void deleteTree(Path root) throws IOException {
-    if (Files.exists(root, NOFOLLOW_LINKS)) {
-      try (Stream<Path> files = Files.walk(root)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
   }
 
   private static void sync(Path directory) throws IOException {

@@ -60,6 +60,11 @@ public final class RepairTarget implements AutoCloseable {
     return StoreDirectory.recordedIndex(source);
   }
 
+  /** The store whose directory takes the native library, which must not move once it is loaded. */
+  public Path libraryHome() {
+    return target.path().startsWith(source) ? source : target.path();
+  }
+
   /** An empty directory for temporary files. */
   public Path scratch() {
     return store.resolveSibling("scratch");

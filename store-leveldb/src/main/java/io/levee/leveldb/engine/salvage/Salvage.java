@@ -7,6 +7,7 @@ import io.levee.engine.GuardedEngine;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.LostIndexWrites;
 import io.levee.leveldb.engine.directory.DirectoryLock;
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.log.CommitLogSalvage;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.store.ProgressListener;
@@ -75,11 +76,12 @@ public final class Salvage implements AutoCloseable {
   public static boolean isIndexDamaged(Path source, BiPredicate<byte[], byte[]> isSealed)
       throws IOException {
     DamagedDirectory directory = DamagedDirectory.at(source);
+    Path files = StoreDirectory.filesForReading(directory.path());
     DamageNotes notes = new DamageNotes();
-    new IndexSurvey(directory.path(), directory.isFormat1(), isSealed, notes)
+    new IndexSurvey(files, directory.isFormat1(), isSealed, notes)
         .run(entry -> {}, ProgressListener.NONE);
     return !notes.sentences().isEmpty()
-        || (!directory.isFormat1() && LostIndexWrites.existIn(directory.path()));
+        || (!directory.isFormat1() && LostIndexWrites.existIn(files));
   }
 
   private static Salvage read(
@@ -90,7 +92,7 @@ public final class Salvage implements AutoCloseable {
       byte[] firstKey,
       ProgressListener progress)
       throws IOException {
-    Path path = directory.path();
+    Path path = StoreDirectory.filesForReading(directory.path());
     DamageNotes notes = new DamageNotes();
     ExternalSorter sorter = new ExternalSorter(scratch);
     IndexSurvey survey = new IndexSurvey(path, directory.isFormat1(), isSealed, notes);

@@ -60,7 +60,8 @@ public final class IndexFixture {
 
   /** Creates an empty index of the type that a new store would get. */
   public static Index createDefault(Path directory) throws IOException {
-    return create(directory, IndexLibraries.choose(Optional.empty(), IndexAssumptions.LIBRARIES));
+    return create(
+        directory, IndexLibraries.choose(Optional.empty(), directory, IndexAssumptions.LIBRARIES));
   }
 
   private static Index create(Path directory, IndexType type) throws IOException {

@@ -1,0 +1,140 @@
+package io.levee.leveldb.engine.directory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file system that holds a directory.
+ *
+ * @param type as the operating system names it, such as {@code nfs4}
+ * @param options its mount options; known on Linux only
+ */
+public record Mount(String type, List<String> options) {
+
+  /** The system property that overrides {@link #isNetwork} with {@code true} or {@code false}. */
+  public static final String NETWORK_PROPERTY = "levee.network.mount";
+
+  private static final Path TABLE = Path.of("/proc/self/mounts");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
+  private static final Pattern NETWORK =
+      Pattern.compile(
+          "nfs4?|cifs|smb\\w*|afpfs|webdav|ceph|gpfs|lustre|fuse\\.(?:ceph.*|glusterfs|sshfs)");
+
+  private static final String LOCAL_LOCKS =
+      "locks stay on this host, so a process on another host takes the store over while this one"
+          + " runs";
+  private static final String TIMEOUTS =
+      "a write that times out fails and stops the store, and may leave a damaged file";
+  private static final String STALE_READS =
+      "after a takeover this host may read an old version of a file from its cache";
+
+  private static final Map<String, String> UNSAFE_ON_NFS =
+      Map.of(
+          "nolock", LOCAL_LOCKS,
+          "local_lock=all", LOCAL_LOCKS,
+          "local_lock=posix", LOCAL_LOCKS,
+          "soft", TIMEOUTS,
+          "softerr", TIMEOUTS,
+          "nocto", STALE_READS);
+
+  /** Omits {@code soft}, which is the default of SMB, where a timeout also ends the session. */
+  private static final Map<String, String> UNSAFE_ON_SMB =
+      Map.of(
+          "nobrl",
+          LOCAL_LOCKS,
+          "cache=loose",
+          STALE_READS,
+          "nostrictsync",
+          "an fsync does not reach the server's disk, so its power cut loses confirmed commits");
+
+  /** The mount of {@code path}, which need not exist yet. */
+  public static Mount of(Path path) throws IOException {
+    Path real = TargetChecks.resolve(path);
+    if (FileSystemSupport.WINDOWS) {
+      // Java cannot tell a mapped drive from a local one.
+      return new Mount(real.toString().startsWith("\\\\") ? "smb" : "local", List.of());
+    }
+    // A FileStore has no options, and reports an automounter instead of what it has mounted.
+    Optional<Mount> listed =
+        Files.isReadable(TABLE)
+            ? find(new String(Files.readAllBytes(TABLE), UTF_8), real.toString())
+            : Optional.empty();
+    if (listed.isPresent()) {
+      return listed.get();
+    }
+    while (!Files.exists(real)) {
+      real = real.getParent();
+    }
+    return new Mount(Files.getFileStore(real).type(), List.of());
+  }
+
+  /** The deepest mount above {@code path} in a table of fstab's format; of equal ones, the last. */
+  static Optional<Mount> find(String table, String path) {
+    Optional<Mount> found = Optional.empty();
+    int longest = -1;
+    for (String line : table.split("\n", -1)) {
+      String[] fields = line.split(" ", -1);
+      if (fields.length >= 4) {
+        String point = unescape(fields[1]);
+        String prefix = point.endsWith("/") ? point : point + "/";
+        if ((path + "/").startsWith(prefix) && prefix.length() >= longest) {
+          longest = prefix.length();
+          found = Optional.of(new Mount(fields[2], List.of(fields[3].split(",", -1))));
+        }
+      }
+    }
+    return found;
+  }
+
+  private static String unescape(String field) {
+    return ESCAPE
+        .matcher(field)
+        .replaceAll(
+            octal ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(octal.group(1), 8))));
+  }
+
+  /** Whether other hosts may share it, while each caches its names and contents. */
+  public boolean isNetwork() {
+    String forced = System.getProperty(NETWORK_PROPERTY, "");
+    if (forced.isBlank()) {
+      return NETWORK.matcher(type).matches();
+    }
+    if (!forced.equalsIgnoreCase("true") && !forced.equalsIgnoreCase("false")) {
+      throw TargetChecks.refusal(
+          "the system property %s is '%s'; set it to true or false"
+              .formatted(NETWORK_PROPERTY, forced));
+    }
+    return Boolean.parseBoolean(forced);
+  }
+
+  /** Whether programs and libraries on it can be run, as far as the options tell. */
+  public boolean allowsExecution() {
+    return !options.contains("noexec");
+  }
+
+  /** One warning for each option that endangers the store in {@code directory}. */
+  public List<String> warnings(Path directory) {
+    Map<String, String> unsafe =
+        switch (type) {
+          case "nfs", "nfs4" -> UNSAFE_ON_NFS;
+          case "cifs", "smb3" -> UNSAFE_ON_SMB;
+          default -> Map.of();
+        };
+    return options.stream()
+        .filter(unsafe::containsKey)
+        .map(
+            option ->
+                "The store in %s is on a mount with the option %s: %s. Mount it without %s."
+                    .formatted(directory, option, unsafe.get(option), option))
+        .toList();
+  }
+}
