@@ -358,6 +358,13 @@ public final class StoreDirectory {
   }
 
   private StoreDirectory withoutPendingWork() {
+    Path parent = path.getParent();
+    if (parent != null
+        && OwnerDirectory.NAME.matcher(path.getFileName().toString()).matches()
+        && Files.exists(parent.resolve(FORMAT))) { // it has no lock of its own
+      throw new EngineException(
+          Code.DIRECTORY, path + " is part of a store; use " + parent + " instead");
+    }
     if (Files.exists(path.resolve(REPAIRING))) {
       throw new EngineException(
           Code.DIRECTORY,

@@ -10,7 +10,6 @@ import io.levee.engine.spi.DatabaseProvider;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
-import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +27,7 @@ public final class NativeIndex implements Index {
 
   private static final long ABANDON_WAIT_MILLIS = 1000;
   private static final String CORRUPTION = "Corruption";
+  private static final String CANNOT_MAP = "No such device"; // ENODEV from mmap
 
   /** A system error on a table. The two texts indicate damage; any other error may pass. */
   private static final Pattern TABLE_ERROR =
@@ -79,9 +79,7 @@ public final class NativeIndex implements Index {
     } catch (IOException | RuntimeException e) {
       String reason = names.plainMessage(e, directory);
       Code code = openFailure(reason);
-      if (code == Code.DIRECTORY
-          && type == IndexType.LEVELDB
-          && FileSystemSupport.lacksSharedMaps(epoch.fencedPath())) {
+      if (type == IndexType.LEVELDB && reason.endsWith(CANNOT_MAP)) {
         reason +=
             ". LevelDB needs shared memory maps, which this file system lacks. Install RocksDB and"
                 + " use it as the index; 'levee convert' changes that of an existing store";

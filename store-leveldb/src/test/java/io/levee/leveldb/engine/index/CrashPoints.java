@@ -10,6 +10,8 @@ import java.nio.file.CopyOption;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
@@ -40,33 +42,51 @@ public final class CrashPoints extends FileSystemProvider {
     void run(Path directory) throws IOException;
   }
 
+  /** Runs after a change. */
+  public interface Observer {
+    void changed() throws IOException;
+  }
+
   private interface Observed extends Path {}
 
   private final FileSystem fileSystem = new ObservedFileSystem();
-  private final Path directory;
-  private final Path scratch;
-  private final List<Path> copies = new ArrayList<>();
+  private final Observer observer;
 
-  private CrashPoints(Path directory, Path scratch) {
-    this.directory = directory;
-    this.scratch = scratch;
+  private CrashPoints(Observer observer) {
+    this.observer = observer;
   }
 
   /** Returns the distinct states in order, as directories under {@code scratch}. */
   public static List<Path> of(Path directory, Path scratch, Operation operation)
       throws IOException {
-    CrashPoints points = new CrashPoints(directory, Files.createDirectories(scratch));
-    operation.run(points.wrap(directory));
-    points.record();
-    return points.copies;
+    Files.createDirectories(scratch);
+    List<Path> copies = new ArrayList<>();
+    Observer record =
+        () -> {
+          if (copies.isEmpty()
+              || !IndexFixture.contents(copies.get(copies.size() - 1))
+                  .equals(IndexFixture.contents(directory))) {
+            copies.add(IndexFixture.copy(directory, scratch.resolve("point-" + copies.size())));
+          }
+        };
+    operation.run(observed(directory, record));
+    record.changed();
+    return copies;
   }
 
-  private void record() throws IOException {
-    if (copies.isEmpty()
-        || !IndexFixture.contents(copies.get(copies.size() - 1))
-            .equals(IndexFixture.contents(directory))) {
-      copies.add(IndexFixture.copy(directory, scratch.resolve("point-" + copies.size())));
+  /**
+   * A path to {@code directory} that calls {@code observer} at each point. As on NFS, files whose
+   * names begin with {@code .nfs} cannot be moved or deleted through it.
+   */
+  public static Path observed(Path directory, Observer observer) {
+    return new CrashPoints(observer).wrap(directory);
+  }
+
+  private static Path unlessBusy(Path path) throws IOException {
+    if (path.getFileName().toString().startsWith(".nfs")) {
+      throw new FileSystemException(path.toString(), null, "Device or resource busy");
     }
+    return real(path);
   }
 
   private Path wrap(Path path) {
@@ -93,14 +113,14 @@ public final class CrashPoints extends FileSystemProvider {
 
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
-    Files.move(real(source), real(target), options);
-    record();
+    Files.move(unlessBusy(source), real(target), options);
+    observer.changed();
   }
 
   @Override
   public void delete(Path path) throws IOException {
-    Files.delete(real(path));
-    record();
+    Files.delete(unlessBusy(path));
+    observer.changed();
   }
 
   @Override
@@ -109,7 +129,15 @@ public final class CrashPoints extends FileSystemProvider {
       throws IOException {
     AsynchronousFileChannel channel =
         AsynchronousFileChannel.open(real(path), options, pool, attrs);
-    record();
+    observer.changed();
+    return channel;
+  }
+
+  @Override
+  public SeekableByteChannel newByteChannel(
+      Path path, Set<? extends OpenOption> options, FileAttribute<?>... attrs) throws IOException {
+    SeekableByteChannel channel = Files.newByteChannel(real(path), options, attrs);
+    observer.changed();
     return channel;
   }
 
@@ -134,11 +162,12 @@ public final class CrashPoints extends FileSystemProvider {
   @Override
   public void createDirectory(Path path, FileAttribute<?>... attrs) throws IOException {
     Files.createDirectory(real(path), attrs);
+    observer.changed();
   }
 
   @Override
   public void checkAccess(Path path, AccessMode... modes) throws IOException {
-    directory.getFileSystem().provider().checkAccess(real(path), modes);
+    FileSystems.getDefault().provider().checkAccess(real(path), modes);
   }
 
   @Override
@@ -171,12 +200,6 @@ public final class CrashPoints extends FileSystemProvider {
 
   @Override
   public Path getPath(URI uri) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public SeekableByteChannel newByteChannel(
-      Path path, Set<? extends OpenOption> options, FileAttribute<?>... attrs) {
     throw new UnsupportedOperationException();
   }
 
