@@ -1,5 +1,6 @@
 package io.levee.cli.admin;
 
+import io.levee.leveldb.engine.directory.StoreDirectory;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ final class StoreFiles extends SimpleFileVisitor<Path> {
   private void add(Path file) throws IOException {
     // On a network mount, a subdirectory holds the files of a store that is open or was killed.
     Path first = store.resolve(store.relativize(file).getName(0));
-    Path home = first.getFileName().toString().startsWith("owner-") ? first : store;
+    Path home = StoreDirectory.isOwnerDirectory(first.getFileName().toString()) ? first : store;
     String name = home.relativize(file).toString();
     if (name.startsWith("levee.damaged.")) {
       bytes.merge("damaged originals", Files.size(file), Long::sum);

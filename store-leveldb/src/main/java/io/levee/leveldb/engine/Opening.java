@@ -150,6 +150,7 @@ record Opening(
     } catch (EngineException e) {
       throw refusal(epoch, e);
     } catch (RuntimeException e) { // from the check
+      epoch.requireCurrent();
       epoch.release();
       throw e;
     }
@@ -168,6 +169,7 @@ record Opening(
 
   private OpenedEngine create(StoreDirectory store, Epoch epoch, Held held, boolean released)
       throws IOException {
+    epoch.confirm(); // or the directory may be empty because a new owner has the files
     IndexFiles.requireNoStore(store.files());
     RecoveredState state = RecoveredState.empty(store.files());
     held.space().requireToOpen(Long.MAX_VALUE);

@@ -79,6 +79,7 @@ record StoreValidation(IndexFiles files, Optional<Format1Logs> format1) {
 
   /** Changes the files so that LevelDB opens exactly what was validated. */
   void prepare(Epoch epoch) throws IOException {
+    epoch.confirm(); // or a new owner may have moved files away before they were validated
     if (format1.isPresent()) {
       format1.get().prepare(epoch);
     } else {

@@ -23,6 +23,7 @@ import io.levee.leveldb.engine.directory.StoreDirectory;
 import io.levee.leveldb.engine.index.CrashPoints;
 import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.index.IndexLibraries;
+import io.levee.leveldb.engine.index.NativeIndex;
 import io.levee.store.ProgressListener;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -99,6 +100,7 @@ final class NetworkMountTest {
     TestStore.fill(engine, 1, 100);
     TestStore.checkpoint(engine);
     TestStore.fill(engine, 101, 149);
+    engine.service(Maintenance.class).orElseThrow().reclaimNow(); // into the index's log
     TestStore.put(engine, 150, 150);
   }
 
@@ -256,6 +258,52 @@ final class NetworkMountTest {
     }
   }
 
+  /** The former owner was paused just before it opened its index, and sees a part of the files. */
+  @ParameterizedTest
+  @EnumSource
+  @Tag("slow")
+  void anIndexThatIsOpenedAtEachStepOfTheMoveLosesNothing(IndexType type) throws IOException {
+    index = IndexAssumptions.available(type);
+    Path killed = killed();
+    for (int step = 1; ; step++) {
+      Path point = copy(killed, temporary.resolve("step-" + step));
+      Epoch former = Epoch.raise(point, true);
+      AtomicInteger left = new AtomicInteger(step);
+      Epoch.raise(
+          CrashPoints.observed(
+              point,
+              () -> {
+                if (left.decrementAndGet() == 0) {
+                  openIndex(former);
+                }
+              }),
+          true);
+      assertThat(opened(point)).as("step %d", step).isEqualTo(WRITTEN);
+      if (left.get() > 0) {
+        assertThat(step).isGreaterThan(10);
+        return;
+      }
+    }
+  }
+
+  private void openIndex(Epoch epoch) throws IOException {
+    try {
+      NativeIndex.open(index, epoch.files(), epoch, options().indexSettings(store), false).close();
+    } catch (EngineException e) {
+      assertThat(e.code()).as(e.getMessage()).isEqualTo(Code.TAKEN_OVER);
+    }
+  }
+
+  @Test
+  void aSecondLinkOfAMovedFileDoesNotHoldUpTheMove() throws IOException {
+    Path killed = killed();
+    Path moved = Files.createDirectory(killed.resolve("owner-2"));
+    Files.delete(killed.resolve("owner-1/levee.complete"));
+    Files.createLink(moved.resolve("CURRENT"), killed.resolve("owner-1/CURRENT"));
+
+    assertThat(opened(killed)).isEqualTo(WRITTEN);
+  }
+
   @Test
   void aFileThatTheFormerOwnerCreatesDuringTheMoveIsMovedToo() throws IOException {
     Path killed = killed();
@@ -301,6 +349,7 @@ final class NetworkMountTest {
     assertRefused(Code.DIRECTORY, "move owner-1 away", () -> open(killed));
     assertRefused(Code.DIRECTORY, "move owner-1 away", () -> read(killed));
     assertThat(killed.resolve("CURRENT")).hasContent("of a restored copy");
+    assertThat(names(killed)).filteredOn(name -> name.startsWith("owner-")).hasSize(1);
 
     Files.delete(killed.resolve("CURRENT"));
     assertThat(opened(killed)).isEqualTo(WRITTEN);

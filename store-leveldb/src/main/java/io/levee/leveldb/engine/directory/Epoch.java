@@ -89,6 +89,11 @@ public final class Epoch {
       throw epoch.explain(
           new EngineException(
               Code.DIRECTORY, "the files of " + directory + " cannot be taken over: " + e, e));
+    } catch (EngineException e) {
+      if (network && OwnerDirectory.entries(epoch.files()).isEmpty()) {
+        Files.deleteIfExists(epoch.files());
+      }
+      throw epoch.explain(e);
     }
     return epoch;
   }

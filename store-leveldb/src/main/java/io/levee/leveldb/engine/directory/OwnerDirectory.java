@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -82,7 +83,8 @@ final class OwnerDirectory {
    */
   static Path locate(Path store) throws IOException {
     List<Path> used = new ArrayList<>();
-    for (Path owner : in(store).values()) {
+    NavigableMap<Long, Path> owners = in(store);
+    for (Path owner : owners.values()) {
       if (!entries(owner).stream().allMatch(OwnerDirectory::isRemnant)) {
         used.add(owner);
       }
@@ -95,7 +97,7 @@ final class OwnerDirectory {
       return used.get(0);
     }
     try {
-      release(store, Long.MAX_VALUE);
+      release(store, owners.lastKey() + 1); // not a later owner, if this process is paused
       return store;
     } catch (IOException e) {
       throw new EngineException(
@@ -133,23 +135,24 @@ final class OwnerDirectory {
   }
 
   /**
-   * Only an empty directory can be removed. So each file that the former owner has created is
-   * moved, and the result is a state that its crash could have left.
+   * Only an empty directory can be removed. So each file that the former owner creates meanwhile is
+   * moved too.
    */
   private static void dissolve(Path source, Path target) throws IOException {
     for (int idle = 0; idle < MAX_IDLE_PASSES; ) {
       List<Path> files = new ArrayList<>(entries(source));
       List<Path> remnants = files.stream().filter(OwnerDirectory::isRemnant).toList();
       files.removeAll(remnants);
+      files.sort(Comparator.comparingInt(OwnerDirectory::order));
       idle = moveAll(files, target) ? 0 : idle + 1;
       remnants.forEach(DurableFiles::deleteIfPossible);
       try {
         Files.deleteIfExists(source);
         return;
       } catch (DirectoryNotEmptyException e) {
-        // Only a program on this host holds a remnant, and on one host a rename fences too.
+        // What could not be deleted is open on this host, where a rename fences too.
         List<Path> left = entries(source);
-        if (!left.isEmpty() && left.stream().allMatch(OwnerDirectory::isRemnant)) {
+        if (!left.isEmpty() && remnants.containsAll(left)) {
           DurableFiles.moveToTrash(source);
           return;
         }
@@ -159,6 +162,18 @@ final class OwnerDirectory {
         Code.LOCKED,
         "%s cannot be removed, because another process holds %s; stop that process"
             .formatted(source, entries(source)));
+  }
+
+  /**
+   * An index library that opens meanwhile fails without its manifest or a table. But it takes a
+   * missing log for an empty one, and would write a manifest that drops it.
+   */
+  private static int order(Path file) {
+    String name = file.getFileName().toString();
+    if (name.equals("CURRENT")) {
+      return 0;
+    }
+    return NumberedFiles.LOG.matcher(name).matches() ? 2 : 1;
   }
 
   /** Returns whether any file was still there to be moved. */
@@ -175,6 +190,10 @@ final class OwnerDirectory {
   private static boolean move(Path from, Path to) throws IOException {
     try {
       Files.move(from, to, ATOMIC_MOVE);
+      // Renaming one hard link of a file to another leaves both.
+      if (Files.exists(from, NOFOLLOW_LINKS) && Files.isSameFile(from, to)) {
+        Files.delete(from);
+      }
       return true;
     } catch (NoSuchFileException e) {
       return false;

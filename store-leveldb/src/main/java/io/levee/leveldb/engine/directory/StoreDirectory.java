@@ -122,6 +122,7 @@ public final class StoreDirectory {
     boolean data = false;
     boolean marked = false;
     boolean foreign = false;
+    boolean owned = false;
     for (String name : TargetChecks.entries(path)) {
       if (List.of(INCOMPLETE_COPY, INCOMPLETE_REPAIR, REPAIRING, ImportMarker.FILE, CREATING)
           .contains(name)) {
@@ -131,9 +132,10 @@ public final class StoreDirectory {
       } else {
         foreign |= !WITHOUT_DATA.matcher(name).matches();
       }
+      owned |= isOwnerDirectory(name);
       marked |= OWN_MARKS.matcher(name).matches();
     }
-    return data && (marked || !foreign);
+    return (data && (marked || !foreign)) || (marked && owned);
   }
 
   /** Whether {@code path} holds a backup, even an incomplete one, and no store. */
@@ -221,7 +223,15 @@ public final class StoreDirectory {
 
   /** Whether {@code path} is itself the directory of a store that has been created. */
   public static boolean hasIndex(Path path) {
-    return Files.exists(path.resolve("CURRENT")) || Files.exists(path.resolve(FORMAT));
+    String[] owners = path.toFile().list((parent, name) -> isOwnerDirectory(name));
+    return Files.exists(path.resolve("CURRENT"))
+        || Files.exists(path.resolve(FORMAT))
+        || (owners != null && owners.length > 0 && Files.exists(path.resolve(DirectoryLock.FILE)));
+  }
+
+  /** Whether a subdirectory of this name holds the log and the index on a network mount. */
+  public static boolean isOwnerDirectory(String name) {
+    return OwnerDirectory.NAME.matcher(name).matches();
   }
 
   static boolean isData(Path file) {
@@ -360,7 +370,7 @@ public final class StoreDirectory {
   private StoreDirectory withoutPendingWork() {
     Path parent = path.getParent();
     if (parent != null
-        && OwnerDirectory.NAME.matcher(path.getFileName().toString()).matches()
+        && isOwnerDirectory(path.getFileName().toString())
         && Files.exists(parent.resolve(FORMAT))) { // it has no lock of its own
       throw new EngineException(
           Code.DIRECTORY, path + " is part of a store; use " + parent + " instead");

@@ -89,6 +89,7 @@ final class ManifestGuard {
   private void releaseAllBut(Set<String> live) throws IOException {
     Set<String> needed = new HashSet<>(live);
     if (!infoLog.deletedFiles().containsAll(retained.numbersWithout(live))) {
+      epoch.confirm(); // a new owner moves the files away
       for (String name : retained.restoreNeeded()) {
         needed.add(name);
         log.warn(

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *   levee.repair/                  the copy is being written; the store is unchanged
  *   repair-in-progress/            the copy is complete; every opening refuses the store
  *   repair-in-progress/keeping/    the originals are being moved here
- *   repair-in-progress/kept/       they are all here, and the copy's files are being moved up
+ *   repair-in-progress/kept/       they have left the store; once they are all here, the copy's
+ *                                  files are moved up
  *   levee.damaged.n/               the originals, for the operator to delete
  * </pre>
  */
@@ -103,7 +104,13 @@ public final class RepairSwap {
       Files.createDirectories(keeping);
       sync(inProgress);
       moveData(store, keeping);
-      move(keeping, kept);
+      Files.createDirectory(kept);
+      sync(inProgress);
+    }
+    if (Files.exists(keeping) && Files.exists(kept)) {
+      // Not a rename: a former owner's NFS request could then still move a repaired file here.
+      moveData(keeping, kept);
+      DurableFiles.deleteTree(keeping);
       sync(inProgress);
     }
     SortedMap<Long, Path> earlier = NumberedFiles.in(store, NUMBERED_ORIGINALS);

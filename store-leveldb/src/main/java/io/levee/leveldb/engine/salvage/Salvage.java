@@ -73,15 +73,18 @@ public final class Salvage implements AutoCloseable {
    * Whether {@code CURRENT}, the manifest, a table or one of LevelDB's logs is damaged or missing.
    * Reads all of them, and no value in the commit log.
    */
+  @SuppressWarnings("try") // the lock is only held
   public static boolean isIndexDamaged(Path source, BiPredicate<byte[], byte[]> isSealed)
       throws IOException {
     DamagedDirectory directory = DamagedDirectory.at(source);
-    Path files = StoreDirectory.filesForReading(directory.path());
-    DamageNotes notes = new DamageNotes();
-    new IndexSurvey(files, directory.isFormat1(), isSealed, notes)
-        .run(entry -> {}, ProgressListener.NONE);
-    return !notes.sentences().isEmpty()
-        || (!directory.isFormat1() && LostIndexWrites.existIn(files));
+    try (DirectoryLock lock = DirectoryLock.takeForReading(directory.path())) {
+      Path files = StoreDirectory.filesForReading(directory.path());
+      DamageNotes notes = new DamageNotes();
+      new IndexSurvey(files, directory.isFormat1(), isSealed, notes)
+          .run(entry -> {}, ProgressListener.NONE);
+      return !notes.sentences().isEmpty()
+          || (!directory.isFormat1() && LostIndexWrites.existIn(files));
+    }
   }
 
   private static Salvage read(

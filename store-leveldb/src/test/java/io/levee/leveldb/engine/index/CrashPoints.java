@@ -166,6 +166,11 @@ public final class CrashPoints extends FileSystemProvider {
   }
 
   @Override
+  public boolean isSameFile(Path path, Path other) throws IOException {
+    return Files.isSameFile(real(path), real(other));
+  }
+
+  @Override
   public void checkAccess(Path path, AccessMode... modes) throws IOException {
     FileSystems.getDefault().provider().checkAccess(real(path), modes);
   }
@@ -205,11 +210,6 @@ public final class CrashPoints extends FileSystemProvider {
 
   @Override
   public void copy(Path source, Path target, CopyOption... options) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public boolean isSameFile(Path path, Path other) {
     throw new UnsupportedOperationException();
   }
 
