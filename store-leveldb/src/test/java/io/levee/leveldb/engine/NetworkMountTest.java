@@ -41,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,15 +101,18 @@ final class NetworkMountTest {
     TestStore.fill(engine, 1, 100);
     TestStore.checkpoint(engine);
     TestStore.fill(engine, 101, 149);
-    engine.service(Maintenance.class).orElseThrow().reclaimNow(); // into the index's log
     TestStore.put(engine, 150, 150);
   }
 
   /** A store with tables, several segments and unindexed commits in {@code owner-1}. */
   private Path killed() throws IOException {
+    return killed(NetworkMountTest::fill);
+  }
+
+  private Path killed(Consumer<Engine> work) throws IOException {
     Path killed = temporary.resolve("killed");
     try (Engine engine = open(store)) {
-      fill(engine);
+      work.accept(engine);
       Map<String, ByteBuffer> files = StoreFiles.snapshot(store.resolve("owner-1"));
       StoreFiles.write(StoreFiles.read(store), killed);
       StoreFiles.write(files, killed.resolve("owner-1"));
@@ -264,7 +268,14 @@ final class NetworkMountTest {
   @Tag("slow")
   void anIndexThatIsOpenedAtEachStepOfTheMoveLosesNothing(IndexType type) throws IOException {
     index = IndexAssumptions.available(type);
-    Path killed = killed();
+    Path killed =
+        killed(
+            engine -> { // frees the first segment, so that only the index's log has some keys
+              TestStore.fill(engine, 1, 150);
+              TestStore.delete(engine, 150, number -> true);
+              TestStore.fill(engine, 1, 150);
+              engine.service(Maintenance.class).orElseThrow().reclaimNow();
+            });
     for (int step = 1; ; step++) {
       Path point = copy(killed, temporary.resolve("step-" + step));
       Epoch former = Epoch.raise(point, true);
