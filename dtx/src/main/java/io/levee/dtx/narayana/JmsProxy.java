@@ -107,7 +107,8 @@ final class JmsProxy implements InvocationHandler {
     if (!session.beginSend()) {
       String message =
           ("The session on %s is not enlisted in a transaction, which may have timed out. The"
-                  + " message was not sent. Retry the work in a new transaction.")
+                  + " message was not sent. Retry the work in a new transaction. To send without"
+                  + " one, use a factory without XA, or add jms.xaAckMode=1 to the URL.")
               .formatted(name);
       throw target instanceof JMSProducer
           ? new IllegalStateRuntimeException(message)
