@@ -3,7 +3,6 @@ package io.levee.activemq.fanout;
 import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.StrandedSends;
 import io.levee.activemq.queue.QueueStoreAdapter;
-import jakarta.jms.JMSException;
 import java.io.IOException;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
@@ -12,9 +11,13 @@ import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.DestinationInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Looks after the sends that are under way when the broker removes their destination. */
 final class RemovalFilter extends BrokerFilter {
+
+  private static final Logger log = LoggerFactory.getLogger(RemovalFilter.class);
 
   private final FanOuts.Store store;
 
@@ -28,9 +31,9 @@ final class RemovalFilter extends BrokerFilter {
       throws Exception {
     Destination destination = getDestinationMap(name).get(name);
     if (destination != null && isInactivitySweep(context, destination) && hasSends(destination)) {
-      throw new JMSException(
-          name
-              + " is not inactive: it has new messages or an open transaction. The broker will check it again; no action is needed.");
+      // The sweep would log an exception as an error.
+      log.info("{} is kept, because it has become active or has an open transaction.", name);
+      return;
     }
     super.removeDestination(context, name, timeout);
     releaseBlockedSends(destination);

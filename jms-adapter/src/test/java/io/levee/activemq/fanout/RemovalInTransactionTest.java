@@ -5,6 +5,7 @@ import static io.levee.activemq.XaBrokerCase.xid;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.levee.activemq.Logged;
 import io.levee.activemq.TransactedClient;
 import io.levee.activemq.TransactedClient.Kind;
 import jakarta.jms.MessageConsumer;
@@ -188,6 +189,7 @@ final class RemovalInTransactionTest extends RemovalCase {
     collected.setGcInactiveDestinations(true);
     collected.setInactiveTimeoutBeforeGC(1);
     broker.setSchedulePeriodForDestinationPurge(20);
+    Logged log = Logged.fromNowOn();
     startWithQueues();
     TransactedClient client = begin(Kind.LOCAL);
     try (MessageProducer active = client.session.createProducer(QUEUE)) {
@@ -201,6 +203,7 @@ final class RemovalInTransactionTest extends RemovalCase {
     }
     client.commit();
 
+    assertThat(log.lines()).anyMatch(line -> line.matches(".* INFO .*" + QUEUE + " is kept, .*"));
     assertThat(drain()).containsExactly("kept");
     until(() -> !broker.getRegionBroker().getDestinationMap().containsKey(QUEUE));
   }
