@@ -198,6 +198,7 @@ class ModuleDirectionTest {
             "io.levee.cli..",
             "io.levee.perf..",
             "io.levee.faults.cluster..",
+            "io.levee.faults.shared..",
             "io.levee.faults.swarm..",
             "io.levee.faults.xa..",
             "io.levee.faults.restart..")

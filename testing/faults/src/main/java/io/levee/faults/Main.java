@@ -24,7 +24,8 @@ public final class Main {
       Map.of(
           "client-matrix", "clients.ClientMatrixCommand",
           "cluster-campaign", "cluster.cli.ClusterCommand",
-          "exactly-once", "cluster.exactlyonce.ExactlyOnceCommand");
+          "exactly-once", "cluster.exactlyonce.ExactlyOnceCommand",
+          "shared-storage", "shared.SharedStorageCommand");
 
   private Main() {}
 
