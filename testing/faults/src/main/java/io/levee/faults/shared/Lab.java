@@ -31,7 +31,8 @@ final class Lab {
 
   /**
    * Runs {@code campaign} in a new lab, and passes on its output. The export starts with a copy of
-   * the sibling {@code aged} of {@code directory} as {@code store}, which is copied back at the end.
+   * the sibling {@code aged} of {@code directory} as {@code store}, which is copied back at the
+   * end.
    *
    * @param directory is created; the only one of this machine that the lab can write to
    */

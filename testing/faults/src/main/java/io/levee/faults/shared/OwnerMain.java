@@ -24,7 +24,9 @@ final class OwnerMain {
 
   static final String CLOSE = "close";
 
-  private static final int BACKLOG = 200;
+  /** Short, because an owner reuses only segments that it has written and drained itself. */
+  private static final int BACKLOG = 20;
+
   private static final int RESTING_EVERY = 16;
   private static final int ID_BYTES = 24;
   private static final long RETRY_MILLIS = 200;

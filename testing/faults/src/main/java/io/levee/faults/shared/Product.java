@@ -20,13 +20,15 @@ record Product(Path directory) {
   /** Owners share a class archive, because their starts take most of a takeover's CPU time. */
   private static final String ARCHIVE = "classes.jsa";
 
+  private static final String TOOL = "levee-cli.jar";
+
   static Product copy(Path checkout, Path directory) throws IOException {
     Path target = checkout.resolve("levee-cli/target");
-    if (!Files.exists(target.resolve("levee-cli.jar"))) {
+    if (!Files.exists(target.resolve(TOOL))) {
       throw new IOException(target + " has no levee-cli.jar. Build it with mvn package.");
     }
     Directories.copy(target.resolve("lib"), directory);
-    Files.copy(target.resolve("levee-cli.jar"), directory.resolve("levee-cli.jar"));
+    Files.copy(target.resolve(TOOL), directory.resolve(TOOL));
     packOwnClasses(directory.resolve("campaign.jar"));
     return new Product(directory);
   }
@@ -83,16 +85,19 @@ record Product(Path directory) {
   Launcher check(Path store) throws IOException {
     return Launcher.of()
         .arguments(java(directory.toString()))
-        .arguments("-cp", classPath(), "io.levee.cli.Main", "check", store.toString());
+        .arguments("-cp", directory + "/*", "io.levee.cli.Main", "check", store.toString());
   }
 
-  /** Sorted, because the archive is valid only for the same order. */
+  /**
+   * Sorted, because the archive is valid only for the same order. Without the tool's own jar, whose
+   * logger settings would hide that a broker waits for the lock.
+   */
   String classPath() throws IOException {
     return String.join(
         File.pathSeparator,
         Directories.list(directory).stream()
             .map(file -> directory.resolve(file).toString())
-            .filter(file -> file.endsWith(".jar"))
+            .filter(file -> file.endsWith(".jar") && !file.endsWith(TOOL))
             .toList());
   }
 }

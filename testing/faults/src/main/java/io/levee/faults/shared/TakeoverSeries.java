@@ -126,7 +126,8 @@ final class TakeoverSeries {
       reopen();
     }
     long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
-    print("takeover %d, %s, %d s: %s".formatted(number, fault, seconds, String.join("; ", notes)));
+    notes.add(0, "takeover %d, %s, %d s".formatted(number, fault, seconds));
+    print(String.join("; ", notes));
   }
 
   private static boolean hasTriedLock(OwnerProcess owner) {
@@ -246,6 +247,8 @@ final class TakeoverSeries {
     if (!OwnerProcess.await(twoTries, () -> standby.hasOpened() || active.hasEnded())) {
       notes.add(active + " kept working and was killed");
       active.close();
+    } else {
+      notes.add(active + (active.hasEnded() ? " stopped first" : " ran during the takeover"));
     }
     active.pace(BUSY_MILLIS);
     awaitOpening(standby);

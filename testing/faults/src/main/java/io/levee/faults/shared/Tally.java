@@ -3,8 +3,8 @@ package io.levee.faults.shared;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -13,7 +13,7 @@ final class Tally {
 
   private static final String FILE = "tally.txt";
 
-  private final Map<String, Integer> counts = new LinkedHashMap<>();
+  private final Map<String, Integer> counts = new TreeMap<>();
 
   static Tally read(Path directory) throws IOException {
     Tally tally = new Tally();
