@@ -1,27 +1,26 @@
 package io.levee.activemq;
 
 import io.levee.activemq.lifecycle.JvmExit;
-import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.lock.BrokerLock;
 import java.io.File;
 import java.io.IOException;
-import java.util.Optional;
 import org.apache.activemq.store.SharedFileLocker;
-import org.apache.activemq.util.LockFile;
 import org.apache.activemq.util.ServiceStopper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The adapter's default locker. It fails the start if the file {@code lock} cannot be written or
- * synced, where a plain {@link SharedFileLocker} waits forever for its own lock. It stops waiting
- * when the JVM shuts down.
+ * The adapter's default locker. It excludes a plain {@link SharedFileLocker}, and differs from one
+ * in three ways. It fails the start if the file {@code lock} cannot be written or synced, instead
+ * of waiting for its own lock. It recognises a rival by the file's contents, not by its time. It
+ * stops waiting when the JVM shuts down.
  */
 public class LeveeFileLocker extends SharedFileLocker {
 
   // Operators know the standby's message under this name.
   private static final Logger log = LoggerFactory.getLogger(SharedFileLocker.class);
 
-  private volatile LockFile held;
+  private volatile BrokerLock held;
   private volatile boolean waited;
 
   /** A locker with the settings of a {@link SharedFileLocker}. */
@@ -29,37 +28,52 @@ public class LeveeFileLocker extends SharedFileLocker {
 
   @Override
   public void doStart() throws Exception {
-    if (held != null) {
+    if (keepAlive()) {
       return;
     }
-    PrivateMembers.requireAll();
-    File file = new File(directory, "lock");
+    doStop(null);
     waited = false;
     while (!isAborted()) {
-      Optional<IOException> refusal = tryLock(file);
-      if (refusal.isEmpty()) {
+      try {
+        held = BrokerLock.take(directory);
+      } catch (BrokerLock.UnavailableException refusal) {
+        awaitNextAttempt(refusal);
+        continue;
+      }
+      boolean started = false;
+      try {
         if (waited && lockable != null) {
           // The previous owner needs up to one period to notice that it has lost the lock.
           pause(lockable.getLockKeepAlivePeriod());
         }
-        if (keepAlive() && !isAborted()) {
-          return;
+        started = keepAlive() && !isAborted();
+      } finally {
+        if (!started) {
+          doStop(null);
         }
-        doStop(null);
-        break;
       }
-      if (!waited) {
-        beforeWait(refusal.get());
-        log.info(
-            "Database {} is locked by another server. This broker is now in slave mode waiting a"
-                + " lock to be acquired",
-            file);
-        waited = true;
+      if (started) {
+        return;
       }
-      log.debug("Database {} is locked: {}", file, refusal.get().toString());
-      pause(lockAcquireSleepInterval);
+      if (!isAborted()) {
+        awaitNextAttempt(new IOException("The lock of " + directory + " was lost at once."));
+      }
     }
     throw new IOException("attempt to obtain lock aborted due to shutdown");
+  }
+
+  private void awaitNextAttempt(IOException refusal) throws IOException {
+    File file = new File(directory, "lock");
+    if (!waited) {
+      beforeWait(refusal);
+      log.info(
+          "Database {} is locked by another server. This broker is now in slave mode waiting a"
+              + " lock to be acquired",
+          file);
+      waited = true;
+    }
+    log.debug("Database {} is locked: {}", file, refusal.toString());
+    pause(lockAcquireSleepInterval);
   }
 
   private boolean isAborted() {
@@ -82,24 +96,6 @@ public class LeveeFileLocker extends SharedFileLocker {
     return waited;
   }
 
-  /** Returns why the lock is not free, or empty if this locker now has it. */
-  private Optional<IOException> tryLock(File file) throws IOException {
-    LockFile attempt = new LockFile(file, false);
-    try {
-      attempt.lock();
-      held = attempt;
-      return Optional.empty();
-    } catch (IOException e) {
-      if (PrivateMembers.releaseIfLocked(attempt)) {
-        throw new IOException(
-            "Cannot write and sync the lock file %s: %s. Check the disk, then start the broker again."
-                .formatted(file, e.getMessage()),
-            e);
-      }
-      return Optional.of(e);
-    }
-  }
-
   /** As in SharedFileLocker, an interrupt does not end the wait for the lock. */
   private static void pause(long millis) {
     try {
@@ -111,14 +107,14 @@ public class LeveeFileLocker extends SharedFileLocker {
 
   @Override
   public boolean keepAlive() {
-    LockFile lock = held;
-    return lock != null && lock.keepAlive();
+    BrokerLock lock = held;
+    return lock != null && lock.isHeld();
   }
 
   @Override
   public synchronized void doStop(ServiceStopper stopper) {
     if (held != null) {
-      held.unlock();
+      held.close();
       held = null;
     }
   }

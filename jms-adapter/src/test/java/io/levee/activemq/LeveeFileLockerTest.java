@@ -84,6 +84,19 @@ final class LeveeFileLockerTest {
     owner.stop();
   }
 
+  @Test
+  void aLockerThatLostItsFileTakesTheNewOne() throws Exception {
+    LeveeFileLocker locker = new LeveeFileLocker();
+    locker(locker).start();
+    Files.delete(directory.resolve("lock"));
+    assertThat(locker.keepAlive()).isFalse();
+
+    locker.doStart();
+
+    assertThat(locker.keepAlive()).isTrue();
+    locker.stop();
+  }
+
   private LeveePersistenceAdapter adapter() {
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
     adapter.setDirectory(directory.toFile());

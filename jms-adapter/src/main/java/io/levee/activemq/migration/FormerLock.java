@@ -1,6 +1,7 @@
 package io.levee.activemq.migration;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.lock.BrokerLock;
 import java.io.IOException;
 import java.util.Set;
 import org.apache.activemq.broker.LockableServiceSupport;
@@ -20,10 +21,10 @@ final class FormerLock implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
   private static final String LEASE_LOCKER = "org.apache.activemq.store.jdbc.LeaseDatabaseLocker";
 
-  private final Locker locker;
+  private final AutoCloseable release;
 
-  private FormerLock(Locker locker) {
-    this.locker = locker;
+  private FormerLock(AutoCloseable release) {
+    this.release = release;
   }
 
   /**
@@ -33,7 +34,7 @@ final class FormerLock implements AutoCloseable {
    */
   static FormerLock take(PersistenceAdapter former) throws Exception {
     if (!(former instanceof LockableServiceSupport lockable) || !lockable.isUseLock()) {
-      return new FormerLock(null);
+      return new FormerLock(() -> {});
     }
     Locker locker = lockable.getLocker();
     if (StoreCopy.isA(locker, Set.of(LEASE_LOCKER))) {
@@ -48,22 +49,24 @@ final class FormerLock implements AutoCloseable {
           former,
           locker.getClass().getName());
     }
-    locker.setFailIfLocked(true); // or we would wait with a lock of our own
     try {
+      if (locker instanceof SharedFileLocker stock && stock.getClass() == SharedFileLocker.class) {
+        // After a failed sync that class keeps its lock, which would fail each restart in this JVM.
+        return new FormerLock(BrokerLock.take(stock.getDirectory()));
+      }
+      locker.setFailIfLocked(true); // or we would wait with a lock of our own
       locker.start();
+      return new FormerLock(locker::stop);
     } catch (IOException e) {
       throw new IOException(
           "Cannot lock the old store. Stop every broker that uses it. Cause: " + e.getMessage(), e);
     }
-    return new FormerLock(locker);
   }
 
   @Override
   public void close() throws IOException {
     try {
-      if (locker != null) {
-        locker.stop();
-      }
+      release.close();
     } catch (Exception e) {
       throw new IOException("Cannot release the lock of the copyFrom store", e);
     }

@@ -3,7 +3,6 @@ package io.levee.activemq.reflect;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
-import java.nio.channels.FileLock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Timer;
@@ -20,7 +19,6 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.store.IndexListener.MessageContext;
 import org.apache.activemq.transaction.Synchronization;
 import org.apache.activemq.transport.TransportServer;
-import org.apache.activemq.util.LockFile;
 import org.apache.activemq.util.LongSequenceGenerator;
 
 /**
@@ -51,9 +49,6 @@ public final class PrivateMembers {
       LOOKUP.field(TopicRegion.class, "cleanupTask", TimerTask.class);
   private static final VarHandle SERVER =
       LOOKUP.field(TransportConnector.class, "server", TransportServer.class);
-  private static final VarHandle FILE_LOCK = LOOKUP.field(LockFile.class, "lock", FileLock.class);
-  private static final VarHandle LOCK_COUNTER =
-      LOOKUP.field(LockFile.class, "lockCounter", int.class);
 
   private PrivateMembers() {}
 
@@ -124,18 +119,5 @@ public final class PrivateMembers {
   /** Returns null if the connector is not bound. {@link TransportConnector#getServer} binds it. */
   public static TransportServer boundServer(TransportConnector connector) {
     return (TransportServer) SERVER.get(connector);
-  }
-
-  /**
-   * Releases the lock of a failed attempt, and returns whether it had one. After a failed write or
-   * sync, a {@code LockFile} keeps its lock but does not count it.
-   */
-  public static boolean releaseIfLocked(LockFile attempt) {
-    if (FILE_LOCK.get(attempt) == null) {
-      return false;
-    }
-    LOCK_COUNTER.set(attempt, 1);
-    attempt.unlock();
-    return true;
   }
 }
