@@ -34,7 +34,8 @@ import java.util.zip.CRC32C;
  */
 record FormerDirectory(Path path, List<Path> outside) {
 
-  private static final Pattern JOURNAL = Pattern.compile("db-(\\d+)\\.log");
+  private static final Pattern JOURNAL =
+      Pattern.compile("db-(\\d+)\\.log(?:" + Pattern.quote(JournalBlocker.SET_ASIDE) + ")?");
   private static final int CHUNK = 1 << 20;
 
   /** Precedes the part of a checksum for {@link #outside}, which earlier releases left out. */
@@ -73,12 +74,19 @@ record FormerDirectory(Path path, List<Path> outside) {
   private static List<Path> newestJournals(List<Path> directories) throws IOException {
     List<Path> newest = new ArrayList<>();
     for (Path directory : directories) {
-      listed(directory).stream()
-          .filter(file -> number(file) >= 0 && !file.endsWith(JournalBlocker.LINK))
+      journals(directory).stream()
           .max(Comparator.comparingLong(FormerDirectory::number))
           .ifPresent(newest::add);
     }
     return newest;
+  }
+
+  /** Includes the journals that a retirement has set aside, but not its markers. */
+  static List<Path> journals(Path directory) throws IOException {
+    return listed(directory).stream()
+        .filter(file -> number(file) >= 0 && !file.endsWith(JournalBlocker.LINK))
+        .filter(file -> !Files.isDirectory(file))
+        .toList();
   }
 
   /** In the order of their names; nothing where there is no directory. */
@@ -113,7 +121,9 @@ record FormerDirectory(Path path, List<Path> outside) {
   private static String checksum(List<Path> journals, UnaryOperator<Path> name) throws IOException {
     CRC32C sum = new CRC32C();
     for (Path journal : journals) {
-      sum.update(name.apply(journal).toString().getBytes(StandardCharsets.UTF_8));
+      String original = journal.getFileName().toString().replace(JournalBlocker.SET_ASIDE, "");
+      sum.update(
+          name.apply(journal.resolveSibling(original)).toString().getBytes(StandardCharsets.UTF_8));
       add(journal, sum);
     }
     return Long.toHexString(sum.getValue());

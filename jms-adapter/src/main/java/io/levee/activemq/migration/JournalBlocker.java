@@ -1,23 +1,51 @@
 package io.levee.activemq.migration;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+
+import io.levee.leveldb.engine.directory.DurableFiles;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
+import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
- * Makes KahaDB refuse a directory, without changing any of its files.
+ * Makes KahaDB refuse a directory, without changing the contents of its files.
  *
- * <p>KahaDB opens its highest journal before it reads or writes anything else, and reports the
- * resolved path if that fails. So the highest possible journal becomes a symbolic link to a
- * directory whose name is the reason. A link appears in one step. Renaming the store would let a
- * broker create an empty one, and an unusable lock file would make it wait forever.
+ * <p>KahaDB opens its highest journal for writing before it reads or writes anything else, unless
+ * that journal's size is 0. So the highest possible journal becomes a marker that has a size and
+ * cannot be opened. That is the first of these that works, and it appears in one step, by a rename:
+ *
+ * <ol>
+ *   <li>a symbolic link to a directory whose name is the reason, which KahaDB's error then shows
+ *   <li>a directory
+ *   <li>a read-only file, for Windows and SMB, where a directory has no size
+ * </ol>
+ *
+ * <p>None works where directories have no size and root may write to any file. There the journals
+ * get another suffix, and a directory takes the name of the first, which KahaDB then cannot create.
+ *
+ * <p>Renaming the store would let a broker create an empty one, and an unusable lock file would
+ * make it wait forever.
  */
 final class JournalBlocker {
 
+  /** The markers to try, best first, before the read-only file. */
+  enum Marker {
+    SYMBOLIC_LINK,
+    DIRECTORY
+  }
+
   static final String LINK = "db-" + Integer.MAX_VALUE + ".log";
+  static final String SET_ASIDE = ".retired";
   static final String NOTICE = "RETIRED-messages-moved-to-Levee-see-README-inside";
+
+  private static final String UNFINISHED = "RETIRED-unfinished";
+  private static final byte[] FILE_CONTENT = ("See " + NOTICE + "\n").getBytes(UTF_8);
 
   private static final String README =
       """
@@ -34,47 +62,103 @@ final class JournalBlocker {
 
   /** Blocks {@code directory}, which may be missing, and each store of its mKahaDB. */
   static void block(FormerDirectory directory, Path target) throws IOException {
+    block(directory, target, List.of(Marker.values()));
+  }
+
+  static void block(FormerDirectory directory, Path target, List<Marker> markers)
+      throws IOException {
     for (Path store : directory.outsideStores()) {
-      block(
-          new FormerDirectory(store), target); // with its own notice, as it may be on another disk
+      // With its own notice, as it may be on another disk.
+      block(new FormerDirectory(store), target, markers);
     }
     Path root = Files.createDirectories(directory.path()).toRealPath();
     Path notice = Files.createDirectories(root.resolve(NOTICE));
-    sync(Files.writeString(notice.resolve("README.txt"), README.formatted(target)));
-    sync(notice);
-    sync(root);
-    sync(root.getParent());
-    if (Files.size(notice) == 0) { // KahaDB skips a journal of that size
-      throw new IOException(
-          "The file system of %s reports no size for a directory, so KahaDB cannot be blocked there."
-              .formatted(root));
+    DurableFiles.force(Files.writeString(notice.resolve("README.txt"), README.formatted(target)));
+    DurableFiles.force(notice);
+    DurableFiles.force(root);
+    if (root.getParent() != null) {
+      DurableFiles.force(root.getParent());
     }
     for (Path store : directory.stores()) {
       if (!store.equals(directory.path())) {
-        link(store.toRealPath(), notice);
+        mark(store.toRealPath(), notice, markers);
       }
     }
-    link(root, notice); // last, so that it stands for all
+    mark(root, notice, markers); // last, so that it stands for all
   }
 
+  /** Whether {@code directory} has a marker, even one that a copy has made ineffective. */
   static boolean isBlocked(Path directory) {
-    return Files.isDirectory(directory.resolve(LINK));
+    Path journal = directory.resolve(LINK);
+    return Files.isDirectory(journal) || journal.toFile().length() == FILE_CONTENT.length;
   }
 
-  private static void link(Path store, Path notice) throws IOException {
-    Path link = store.resolve(LINK);
-    if (!Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
-      Files.createSymbolicLink(link, store.relativize(notice));
+  private static void mark(Path store, Path notice, List<Marker> markers) throws IOException {
+    Path journal = store.resolve(LINK);
+    if (Files.exists(journal, NOFOLLOW_LINKS) && !isBlocked(store)) {
+      throw new IOException("%s is in the way. Move it away.".formatted(journal));
     }
-    if (!isBlocked(store)) {
-      throw new IOException("%s is in the way. Move it away.".formatted(link));
+    if (!stopsKahaDb(journal)) {
+      Path marker = prepare(store, notice, markers);
+      delete(journal);
+      Files.move(marker, journal, ATOMIC_MOVE);
     }
-    sync(store);
+    DurableFiles.force(store);
   }
 
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path)) {
-      channel.force(true);
+  private static Path prepare(Path store, Path notice, List<Marker> markers) throws IOException {
+    Path unfinished = store.resolve(UNFINISHED);
+    delete(unfinished);
+    for (Marker marker : markers) {
+      if (create(marker, unfinished, notice) && stopsKahaDb(unfinished)) {
+        return unfinished;
+      }
+      delete(unfinished);
+    }
+    DurableFiles.force(Files.write(unfinished, FILE_CONTENT));
+    if (unfinished.toFile().setReadOnly() && stopsKahaDb(unfinished)) {
+      return unfinished;
+    }
+    delete(unfinished);
+    setJournalsAside(store);
+    return Files.createDirectory(unfinished); // for isBlocked; KahaDB skips it
+  }
+
+  private static boolean create(Marker marker, Path path, Path notice) throws IOException {
+    return switch (marker) {
+      case SYMBOLIC_LINK ->
+          FileSystemSupport.trySymbolicLink(path, path.getParent().relativize(notice));
+      case DIRECTORY -> Files.isDirectory(Files.createDirectory(path));
+    };
+  }
+
+  private static void setJournalsAside(Path store) throws IOException {
+    for (Path journal : FormerDirectory.journals(store)) {
+      if (!journal.toString().endsWith(SET_ASIDE)) {
+        Files.move(journal, journal.resolveSibling(journal.getFileName() + SET_ASIDE));
+      }
+    }
+    Files.createDirectories(store.resolve("db-1.log"));
+    DurableFiles.force(store);
+  }
+
+  /** Makes the calls that KahaDB makes. */
+  private static boolean stopsKahaDb(Path journal) throws IOException {
+    if (journal.toFile().length() == 0) {
+      return false;
+    }
+    try {
+      new RandomAccessFile(journal.toFile(), "rw").close();
+      return false;
+    } catch (FileNotFoundException refused) {
+      return true;
+    }
+  }
+
+  /** Unlike {@link Files#delete}, a {@code File} deletes what is read-only on Windows. */
+  private static void delete(Path marker) throws IOException {
+    if (!marker.toFile().delete()) {
+      DurableFiles.deleteTree(marker); // a copy that follows links makes a tree of one
     }
   }
 }

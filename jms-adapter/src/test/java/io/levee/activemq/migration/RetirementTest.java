@@ -104,6 +104,38 @@ final class RetirementTest extends MigrationCase {
     assertThat(drain(startOld(stockKahaDb()), QUEUE)).containsExactly("old");
   }
 
+  @Test
+  void withoutSymbolicLinksADirectoryBlocksKahaDb() throws Exception {
+    assertBlockedUntilUndone(List.of(JournalBlocker.Marker.DIRECTORY));
+  }
+
+  /** Root can write to the read-only file, so for root this tests the renamed journals. */
+  @Test
+  void kahaDbIsBlockedWhereDirectoriesHaveNoSize() throws Exception {
+    assertBlockedUntilUndone(List.of());
+  }
+
+  private void assertBlockedUntilUndone(List<JournalBlocker.Marker> markers) throws Exception {
+    sendThrough(stockKahaDb(), "old");
+    Path root = directory.resolve("data/kahadb");
+    FormerDirectory old = new FormerDirectory(root);
+    String checksum = old.checksum();
+    Map<Path, Integer> before = storeFiles();
+    Files.createFile(root.resolve("RETIRED-unfinished")); // as a kill leaves it
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      JournalBlocker.block(old, store(), markers);
+      assertThat(oldRefusal(stockKahaDb())).hasMessageContaining(root.resolve("db").toString());
+      assertThat(JournalBlocker.isBlocked(root)).isTrue();
+      assertThat(old.checksum()).isEqualTo(checksum);
+    }
+
+    undoAsDocumented();
+    assertThat(JournalBlocker.isBlocked(root)).isFalse();
+    assertThat(storeFiles()).isEqualTo(before);
+    assertThat(drain(startOld(stockKahaDb()), QUEUE)).containsExactly("old");
+  }
+
   /** Each state that a kill can leave lacks the last of the same steps. */
   @Test
   void mKahaDbIsRetiredAndAnInterruptedRetirementIsCompleted() throws Exception {
