@@ -2,6 +2,9 @@ package io.levee.leveldb.engine.index;
 
 import static java.nio.file.StandardOpenOption.READ;
 
+import io.levee.engine.IndexType;
+import io.levee.leveldb.engine.directory.FileSystemSupport;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -15,7 +18,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * An ASCII path to a directory whose own path does not survive JNI. LevelDB receives paths in
  * modified UTF-8, which differs from the file system's bytes for supplementary characters, and for
- * all non-ASCII characters if the platform's encoding is not UTF-8.
+ * all non-ASCII characters if the platform's encoding is not UTF-8. So does RocksDB, except on
+ * Windows, where it decodes them correctly.
  */
 final class AsciiAlias implements AutoCloseable {
 
@@ -27,14 +31,18 @@ final class AsciiAlias implements AutoCloseable {
   private static final Set<FileChannel> HELD = ConcurrentHashMap.newKeySet();
 
   private final Path path;
-  private final FileChannel handle; // null for a symbolic link
+  private final Closeable release;
 
-  private AsciiAlias(Path path, FileChannel handle) {
+  private AsciiAlias(Path path, Closeable release) {
     this.path = path;
-    this.handle = handle;
+    this.release = release;
   }
 
-  static boolean isNeeded(Path path) {
+  static boolean isNeeded(Path path, IndexType type) {
+    return !(FileSystemSupport.WINDOWS && type == IndexType.ROCKSDB) && isNeeded(path);
+  }
+
+  private static boolean isNeeded(Path path) {
     return isNeeded(path.toString(), System.getProperty("sun.jnu.encoding"));
   }
 
@@ -49,30 +57,47 @@ final class AsciiAlias implements AutoCloseable {
     return false;
   }
 
-  /** Prefers a file descriptor, which no cleaner of temporary files can remove. */
+  /** Prefers a file descriptor or a short name, which no cleaner of temporary files can remove. */
   static AsciiAlias of(Path directory) throws IOException {
-    Optional<AsciiAlias> descriptor =
-        Files.isDirectory(DESCRIPTOR_INFO) ? descriptor(directory) : Optional.empty();
-    return descriptor.isPresent() ? descriptor.get() : symbolicLink(directory);
+    Optional<AsciiAlias> alias;
+    if (FileSystemSupport.WINDOWS) {
+      alias = ShortNames.asciiPath(directory).map(path -> new AsciiAlias(path, () -> {}));
+    } else {
+      alias = Files.isDirectory(DESCRIPTOR_INFO) ? descriptor(directory) : Optional.empty();
+    }
+    return alias.isPresent() ? alias.get() : symbolicLink(directory);
   }
 
   /** A link in a temporary directory that only this user can change. */
   static AsciiAlias symbolicLink(Path directory) throws IOException {
     Path parent = Files.createTempDirectory("levee-alias");
-    try {
-      if (isNeeded(parent)) {
-        throw new IOException("java.io.tmpdir is not an ASCII path");
-      }
-      Path link = Files.createSymbolicLink(parent.resolve("store"), directory.toAbsolutePath());
-      return new AsciiAlias(link, null);
-    } catch (IOException | UnsupportedOperationException e) {
-      Files.delete(parent);
-      throw new IOException(
-          "LevelDB cannot use this path, and no alias can be created ("
-              + e
-              + "); use an ASCII path",
-          e);
+    Path link = parent.resolve("store");
+    AsciiAlias alias =
+        new AsciiAlias(
+            link,
+            () -> {
+              Files.deleteIfExists(link);
+              Files.deleteIfExists(parent);
+            });
+    if (isNeeded(parent)) {
+      alias.close();
+      throw unusable("java.io.tmpdir, where a link to it would be, is not an ASCII path either");
     }
+    if (!FileSystemSupport.trySymbolicLink(link, directory.toAbsolutePath())
+        || !Files.isDirectory(link)) {
+      alias.close();
+      throw unusable("this user cannot create a symbolic link to it in " + parent.getParent());
+    }
+    return alias;
+  }
+
+  private static IOException unusable(String reason) {
+    return new IOException(
+        FileSystemSupport.WINDOWS
+            ? "LevelDB cannot open a non-ASCII path on Windows, this one has no ASCII 8.3 name, and "
+                + reason
+                + "; use an ASCII path, or RocksDB ('levee convert' changes an existing store)"
+            : "the index cannot open this non-ASCII path, and " + reason + "; use an ASCII path");
   }
 
   Path path() {
@@ -81,13 +106,7 @@ final class AsciiAlias implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    if (handle != null) {
-      HELD.remove(handle);
-      handle.close();
-    } else {
-      Files.deleteIfExists(path);
-      Files.deleteIfExists(path.getParent());
-    }
+    release.close();
   }
 
   /**
@@ -103,7 +122,7 @@ final class AsciiAlias implements AutoCloseable {
       for (Path descriptor : descriptors) {
         if (matches(descriptor, directory, position)) {
           HELD.add(handle);
-          return Optional.of(new AsciiAlias(descriptor, handle));
+          return Optional.of(new AsciiAlias(descriptor, () -> release(handle)));
         }
       }
       return Optional.empty();
@@ -117,6 +136,11 @@ final class AsciiAlias implements AutoCloseable {
         handle.close();
       }
     }
+  }
+
+  private static void release(FileChannel handle) throws IOException {
+    HELD.remove(handle);
+    handle.close();
   }
 
   private static boolean matches(Path descriptor, Path directory, long position) {

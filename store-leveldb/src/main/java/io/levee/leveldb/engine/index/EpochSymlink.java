@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.index;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.FileSystemSupport;
 import io.levee.leveldb.engine.directory.NumberedFiles;
@@ -139,9 +140,9 @@ public final class EpochSymlink {
     return name == null ? epoch.fencedPath() : name.resolve("..");
   }
 
-  /** The directory to open LevelDB in. It is valid until {@link #release}. */
-  File file() throws IOException {
-    if (alias == null && AsciiAlias.isNeeded(fencedPath())) {
+  /** The directory to open the index in. It is valid until {@link #release}. */
+  File file(IndexType type) throws IOException {
+    if (alias == null && AsciiAlias.isNeeded(fencedPath(), type)) {
       alias = AsciiAlias.of(epoch.mark().getParent());
     }
     return new UnresolvedFile(nativePath());

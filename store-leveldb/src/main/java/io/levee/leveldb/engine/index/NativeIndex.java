@@ -69,7 +69,7 @@ public final class NativeIndex implements Index {
     NativeIndex index = null;
     try {
       guard = type == IndexType.LEVELDB ? new ManifestGuard(epoch) : null;
-      db = provider.open(names.file(), settings, create);
+      db = provider.open(names.file(type), settings, create);
       DurableFiles.forceRoots(epoch.fencedPath());
       if (guard != null) {
         guard.start();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.index.IndexReader.Cursor;
 import io.levee.leveldb.engine.index.ReadOnlyIndex.Table;
@@ -131,7 +132,7 @@ final class NativeIndexTest {
   void anAliasIsADescriptorAndIsFencedByTheNextEpoch() throws IOException {
     Path store = directoryOutsideBmp();
     EpochSymlink names = EpochSymlink.of(Epoch.raise(store));
-    Path fencedPath = names.file().toPath();
+    Path fencedPath = names.file(IndexType.LEVELDB).toPath();
     assertThat(fencedPath.toString()).startsWith("/proc/self/fd/");
     assertThat(Files.isSameFile(fencedPath, store)).isTrue();
 
@@ -159,6 +160,19 @@ final class NativeIndexTest {
     assertThat(AsciiAlias.isNeeded("data-ä", "UTF-8")).isFalse();
     assertThat(AsciiAlias.isNeeded("data-ä", "ISO-8859-1")).isTrue();
     assertThat(AsciiAlias.isNeeded(OUTSIDE_BMP, "UTF-8")).isTrue();
+  }
+
+  @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void aShortNameIsTheWordOfAListingThatNamesTheSameDirectory() throws IOException {
+    Path wanted = Files.createDirectory(directory.resolve("long name"));
+    Files.createDirectory(directory.resolve("LONGNA~1"));
+    Path alias = Files.createSymbolicLink(directory.resolve("LONGNA~2"), wanted);
+    String other = " Verzeichnis von C:\\A~1\r\n01.02.2026  <DIR>  LONGNA~1  long name 2\r\n";
+
+    assertThat(ShortNames.find(wanted, other)).isEmpty();
+    assertThat(ShortNames.find(wanted, other + "01.02.2026  <DIR>  LONGNA~2  long name\r\n"))
+        .contains(alias);
   }
 
   private Path directoryOutsideBmp() throws IOException {
