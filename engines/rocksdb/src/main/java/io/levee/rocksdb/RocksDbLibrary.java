@@ -38,10 +38,8 @@ final class RocksDbLibrary {
     } catch (UnsatisfiedLinkError | UnsupportedOperationException e) {
       throw new EngineException(
           Code.NATIVE_LIBRARY,
-          "the native library in %s cannot be loaded on %s; install libstdc++ if it is missing, or"
-                  .formatted(directory, machine())
-              + " set -Dlevee.native.dir to another directory if this one is mounted noexec: "
-              + e.getMessage(),
+          "the native library in %s cannot be loaded on %s: %s"
+              .formatted(directory, machine(), e.getMessage()),
           e);
     }
   }

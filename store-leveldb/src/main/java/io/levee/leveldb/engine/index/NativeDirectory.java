@@ -12,6 +12,7 @@ import io.levee.leveldb.engine.directory.FileSystemSupport;
 import io.levee.leveldb.engine.directory.Mount;
 import io.levee.leveldb.engine.directory.TargetChecks;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -49,15 +50,20 @@ final class NativeDirectory {
     boolean movable = isDefault(provider.type(), directory);
     Optional<Path> foreign = movable ? firstForeign(directory.toAbsolutePath()) : Optional.empty();
     Path temporary = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
-    if (foreign.isEmpty()) {
+    boolean unnameable = movable && !canName(directory);
+    if (foreign.isEmpty() && !unnameable) {
       if (!(movable && loadedOffNetwork(provider, directory, temporary))) {
-        provider.loadLibrary(directory);
+        loadFrom(provider, directory);
       }
       return;
     }
     String reason =
-        "%s belongs to another user, so the native library is unpacked in %s"
-            .formatted(foreign.get(), temporary);
+        "%s, so the native library is unpacked in %s"
+            .formatted(
+                foreign
+                    .map(path -> path + " belongs to another user")
+                    .orElse(directory + " has letters outside the system's code page"),
+                temporary);
     try {
       loadPrivately(provider, temporary);
     } catch (EngineException e) {
@@ -69,6 +75,31 @@ final class NativeDirectory {
               .formatted(reason, e, PROPERTY),
           e);
     }
+  }
+
+  private static void loadFrom(DatabaseProvider provider, Path directory) throws IOException {
+    if (!canName(directory)) {
+      throw new EngineException(
+          Code.NATIVE_LIBRARY,
+          ("Java cannot load a library from %s, which has letters outside the system's code page;"
+                  + " set -D%s to an ASCII path")
+              .formatted(directory, PROPERTY));
+    }
+    try {
+      provider.loadLibrary(directory);
+    } catch (EngineException e) {
+      throw e.getCause() instanceof UnsatisfiedLinkError
+          ? LoadFailure.explain(e, provider.type(), Mount.of(directory))
+          : e;
+    }
+  }
+
+  /** On Windows the JVM passes a library's path in the system's code page. */
+  private static boolean canName(Path directory) {
+    return !FileSystemSupport.WINDOWS
+        || Charset.forName(System.getProperty("sun.jnu.encoding"))
+            .newEncoder()
+            .canEncode(directory.toAbsolutePath().toString());
   }
 
   private static boolean loadedOffNetwork(DatabaseProvider provider, Path directory, Path temporary)
@@ -121,7 +152,7 @@ final class NativeDirectory {
     Path directory = Files.createTempDirectory(temporary, PRIVATE_PREFIX); // mode 0700
     try {
       deleteAbandoned(temporary, PRIVATE_PREFIX + "[0-9]*");
-      provider.loadLibrary(directory);
+      loadFrom(provider, directory);
     } finally {
       delete(directory); // a loaded library stays mapped
     }
@@ -146,7 +177,11 @@ final class NativeDirectory {
     try {
       DurableFiles.deleteTree(path);
     } catch (IOException e) {
-      log.warn("Cannot delete {}, a temporary copy of a native library: {}", path, e.toString());
+      if (FileSystemSupport.WINDOWS) {
+        log.debug("{} holds a loaded library, so a later start deletes it", path, e);
+      } else {
+        log.warn("Cannot delete {}, a temporary copy of a native library: {}", path, e.toString());
+      }
     }
   }
 }

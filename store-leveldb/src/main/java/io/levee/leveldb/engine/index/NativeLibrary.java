@@ -88,7 +88,7 @@ final class NativeLibrary {
               + directory
               + " cannot be loaded on "
               + machine()
-              + "; if its disk is mounted noexec, set -Dlevee.native.dir to another directory: "
+              + ": "
               + e.getMessage(),
           e);
     }
