@@ -1,20 +1,40 @@
 @echo off
 rem Runs the levee command. It needs Java 17 or later, and uses the first of JAVACMD, JAVA_HOME and the PATH.
 rem LEVEE_JAVA_OPTS holds options for the JVM, such as -Xmx2g.
-setlocal
+rem No path is expanded in a block or outside quotes, where a parenthesis or an ampersand in it would be syntax.
+setlocal EnableExtensions DisableDelayedExpansion
 
-if "%~1"=="perf" (
-  echo levee: The benchmarks are not in this zip. Run ./levee perf in Levee's source tree. 1>&2
-  exit /b 3
-)
+if "%~1"=="perf" goto perf
+
+set "LEVEE_LIB=%~dp0..\lib"
+set "LEVEE_EXTRA="
+if exist "%~dp0..\levee\lib" set "LEVEE_LIB=%~dp0..\levee\lib"
+if exist "%~dp0..\levee\lib" set "LEVEE_EXTRA=;%~dp0..\lib\extra\*"
+if not exist "%LEVEE_LIB%\levee-cli*.jar" goto noJars
 
 set "LEVEE_JAVA=java"
 if defined JAVA_HOME set "LEVEE_JAVA=%JAVA_HOME%\bin\java.exe"
 if defined JAVACMD set "LEVEE_JAVA=%JAVACMD%"
+"%LEVEE_JAVA%" --enable-native-access=ALL-UNNAMED -version >nul 2>&1
+if errorlevel 1 goto noJava
 
-set "LEVEE_CLASSPATH=%~dp0..\lib\*"
-if exist "%~dp0..\levee\lib" set "LEVEE_CLASSPATH=%~dp0..\levee\lib\*;%~dp0..\lib\extra\*"
+rem timeout fails if the input is not a console.
+set "LEVEE_ANSWERS=true"
+"%SystemRoot%\System32\timeout.exe" /t 0 >nul 2>&1
+if errorlevel 1 set "LEVEE_ANSWERS=false"
 
-"%LEVEE_JAVA%" --enable-native-access=ALL-UNNAMED %LEVEE_JAVA_OPTS% -cp "%LEVEE_CLASSPATH%" io.levee.cli.Main %*
-if %ERRORLEVEL% equ 9009 exit /b 3
+rem With the default DNS cache, a node would find a peer at a new address only after 30 s.
+"%LEVEE_JAVA%" -Dsun.net.inetaddr.ttl=5 --enable-native-access=ALL-UNNAMED %LEVEE_JAVA_OPTS% -Dlevee.answers=%LEVEE_ANSWERS% -cp "%LEVEE_LIB%\*%LEVEE_EXTRA%" io.levee.cli.Main %*
 exit /b %ERRORLEVEL%
+
+:perf
+echo levee: The benchmarks are not in this zip. Run ./levee perf in Levee's source tree. 1>&2
+exit /b 3
+
+:noJars
+echo levee: Cannot read levee-cli.jar in "%LEVEE_LIB%". Unpack the whole zip, and leave levee.bat in its bin directory. 1>&2
+exit /b 3
+
+:noJava
+echo levee: "%LEVEE_JAVA%" was not found or is older than Java 17. Install Java 17 or later, or set JAVA_HOME. 1>&2
+exit /b 3
