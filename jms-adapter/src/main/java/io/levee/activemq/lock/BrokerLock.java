@@ -16,8 +16,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Arrays;
-import java.util.Date;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -115,6 +115,7 @@ public final class BrokerLock implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("LockOnNonEnclosingClassLiteral") // part of the shared protocol
   private static String claimInJvm(File file) throws UnavailableException {
     String property;
     try {
@@ -124,7 +125,7 @@ public final class BrokerLock implements AutoCloseable {
       throw new UnavailableException(file, e.toString(), e);
     }
     synchronized (LockFile.class) { // under which that class tests and sets the property
-      Object since = System.getProperties().putIfAbsent(property, new Date().toString());
+      Object since = System.getProperties().putIfAbsent(property, Instant.now().toString());
       if (since != null) {
         throw new UnavailableException(file, "this JVM has held it since " + since, null);
       }
