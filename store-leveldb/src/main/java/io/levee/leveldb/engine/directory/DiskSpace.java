@@ -17,26 +17,38 @@ import java.util.function.LongSupplier;
  * process dies, and what was acknowledged is still there at the next open.
  *
  * <p>Where there is plenty, an answer stands for a moment, in which a disk does not lose that much:
- * the question takes as long as planning a small transaction. Thread-safe.
+ * the question takes as long as planning a small transaction. On a network mount it takes a round
+ * trip, and the server fills more slowly, so an answer stands for longer. Thread-safe.
  */
 public final class DiskSpace {
 
-  private static final long PLENTY_BYTES = 8L << 30;
-  private static final long KEPT_NANOS = 20_000_000;
+  /** An answer of at least {@code plentyBytes} stands for {@code nanos}. */
+  private record Caching(long plentyBytes, long nanos) {}
+
+  private static final Caching LOCAL = new Caching(8L << 30, 20_000_000);
+  private static final Caching NETWORK = new Caching(2L << 30, 250_000_000);
 
   private record Answer(long usableBytes, long atNanos) {}
 
   private final Path directory;
   private final FileStore disk;
   private final long floorBytes;
+  private final Caching caching;
   private final LongSupplier nanoTime;
   private volatile Answer last;
 
   public DiskSpace(Path directory, long floorBytes) throws IOException {
-    this(directory, Files.getFileStore(directory), floorBytes, System::nanoTime);
+    this(
+        directory,
+        Files.getFileStore(directory),
+        Mount.of(directory).isNetwork(),
+        floorBytes,
+        System::nanoTime);
   }
 
-  public DiskSpace(Path directory, FileStore disk, long floorBytes, LongSupplier nanoTime) {
+  DiskSpace(
+      Path directory, FileStore disk, boolean network, long floorBytes, LongSupplier nanoTime) {
+    this.caching = network ? NETWORK : LOCAL;
     this.directory = directory;
     this.disk = disk;
     this.floorBytes = floorBytes;
@@ -47,7 +59,7 @@ public final class DiskSpace {
   public long usableBytes() {
     Answer known = last;
     long now = nanoTime.getAsLong();
-    if (known.usableBytes() < PLENTY_BYTES || now - known.atNanos() > KEPT_NANOS) {
+    if (known.usableBytes() < caching.plentyBytes() || now - known.atNanos() > caching.nanos()) {
       known = new Answer(ask(), now);
       last = known;
     }

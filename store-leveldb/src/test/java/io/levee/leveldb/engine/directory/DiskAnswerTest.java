@@ -12,7 +12,7 @@ final class DiskAnswerTest {
 
   private final CountingDisk disk = new CountingDisk();
   private long nanos = -5; // an origin of its own, as the system's clock has
-  private final DiskSpace space = new DiskSpace(Path.of("store"), disk, 0, () -> nanos);
+  private final DiskSpace space = new DiskSpace(Path.of("store"), disk, false, 0, () -> nanos);
 
   @Test
   void withPlentyOfRoomAnAnswerStandsForAMoment() {
@@ -26,6 +26,22 @@ final class DiskAnswerTest {
     nanos++;
     assertThat(space.usableBytes()).isEqualTo(99 * GIB);
     assertThat(disk.questions).isEqualTo(2);
+  }
+
+  @Test
+  void aFileServerIsAskedFourTimesASecondUntilItIsNearlyFull() {
+    DiskSpace remote = new DiskSpace(Path.of("store"), disk, true, 0, () -> nanos);
+    disk.usableBytes = 3 * GIB;
+    for (; nanos < 1_000_000_000; nanos += 1_000_000) {
+      assertThat(remote.usableBytes()).isEqualTo(3 * GIB);
+    }
+    assertThat(disk.questions).isEqualTo(4);
+
+    disk.usableBytes = GIB;
+    nanos += 250_000_000;
+    assertThat(remote.usableBytes()).isEqualTo(GIB);
+    disk.usableBytes = 1;
+    assertThat(remote.usableBytes()).isEqualTo(1);
   }
 
   @Test
