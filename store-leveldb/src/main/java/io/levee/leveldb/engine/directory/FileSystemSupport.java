@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -142,6 +143,32 @@ public final class FileSystemSupport {
    */
   public static boolean isDeletedWhileOpen(Path file) {
     return DELETED_WHILE_OPEN.matcher(file.getFileName().toString()).matches();
+  }
+
+  /**
+   * Lets this host open a file that it had open under another name when it lost its SMB session.
+   * Samba remembers that name for the file's lease key, and refuses the key with any other. Linux
+   * keeps the key while it caches the file, but makes a new one when it creates an uncached name.
+   *
+   * <p>This process must not have the file locked.
+   */
+  static void renewStaleLease(Path file) throws IOException {
+    if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
+      return;
+    }
+    try {
+      Files.newByteChannel(file, READ).close();
+    } catch (NoSuchFileException | AccessDeniedException e) {
+      log.debug("Cannot open {}, which its reader reports if it is needed", file, e);
+    } catch (FileSystemException refusal) {
+      log.debug("Asking for a new lease on {}", file, refusal);
+      Path link = file.resolveSibling("levee.lease");
+      Files.deleteIfExists(link);
+      if (tryHardLink(link, file)) {
+        Files.newByteChannel(link, CREATE, WRITE).close();
+        Files.delete(link);
+      }
+    }
   }
 
   /** Makes an NFS client notice the names that other hosts have changed in {@code directory}. */

@@ -116,6 +116,10 @@ public record Mount(String type, List<String> options) {
     return Boolean.parseBoolean(forced);
   }
 
+  boolean isLinuxSmb() {
+    return type.equals("cifs") || type.equals("smb3");
+  }
+
   /** Whether programs and libraries on it can be run, as far as the options tell. */
   public boolean allowsExecution() {
     return !options.contains("noexec");
@@ -124,11 +128,7 @@ public record Mount(String type, List<String> options) {
   /** One warning for each option that endangers the store in {@code directory}. */
   public List<String> warnings(Path directory) {
     Map<String, String> unsafe =
-        switch (type) {
-          case "nfs", "nfs4" -> UNSAFE_ON_NFS;
-          case "cifs", "smb3" -> UNSAFE_ON_SMB;
-          default -> Map.of();
-        };
+        type.startsWith("nfs") ? UNSAFE_ON_NFS : isLinuxSmb() ? UNSAFE_ON_SMB : Map.of();
     return options.stream()
         .filter(unsafe::containsKey)
         .map(

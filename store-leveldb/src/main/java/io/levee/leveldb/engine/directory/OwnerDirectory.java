@@ -70,6 +70,16 @@ final class OwnerDirectory {
     DurableFiles.force(store);
     Files.write(own.resolve(COMPLETE), new byte[0]);
     DurableFiles.force(own);
+    renewStaleLeases(own);
+  }
+
+  /** This host may have had the files open before another one moved them. */
+  private static void renewStaleLeases(Path directory) throws IOException {
+    if (Mount.of(directory).isLinuxSmb()) {
+      for (Path file : movable(directory)) {
+        FileSystemSupport.renewStaleLease(file);
+      }
+    }
   }
 
   /** Moves all files from the owners before {@code epoch} to the store's directory. */
@@ -79,9 +89,15 @@ final class OwnerDirectory {
 
   /**
    * Where a reader finds the files. The caller must keep writers out. Completes a move that was
-   * interrupted, and changes nothing otherwise.
+   * interrupted, and changes no file otherwise.
    */
   static Path locate(Path store) throws IOException {
+    Path files = find(store);
+    renewStaleLeases(files);
+    return files;
+  }
+
+  private static Path find(Path store) throws IOException {
     List<Path> used = new ArrayList<>();
     NavigableMap<Long, Path> owners = in(store);
     for (Path owner : owners.values()) {
