@@ -246,7 +246,7 @@ record Opening(
   private static void warnOfLevelDb(StoreLocation location, IndexType type) {
     if (type == IndexType.LEVELDB && location.isOnNetwork()) {
       log.warn(
-          "The store in {} has a LevelDB index on a network mount, where an I/O error can crash the JVM. To avoid that, stop the store and run: levee convert {} --to rocksdb",
+          "The store in {} has a LevelDB index on a network mount, where an I/O error can crash the JVM; confirmed commits survive that. To avoid it, stop the store and run: levee convert {} --to rocksdb",
           location.directory(),
           location.directory());
     }

@@ -105,8 +105,10 @@ public final class DirectoryLock implements AutoCloseable {
         boolean readersOnly = !shared && tryLock(channel, true) != null;
         String owner = readersOnly ? ", read-only" : readOwner(channel);
         channel.close();
+        String host = Mount.of(directory).isNetwork() ? ", possibly on another host" : "";
         throw new EngineException(
-            Code.LOCKED, directory + " is open in another process" + owner + "; stop it first");
+            Code.LOCKED,
+            directory + " is open in another process" + owner + host + "; stop it first");
       }
       if (!shared) {
         writeOwner(channel);

@@ -131,6 +131,8 @@ public record Mount(String type, List<String> options) {
         type.startsWith("nfs") ? UNSAFE_ON_NFS : isLinuxSmb() ? UNSAFE_ON_SMB : Map.of();
     return options.stream()
         .filter(unsafe::containsKey)
+        // Linux adds local_lock=all to nolock.
+        .filter(option -> !(option.startsWith("local_lock") && options.contains("nolock")))
         .map(
             option ->
                 "The store in %s is on a mount with the option %s: %s. Mount it without %s."

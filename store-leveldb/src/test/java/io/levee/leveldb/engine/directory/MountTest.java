@@ -61,6 +61,14 @@ final class MountTest {
   }
 
   @Test
+  void anOptionThatTheKernelAddsIsNotNamed() {
+    assertThat(new Mount("nfs", List.of("nolock", "local_lock=all")).warnings(Path.of("store")))
+        .singleElement()
+        .asString()
+        .endsWith("Mount it without nolock.");
+  }
+
+  @Test
   void aMissingDirectoryHasTheMountOfItsParent(@TempDir Path directory) throws IOException {
     assertThat(Mount.of(directory.resolve("new/store"))).isEqualTo(Mount.of(directory));
   }
