@@ -179,6 +179,7 @@ abstract class FanOutCase extends FaultCase {
     MQTT settings = new MQTT();
     settings.setHost("127.0.0.1", port("mqtt"));
     settings.setReconnectAttemptsMax(0);
+    settings.setKeepAlive((short) 0); // its timer can outlive the broker and throw in a later test
     BlockingConnection client = settings.blockingConnection();
     client.connect();
     client.publish("VirtualTopic/events", "m".getBytes(UTF_8), QoS.AT_LEAST_ONCE, false);

@@ -103,6 +103,7 @@ final class LoggedTopicProtocolsTest extends ReplayCase {
     settings.setClientId(clientId);
     settings.setCleanSession(cleanSession);
     settings.setReconnectAttemptsMax(0);
+    settings.setKeepAlive((short) 0); // its timer can outlive the broker and throw in a later test
     BlockingConnection client = settings.blockingConnection();
     client.connect();
     return client;
