@@ -78,7 +78,7 @@ public final class Epoch {
     long last = Math.max(highest(marks), highest(owners));
     Epoch epoch = new Epoch(directory, last + 1, network);
     if (network) {
-      // Before the rename, so that whoever raises the epoch after that finds this directory.
+      // Created before the epoch is raised, so that every later owner sees it and removes it.
       Files.createDirectories(epoch.files());
     }
     epoch.replace(marks);
