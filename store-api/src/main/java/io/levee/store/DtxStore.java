@@ -51,9 +51,10 @@ public interface DtxStore {
    * @throws StoreException for any reason that would refuse the commit of {@code work}; {@code
    *     BRANCH_EXISTS}; {@code MESSAGE_HELD} if another branch holds one of its messages; {@code
    *     NOT_IN_BRANCH} if it uses {@code recordRedelivery}, {@code updateHeader}, {@code retain},
-   *     {@code clearRetained}, {@code remember}, {@code expectLast} or {@code cancelDelayed};
-   *     {@code WRONG_KIND} if it removes a message from a whole JMS topic instead of settling it
-   *     for a subscription. A refused prepare changes nothing
+   *     {@code clearRetained}, {@code remember}, {@code expectLast}, {@code appendNow}, or an
+   *     operation on an existing delayed job or waiting retry; {@code WRONG_KIND} if it removes a
+   *     message from a whole JMS topic instead of settling it for a subscription. A refused prepare
+   *     changes nothing
    */
   Vote prepare(BranchId branch, StoreTransaction work);
 

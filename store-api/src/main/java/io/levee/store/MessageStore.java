@@ -114,6 +114,15 @@ public interface MessageStore extends AutoCloseable {
     return workQueue(queue, WorkQueueOptions.DEFAULT);
   }
 
+  /**
+   * Returns the delayed jobs and waiting retries of queues.
+   *
+   * @throws UnsupportedOperationException if this implementation cannot list them
+   */
+  default Delays delays() {
+    throw new UnsupportedOperationException(getClass().getName() + " cannot list delayed jobs");
+  }
+
   /** Returns the operations on distributed (XA) transaction branches. */
   DtxStore dtx();
 

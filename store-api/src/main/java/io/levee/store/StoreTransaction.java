@@ -62,10 +62,11 @@ public interface StoreTransaction {
    * reaches {@code dueAtMillis}. A time that has passed means now. Jobs are added in order of due
    * time, and survive a restart and a change of leader.
    *
-   * <p>Until it is due, the job has no position and cannot be browsed or received. It is counted in
-   * {@link DestinationInfo#delayedCount}, is removed by a purge, and reserves its identity, by
-   * which it can be {@linkplain #cancelDelayed cancelled}. A {@link WorkQueue} sees it as soon as
-   * it is due; other readers see it after the next commit or housekeeping round.
+   * <p>Until it is due, the job has no position and cannot be received. It is listed by {@link
+   * Delays#jobs}, is counted in {@link DestinationInfo#delayedCount}, is removed by a purge, and
+   * reserves its identity, by which it can be {@linkplain #cancelDelayed cancelled}. A {@link
+   * WorkQueue} sees it as soon as it is due; other readers see it after the next commit or
+   * housekeeping round.
    *
    * <p>The commit can fail as for {@link #enqueue(Destination, Message)}, and with {@code
    * WRONG_KIND} if the destination is not a queue.
@@ -101,6 +102,69 @@ public interface StoreTransaction {
    */
   default void cancelDelayed(Destination queue, MessageIdentity identity) {
     throw new UnsupportedOperationException(getClass().getName() + " has no delayed jobs");
+  }
+
+  /**
+   * Removes a delayed job that {@link Delays} has listed. Either the outcome is {@link
+   * Receipt.Status#APPLIED} and the job never runs, or it is {@link Receipt.Status#ABSENT} and
+   * nothing changed, because the job had already joined the queue or was removed.
+   *
+   * <p>The commit can fail with {@code UNKNOWN_DESTINATION}. Not supported in an XA branch ({@code
+   * NOT_IN_BRANCH}).
+   *
+   * @throws UnsupportedOperationException if this implementation does not support it
+   */
+  default void cancelJob(Destination queue, DelayedJob.Key job) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no cancelJob()");
+  }
+
+  /**
+   * Adds a delayed job to the end of its lane now. The outcome has its position. A job that is no
+   * longer delayed, and the errors, are as in {@link #cancelJob}, so a job joins its queue only
+   * once.
+   *
+   * @throws UnsupportedOperationException if this implementation does not support it
+   */
+  default void runJobNow(Destination queue, DelayedJob.Key job) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no runJobNow()");
+  }
+
+  /**
+   * Moves a delayed job to another queue, where it keeps its due time and gets a new key. Its lane
+   * and identity are handled as in {@link #move}. A job that is no longer delayed, and the errors,
+   * are as in {@link #cancelJob}.
+   *
+   * <p>The commit also fails with {@code WRONG_KIND} if {@code target} is not a queue.
+   *
+   * @throws UnsupportedOperationException if this implementation does not support it
+   */
+  default void moveJob(Destination queue, DelayedJob.Key job, Destination target) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no moveJob()");
+  }
+
+  /**
+   * Permanently removes a message if it {@linkplain WaitingRetry waits for a retry}. The outcome is
+   * {@link Receipt.Status#ABSENT} and nothing changes if the message is gone, available, leased, or
+   * held by a prepared XA branch. Unlike {@link #acknowledge(Position)}, it therefore never takes a
+   * message from a worker.
+   *
+   * <p>Not supported in an XA branch ({@code NOT_IN_BRANCH}).
+   *
+   * @throws UnsupportedOperationException if this implementation does not support it
+   */
+  default void cancelRetry(Position position) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no cancelRetry()");
+  }
+
+  /**
+   * Ends a message's wait for a retry. It keeps its position and its count of failed attempts. A
+   * message that does not wait, and the errors, are as in {@link #cancelRetry}, so a lease is never
+   * affected.
+   *
+   * @throws UnsupportedOperationException if this implementation does not support it
+   */
+  default void retryNow(Position position) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no retryNow()");
   }
 
   /**
@@ -291,6 +355,16 @@ public interface StoreTransaction {
    * branch cancels the same message.
    */
   void cancel(DelayedAppend delayed);
+
+  /**
+   * Appends a delayed message now, as if it were due. A message that is no longer delayed, and the
+   * errors, are as in {@link #cancel}. Not supported in an XA branch ({@code NOT_IN_BRANCH}).
+   *
+   * @throws UnsupportedOperationException if this implementation does not support it
+   */
+  default void appendNow(DelayedAppend delayed) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no appendNow()");
+  }
 
   /**
    * Makes the commit fail with {@code CONFLICT} unless {@code position} is still the last position

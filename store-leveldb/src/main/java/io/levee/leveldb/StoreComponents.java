@@ -29,6 +29,7 @@ import io.levee.leveldb.monitor.Monitor;
 import io.levee.leveldb.read.BodyReader;
 import io.levee.leveldb.read.CollectionReader;
 import io.levee.leveldb.read.DeadLetterReader;
+import io.levee.leveldb.read.DelayReader;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.leveldb.read.DestinationCatalog;
 import io.levee.leveldb.read.MessageReader;
@@ -43,6 +44,7 @@ import io.levee.leveldb.visible.Visible;
 import io.levee.leveldb.xa.Branches;
 import io.levee.store.Collections;
 import io.levee.store.DeadLetters;
+import io.levee.store.Delays;
 import io.levee.store.DtxStore;
 import io.levee.store.StoreException;
 import io.levee.store.Subscriptions;
@@ -69,6 +71,7 @@ final class StoreComponents {
   final DestinationCatalog destinations;
   final MessageReader messages;
   final BodyReader bodies;
+  final Delays delays;
   final DelayedJobs delayedJobs;
   final ProducerReader producers;
   final ContentBatches contentBatches;
@@ -111,6 +114,7 @@ final class StoreComponents {
     DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
     messages = new MessageReader(engine, visible, options.inlineBytes(), damaged, image.outlines());
     bodies = new BodyReader(engine, messages);
+    delays = new DelayReader(access, engine, visible, messages);
     delayedJobs =
         new DelayedJobs(access, engine, visible, messages, options.clock(), image::takeContentId);
     contentBatches = new ContentBatches(access, image::takeContentId, options.chunkBytes());

@@ -8,6 +8,7 @@ import io.levee.leveldb.key.IdentityRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.key.Marker;
 import io.levee.leveldb.key.QueueSchedule;
+import io.levee.store.MessageIdentity;
 
 /** The changes to a queue's delayed jobs and waiting retries. */
 public sealed interface DelayedEntryChange extends Change {
@@ -65,6 +66,14 @@ public sealed interface DelayedEntryChange extends Change {
       if (ownsIdentity) {
         entry.identity().ifPresent(identity -> out.delete(Keys.identity(identity, queueId)));
       }
+    }
+  }
+
+  /** A job has moved to another queue, so its identity is free in this one. */
+  record IdentityReleased(int queueId, MessageIdentity identity) implements DelayedEntryChange {
+    @Override
+    public void writeTo(WriteSet out) {
+      out.delete(Keys.identity(identity, queueId));
     }
   }
 

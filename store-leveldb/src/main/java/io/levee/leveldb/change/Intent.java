@@ -116,6 +116,28 @@ public sealed interface Intent {
   /** Remove the delayed job at this place in the schedule. */
   record RemoveDelayedEntry(Destination queue, Due due) implements Intent {}
 
+  /** Add the delayed job at this place in the schedule to its queue now. */
+  record RunDelayedEntry(Destination queue, Due due) implements Intent {
+    @Override
+    public long weightBytes() {
+      return 8192;
+    }
+  }
+
+  /** Move the delayed job at this place in the schedule to the schedule of another queue. */
+  record MoveDelayedEntry(Destination queue, Due due, Destination target) implements Intent {
+    @Override
+    public long weightBytes() {
+      return 8192;
+    }
+  }
+
+  /** Remove a message if it waits for a retry. */
+  record CancelRetry(Position position) implements Intent {}
+
+  /** End a message's wait for a retry. */
+  record RetryNow(Position position) implements Intent {}
+
   /** Set a message's mark for unfinished runs, and make it wait unless the delay is 0. */
   record SetDeliveryState(Position position, int unfinished, long delayMillis, long notBeforeMillis)
       implements Intent {
@@ -449,6 +471,14 @@ public sealed interface Intent {
 
   /** Cancel a delayed message. */
   record CancelDelayed(String topic, Due due) implements Intent {}
+
+  /** Append a delayed message before it is due. */
+  record AppendNow(String topic, Due due) implements Intent {
+    @Override
+    public long weightBytes() {
+      return 8192;
+    }
+  }
 
   /** A delayed message and its place in the topic's schedule. */
   record DueMessage(Due due, TopicMessage message) {}

@@ -302,6 +302,10 @@ public final class Committer implements Runnable {
     dueMessages.pauseQueues();
   }
 
+  void pauseDelayedAppends() {
+    dueMessages.pauseTopics();
+  }
+
   /** Syncs buffered writes if the flush interval has passed without a new commit. */
   private List<Commit> flushWhatIsDue() {
     flushing.putOff(System.nanoTime());

@@ -46,6 +46,7 @@ final class DueMessages {
   private final Image image;
   private final DamageErrors errors;
   private volatile boolean queuesPaused;
+  private volatile boolean topicsPaused;
 
   DueMessages(Engine engine, Image image) {
     this.engine = engine;
@@ -58,8 +59,13 @@ final class DueMessages {
     queuesPaused = true;
   }
 
+  /** The same for log topics. */
+  void pauseTopics() {
+    topicsPaused = true;
+  }
+
   boolean isTopicDueAt(long nowMillis) {
-    return !image.topics().schedules().dueAt(nowMillis).isEmpty();
+    return !topicsPaused && !image.topics().schedules().dueAt(nowMillis).isEmpty();
   }
 
   boolean isQueueDueAt(long nowMillis) {
@@ -69,7 +75,9 @@ final class DueMessages {
   /** Returns a commit for each topic and queue with due messages, as far as they fit a batch. */
   List<Commit> find(long nowMillis) {
     List<Commit> found = new ArrayList<>();
-    findInTopics(nowMillis, found);
+    if (!topicsPaused) {
+      findInTopics(nowMillis, found);
+    }
     if (!queuesPaused) {
       findInQueues(nowMillis, found);
     }

@@ -46,6 +46,11 @@ public final class StoreGateway {
     committer.pauseDelayedJobs();
   }
 
+  /** Does the same for the delayed messages of log topics. */
+  public void pauseDelayedAppends() {
+    committer.pauseDelayedAppends();
+  }
+
   public Receipt execute(Intent intent) {
     return execute(List.of(intent), CommitDurability.SYNC);
   }

@@ -1,5 +1,6 @@
 package io.levee.leveldb.key;
 
+import io.levee.store.DelayedJob;
 import java.util.Comparator;
 
 /**
@@ -18,6 +19,11 @@ public record Due(long atMillis, long number) implements Comparable<Due> {
 
   private static final Comparator<Due> ORDER =
       Comparator.comparingLong(Due::atMillis).thenComparingLong(Due::number);
+
+  /** Returns the place of a delayed job. */
+  public static Due of(DelayedJob.Key job) {
+    return new Due(job.dueAtMillis(), job.number());
+  }
 
   /** Returns the smallest value after this one. */
   public Due next() {

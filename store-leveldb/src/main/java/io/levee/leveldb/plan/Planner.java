@@ -83,6 +83,16 @@ public final class Planner {
       QueueDelayPlanner.cancel(cancel, draft);
     } else if (intent instanceof Intent.RemoveDelayedEntry remove) {
       QueueDelayPlanner.remove(remove, draft);
+    } else if (intent instanceof Intent.RunDelayedEntry run) {
+      QueueDelayPlanner.runNow(run, draft);
+    } else if (intent instanceof Intent.MoveDelayedEntry move) {
+      QueueDelayPlanner.move(move, draft);
+    } else if (intent instanceof Intent.CancelRetry cancel) {
+      QueueDelayPlanner.cancelRetry(cancel, draft);
+    } else if (intent instanceof Intent.RetryNow retry) {
+      QueueDelayPlanner.retryNow(retry, draft);
+    } else if (intent instanceof Intent.AppendNow append) {
+      DelayPlanner.appendNow(append, draft);
     } else if (intent instanceof Intent.EraseDelayedEntries erase) {
       QueueDelayPlanner.erase(erase, draft);
     } else if (intent instanceof Intent.RaiseLow raise) {

@@ -1,5 +1,6 @@
 package io.levee.leveldb.plan;
 
+import io.levee.leveldb.change.DelayedEntryChange.IdentityReleased;
 import io.levee.leveldb.change.DelayedEntryChange.JobAdded;
 import io.levee.leveldb.change.DelayedEntryChange.JobDropped;
 import io.levee.leveldb.change.DelayedEntryChange.KeyRemoved;
@@ -97,18 +98,92 @@ final class QueueDelayPlanner {
 
   static void remove(Intent.RemoveDelayedEntry intent, Draft draft) {
     int id = draft.require(intent.queue()).id();
-    byte[] key = DelayedEntryKeys.key(id, draft.schedule(id).generation(), intent.due());
-    Optional<EntryRecord> job =
-        draft.get(key).map(stored -> DelayedEntryRecord.fromBytes(key, stored).entry());
-    job.ifPresent(entry -> drop(id, intent.due(), entry, draft));
+    Optional<DelayedEntryRecord> job = find(id, intent.due(), draft);
+    job.ifPresent(found -> drop(id, intent.due(), found.entry(), draft));
     draft.outcome(job.isPresent() ? Status.APPLIED : Status.ABSENT, null);
   }
 
+  static void runNow(Intent.RunDelayedEntry intent, Draft draft) {
+    DestinationImage queue = draft.require(intent.queue());
+    Optional<DelayedEntryRecord> job = find(queue.id(), intent.due(), draft);
+    if (job.isEmpty()) {
+      draft.outcome(Status.ABSENT, null);
+      return;
+    }
+    unschedule(queue.id(), intent.due(), job.get().entry(), draft);
+    draft.outcome(Status.APPLIED, admit(queue, job.get(), draft));
+  }
+
+  static void move(Intent.MoveDelayedEntry intent, Draft draft) {
+    int id = draft.require(intent.queue()).id();
+    if (intent.target().kind() != Destination.Kind.QUEUE) {
+      throw new StoreException(
+          Code.WRONG_KIND,
+          "Cannot move a delayed job to %s: it is not a queue. Use runJobNow(), then move the message."
+              .formatted(intent.target()));
+    }
+    DestinationImage target = draft.require(intent.target());
+    Optional<DelayedEntryRecord> job = find(id, intent.due(), draft);
+    if (job.isEmpty()) {
+      draft.outcome(Status.ABSENT, null);
+      return;
+    }
+    EntryRecord entry = job.get().entry();
+    unschedule(id, intent.due(), entry, draft);
+    entry.identity().ifPresent(identity -> draft.add(new IdentityReleased(id, identity)));
+    EntryRecord placed =
+        entry.placed(
+            IdentityPlanner.freeIn(entry.identity(), target, draft),
+            entry.expiresAtMillis(),
+            0,
+            EntryRecord.DENSE);
+    int lane = job.get().lane() < target.laneCount() ? job.get().lane() : 0;
+    delay(target.id(), new DelayedEntryRecord(lane, placed), intent.due().atMillis(), draft);
+  }
+
+  /** The place comes from the caller, and may be that of a retry. */
+  private static Optional<DelayedEntryRecord> find(int queueId, Due due, Draft draft) {
+    byte[] key = DelayedEntryKeys.key(queueId, draft.schedule(queueId).generation(), due);
+    return DelayedEntryKeys.isJob(due)
+        ? draft.get(key).map(stored -> DelayedEntryRecord.fromBytes(key, stored))
+        : Optional.empty();
+  }
+
   private static void drop(int queueId, Due due, EntryRecord job, Draft draft) {
+    unschedule(queueId, due, job, draft);
+    draft.add(new JobDropped(queueId, job, true));
+  }
+
+  private static void unschedule(int queueId, Due due, EntryRecord job, Draft draft) {
     QueueSchedule schedule = draft.schedule(queueId);
     draft.add(new KeyRemoved(queueId, schedule.generation(), due));
-    draft.add(new JobDropped(queueId, job, true));
     draft.setSchedule(queueId, schedule.withoutJob(job.countedBytes()));
+  }
+
+  static void cancelRetry(Intent.CancelRetry intent, Draft draft) {
+    Position position = intent.position();
+    if (isWaitingAndFree(position, draft)) {
+      QueuePlanner.acknowledge(new Intent.Acknowledge(position), draft);
+    } else {
+      draft.outcome(Status.ABSENT, position);
+    }
+  }
+
+  static void retryNow(Intent.RetryNow intent, Draft draft) {
+    Position position = intent.position();
+    if (isWaitingAndFree(position, draft)) {
+      int unfinished = draft.deliveryState(position).unfinished();
+      setDeliveryState(new Intent.SetDeliveryState(position, unfinished, 0), draft);
+    } else {
+      draft.outcome(Status.ABSENT, position);
+    }
+  }
+
+  /** A lease is revoked before a wait is stored, so no worker has a waiting message. */
+  private static boolean isWaitingAndFree(Position position, Draft draft) {
+    return draft.outline(position).isPresent()
+        && draft.image().branches().holderOf(position).isEmpty()
+        && draft.deliveryState(position).isWaiting();
   }
 
   private static Optional<Due> reserved(
@@ -174,11 +249,12 @@ final class QueueDelayPlanner {
     draft.outcome(Status.APPLIED, null);
   }
 
-  private static void admit(DestinationImage queue, DelayedEntryRecord job, Draft draft) {
+  private static Position admit(DestinationImage queue, DelayedEntryRecord job, Draft draft) {
     Position position = draft.nextPosition(queue, job.lane());
     long link = draft.linkToPrevious(queue, position);
     EntryRecord entry = job.entry().stored(draft.nowMillis(), link);
     draft.add(new EntryAdded(position, entry, queue.expiryIndexed()));
+    return position;
   }
 
   /** A damaged state must not hold up the other keys. The next read of the message reports it. */

@@ -69,6 +69,12 @@ public final class DelayedJobs {
     access.pauseDelayedJobs();
   }
 
+  /** Like {@link #pause}, and keeps the delayed messages of log topics waiting too. */
+  public void pauseAll() {
+    pause();
+    access.pauseDelayedAppends();
+  }
+
   /** Returns a bounded number of jobs from {@code first} on, by due time; none at the end. */
   public List<Job> page(Destination queue, Due first) {
     return access.reading(() -> page(visible.require(queue), first));
@@ -133,8 +139,7 @@ public final class DelayedJobs {
   }
 
   /**
-   * Removes the jobs that were stored after a {@link #mark}, or all of them if that is 0. The
-   * commits are not synced.
+   * Removes the jobs that were stored after a {@link #mark}. The commits are not synced.
    *
    * @return how many were removed
    */

@@ -271,7 +271,7 @@ public final class MessageReader {
     }
   }
 
-  private boolean isLive(Position position) {
+  boolean isLive(Position position) {
     return visible.find(position.destinationId()).filter(view -> view.holds(position)).isPresent();
   }
 

@@ -4,6 +4,7 @@ import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.change.Intent.Settling;
 import io.levee.leveldb.commit.Commit;
 import io.levee.leveldb.commit.StoreGateway;
+import io.levee.leveldb.key.Due;
 import io.levee.leveldb.lease.Lease;
 import io.levee.leveldb.topic.PendingAppend;
 import io.levee.leveldb.topic.StoredGroup;
@@ -11,6 +12,7 @@ import io.levee.leveldb.topic.StoredTopics;
 import io.levee.store.Bytes;
 import io.levee.store.Collections;
 import io.levee.store.CommitDurability;
+import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
@@ -110,6 +112,31 @@ public final class BufferedTransaction implements StoreTransaction {
   @Override
   public void cancelDelayed(Destination queue, MessageIdentity identity) {
     add(new Intent.CancelDelayedEntry(nonNull(queue), nonNull(identity)));
+  }
+
+  @Override
+  public void cancelJob(Destination queue, DelayedJob.Key job) {
+    add(new Intent.RemoveDelayedEntry(nonNull(queue), Due.of(nonNull(job))));
+  }
+
+  @Override
+  public void runJobNow(Destination queue, DelayedJob.Key job) {
+    add(new Intent.RunDelayedEntry(nonNull(queue), Due.of(nonNull(job))));
+  }
+
+  @Override
+  public void moveJob(Destination queue, DelayedJob.Key job, Destination target) {
+    add(new Intent.MoveDelayedEntry(nonNull(queue), Due.of(nonNull(job)), nonNull(target)));
+  }
+
+  @Override
+  public void cancelRetry(Position position) {
+    add(new Intent.CancelRetry(nonNull(position)));
+  }
+
+  @Override
+  public void retryNow(Position position) {
+    add(new Intent.RetryNow(nonNull(position)));
   }
 
   @Override
@@ -234,6 +261,13 @@ public final class BufferedTransaction implements StoreTransaction {
   @Override
   public void cancel(DelayedAppend delayed) {
     add(StoredTopics.cancelling(nonNull(delayed)));
+  }
+
+  @Override
+  public void appendNow(DelayedAppend delayed) {
+    add(
+        new Intent.AppendNow(
+            nonNull(delayed).topic(), new Due(delayed.dueAtMillis(), delayed.number())));
   }
 
   @Override

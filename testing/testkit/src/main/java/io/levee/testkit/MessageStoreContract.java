@@ -26,6 +26,7 @@ import io.levee.testkit.contract.queue.BlockingReceiveContract;
 import io.levee.testkit.contract.queue.BrowseContract;
 import io.levee.testkit.contract.queue.CrashingJobContract;
 import io.levee.testkit.contract.queue.DeadLetterContract;
+import io.levee.testkit.contract.queue.DelayEditContract;
 import io.levee.testkit.contract.queue.DelayedJobBranchContract;
 import io.levee.testkit.contract.queue.DelayedJobContract;
 import io.levee.testkit.contract.queue.DestinationContract;
@@ -118,6 +119,14 @@ public abstract class MessageStoreContract {
 
   @Nested
   class DelayedJobs extends DelayedJobContract {
+    @Override
+    public StoreFixture newFixture() {
+      return MessageStoreContract.this.newFixture();
+    }
+  }
+
+  @Nested
+  class DelayEdits extends DelayEditContract {
     @Override
     public StoreFixture newFixture() {
       return MessageStoreContract.this.newFixture();

@@ -6,6 +6,7 @@ import io.levee.store.CommitDurability;
 import io.levee.store.Content;
 import io.levee.store.ContentWriter;
 import io.levee.store.DeadLetters;
+import io.levee.store.Delays;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
@@ -163,6 +164,11 @@ public final class StoreModel implements MessageStore {
   @Override
   public WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
     return store.workQueue(queue, options);
+  }
+
+  @Override
+  public Delays delays() {
+    return store.delays();
   }
 
   @Override

@@ -52,6 +52,20 @@ public final class DelayPlanner {
     draft.outcome(there ? Status.APPLIED : Status.ABSENT, null);
   }
 
+  /** Like a message that is due, it is not checked again, and is skipped if it is a duplicate. */
+  public static void appendNow(Intent.AppendNow intent, Draft draft) {
+    int id = draft.topics().require(intent.topic());
+    Optional<TopicMessage> taken = take(id, intent.due(), draft);
+    taken.ifPresent(
+        message ->
+            place(
+                id,
+                List.of(new DueMessage(intent.due(), message)),
+                PackedMessages.of(List.of(message)),
+                draft));
+    draft.outcome(taken.isPresent() ? Status.APPLIED : Status.ABSENT, null);
+  }
+
   /** Removes a delayed message and returns it, or empty if it does not exist. */
   public static Optional<TopicMessage> take(int id, Due due, Draft draft) {
     byte[] key = Keys.delayed(id, due);

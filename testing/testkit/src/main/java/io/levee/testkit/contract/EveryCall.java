@@ -5,6 +5,7 @@ import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
 import io.levee.store.Content;
 import io.levee.store.ContentWriter;
+import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.ItemRequest;
 import io.levee.store.Message;
@@ -39,6 +40,7 @@ public final class EveryCall {
     EveryCall every = new EveryCall();
     every.destinations(store);
     every.messages(store);
+    every.delays(store);
     every.deadLetters(store);
     every.subscriptions(store);
     every.branches(store);
@@ -78,6 +80,15 @@ public final class EveryCall {
     calls.put("lastProducerSequence", () -> store.lastProducerSequence(NAME));
     calls.put("expired", () -> store.expired(1, 1));
     calls.put("expire", () -> store.expire(1, 1));
+  }
+
+  private void delays(MessageStore store) {
+    calls.put("Delays.jobs", () -> store.delays().jobs(QUEUE, 1));
+    calls.put("Delays.findJob", () -> store.delays().findJob(QUEUE, IDENTITY));
+    calls.put("Delays.openBody", () -> store.delays().openBody(QUEUE, new DelayedJob.Key(1, 1)));
+    calls.put("Delays.retries", () -> store.delays().retries(QUEUE, 1));
+    calls.put("Delays.retryCount", () -> store.delays().retryCount(QUEUE));
+    calls.put("Delays.retryDueAt", () -> store.delays().retryDueAt(POSITION));
   }
 
   private void deadLetters(MessageStore store) {

@@ -17,6 +17,7 @@ import static io.levee.store.StoreException.Code.WRONG_KIND;
 
 import io.levee.store.Bytes;
 import io.levee.store.Content;
+import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.DestinationOptions.Expiry;
 import io.levee.store.Item;
@@ -89,6 +90,57 @@ final class ModelCommit {
     return outcomeOfCancel(queue.findDelayed(identity).map(queue.delayed::remove).orElse(false));
   }
 
+  Outcome cancelJob(Destination name, DelayedJob.Key key) {
+    return outcomeOfCancel(state.require(name).takeDelayed(key).isPresent());
+  }
+
+  Outcome runJobNow(Destination name, DelayedJob.Key key) {
+    ModelDestination queue = state.require(name);
+    return queue
+        .takeDelayed(key)
+        .map(job -> outcome(true, queue.append(job.message(), job.body(), nowMillis)))
+        .orElseGet(() -> outcomeOfCancel(false));
+  }
+
+  Outcome moveJob(Destination name, DelayedJob.Key key, Destination targetName) {
+    ModelDestination queue = state.require(name);
+    refuseUnless(targetName.kind() == Destination.Kind.QUEUE, WRONG_KIND, targetName);
+    ModelDestination target = state.require(targetName);
+    Optional<ModelDelayedJob> taken = queue.takeDelayed(key);
+    if (taken.isPresent()) {
+      ModelDelayedJob job = taken.get();
+      Message old = job.message();
+      Message moved =
+          new Message(
+              old.header(),
+              old.body(),
+              old.identity().filter(id -> !target.uses(id)),
+              old.expiresAtMillis(),
+              old.lane() < target.options.lanes() ? old.lane() : 0);
+      state.lastJobNumber++;
+      target.delayed.add(
+          new ModelDelayedJob(
+              job.dueAtMillis(), state.lastJobNumber, moved, job.body(), job.storedAtMillis()));
+    }
+    return outcomeOfCancel(taken.isPresent());
+  }
+
+  Outcome cancelRetry(Position position) {
+    return waitingIn(position).isPresent() ? acknowledge(position) : outcome(false, position);
+  }
+
+  Outcome retryNow(Position position) {
+    return waitingIn(position)
+        .map(queue -> setRetry(position, 0, queue.retryOf(position).unfinishedRuns()))
+        .orElseGet(() -> outcome(false, position));
+  }
+
+  private Optional<ModelDestination> waitingIn(Position position) {
+    return state
+        .holder(position)
+        .filter(queue -> queue.isWaiting(position, nowMillis) && !state.isHeld(position));
+  }
+
   Outcome setRetry(Position position, long delayMillis, int unfinishedRuns) {
     long availableAtMillis = delayMillis == 0 ? Long.MIN_VALUE : after(nowMillis, delayMillis);
     ModelRetry retry = new ModelRetry(availableAtMillis, unfinishedRuns);
@@ -136,7 +188,9 @@ final class ModelCommit {
       ModelDestination destination, Message message, Bytes body, long dueAtMillis) {
     message.identity().ifPresent(this::advance);
     if (dueAtMillis > nowMillis) {
-      destination.delayed.add(new ModelDelayedJob(dueAtMillis, message, body));
+      state.lastJobNumber++;
+      destination.delayed.add(
+          new ModelDelayedJob(dueAtMillis, state.lastJobNumber, message, body, nowMillis));
       return new Outcome(Status.APPLIED, Optional.empty());
     }
     return new Outcome(Status.APPLIED, Optional.of(destination.append(message, body, nowMillis)));
@@ -441,6 +495,14 @@ final class ModelCommit {
 
   Outcome cancel(DelayedAppend delayed) {
     return outcomeOfCancel(takeDelayed(delayed).isPresent());
+  }
+
+  Outcome appendNow(DelayedAppend delayed) {
+    Optional<DelayedMessage> taken = takeDelayed(delayed);
+    ModelTopic topic = state.topic(delayed.topic());
+    taken.ifPresent(each -> topic.appendUnlessRepeated(each.message(), nowMillis));
+    topic.trim();
+    return outcomeOfCancel(taken.isPresent());
   }
 
   /** Takes a message out of the delayed ones; empty when it is not there. */

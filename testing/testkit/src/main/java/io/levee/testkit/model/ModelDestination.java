@@ -1,6 +1,7 @@
 package io.levee.testkit.model;
 
 import io.levee.store.Bytes;
+import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
@@ -100,6 +101,18 @@ final class ModelDestination {
     return delayed.stream()
         .filter(job -> job.message().identity().equals(Optional.of(identity)))
         .findFirst();
+  }
+
+  Optional<ModelDelayedJob> findDelayed(DelayedJob.Key key) {
+    return delayed.stream().filter(job -> job.key().equals(key)).findFirst();
+  }
+
+  Optional<ModelDelayedJob> takeDelayed(DelayedJob.Key key) {
+    return findDelayed(key).filter(delayed::remove);
+  }
+
+  boolean isWaiting(Position position, long nowMillis) {
+    return find(position).isPresent() && retryOf(position).availableAtMillis() > nowMillis;
   }
 
   /** Whether a message or a delayed job has this identity. */

@@ -45,6 +45,7 @@ final class ModelState {
   long lastTopicId;
   int lastGroupId;
   long lastBranchNumber;
+  long lastJobNumber;
   int lastDestinationId;
   long commitNumber;
 
@@ -59,6 +60,7 @@ final class ModelState {
     copy.lastTopicId = lastTopicId;
     copy.lastGroupId = lastGroupId;
     copy.lastBranchNumber = lastBranchNumber;
+    copy.lastJobNumber = lastJobNumber;
     copy.lastDestinationId = lastDestinationId;
     copy.commitNumber = commitNumber;
     return copy;

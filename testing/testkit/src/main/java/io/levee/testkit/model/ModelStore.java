@@ -13,6 +13,7 @@ import io.levee.store.CommitDurability;
 import io.levee.store.Content;
 import io.levee.store.ContentWriter;
 import io.levee.store.DeadLetters;
+import io.levee.store.Delays;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
@@ -278,6 +279,11 @@ public final class ModelStore implements MessageStore {
   @Override
   public WorkQueue workQueue(Destination queue, WorkQueueOptions options) {
     return ModelWorkQueue.open(this, queue, options);
+  }
+
+  @Override
+  public Delays delays() {
+    return new ModelDelays(this);
   }
 
   @Override

@@ -108,12 +108,15 @@ final class ModelTopic {
 
   void appendDue(long nowMillis) {
     while (isDueAt(nowMillis)) {
-      TopicMessage message = delayed.pollFirstEntry().getValue();
-      if (!repeatsOneSince(message, nowMillis - options.deduplicateMillis() + 1)) {
-        append(message, nowMillis);
-      }
+      appendUnlessRepeated(delayed.pollFirstEntry().getValue(), nowMillis);
     }
     trim();
+  }
+
+  void appendUnlessRepeated(TopicMessage message, long nowMillis) {
+    if (!repeatsOneSince(message, nowMillis - options.deduplicateMillis() + 1)) {
+      append(message, nowMillis);
+    }
   }
 
   /** Whether a message repeats one that was appended at an instant or later. */

@@ -3,6 +3,7 @@ package io.levee.testkit.model;
 import io.levee.store.BranchOperation.Kind;
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
+import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.Item;
 import io.levee.store.Message;
@@ -108,6 +109,46 @@ final class ModelTransaction implements StoreTransaction {
     add(
         commit -> commit.cancelDelayed(queue, identity),
         prepare -> prepare.refuse("cancelDelayed"));
+  }
+
+  @Override
+  public void cancelJob(Destination queue, DelayedJob.Key job) {
+    Objects.requireNonNull(queue, "queue");
+    Objects.requireNonNull(job, "job");
+    add(commit -> commit.cancelJob(queue, job), prepare -> prepare.refuse("cancelJob"));
+  }
+
+  @Override
+  public void runJobNow(Destination queue, DelayedJob.Key job) {
+    Objects.requireNonNull(queue, "queue");
+    Objects.requireNonNull(job, "job");
+    add(commit -> commit.runJobNow(queue, job), prepare -> prepare.refuse("runJobNow"));
+  }
+
+  @Override
+  public void moveJob(Destination queue, DelayedJob.Key job, Destination target) {
+    Objects.requireNonNull(queue, "queue");
+    Objects.requireNonNull(job, "job");
+    Objects.requireNonNull(target, "target");
+    add(commit -> commit.moveJob(queue, job, target), prepare -> prepare.refuse("moveJob"));
+  }
+
+  @Override
+  public void cancelRetry(Position position) {
+    Objects.requireNonNull(position, "position");
+    add(commit -> commit.cancelRetry(position), prepare -> prepare.refuse("cancelRetry"));
+  }
+
+  @Override
+  public void retryNow(Position position) {
+    Objects.requireNonNull(position, "position");
+    add(commit -> commit.retryNow(position), prepare -> prepare.refuse("retryNow"));
+  }
+
+  @Override
+  public void appendNow(DelayedAppend delayed) {
+    Objects.requireNonNull(delayed, "delayed");
+    add(commit -> commit.appendNow(delayed), prepare -> prepare.refuse("appendNow"));
   }
 
   /** Stores when a message is available again, and how many of its runs have not finished. */

@@ -53,6 +53,25 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
+  void aMessageThatIsAppendedNowIsAppendedOnce() {
+    DelayedAppend due = delay("due", 100);
+    DelayedAppend later =
+        events.appendAt(event("later").withIdentity("l"), clock.millis() + 10_000);
+    pass(100);
+
+    assertThat(commit(tx -> List.of(due, later, later).forEach(tx::appendNow)).outcomes())
+        .map(Outcome::status)
+        .containsExactly(Status.ABSENT, Status.APPLIED, Status.ABSENT);
+
+    assertThat(all(events)).containsExactly("1 due", "2 later");
+    pass(10_000);
+    reopenWithEvents();
+    assertThat(all(events)).containsExactly("1 due", "2 later");
+    assertThat(events.find("l")).isPresent();
+    assertThat(delayed()).isEmpty();
+  }
+
+  @Test
   @Statement(121)
   void aDelayedMessageGetsItsPositionWhenItIsDue() {
     append(events, "a");
