@@ -115,8 +115,7 @@ final class StoreComponents {
     messages = new MessageReader(engine, visible, options.inlineBytes(), damaged, image.outlines());
     bodies = new BodyReader(engine, messages);
     delays = new DelayReader(access, engine, visible, messages);
-    delayedJobs =
-        new DelayedJobs(access, engine, visible, messages, options.clock(), image::takeContentId);
+    delayedJobs = new DelayedJobs(access, visible, delays, options.clock(), image::takeContentId);
     contentBatches = new ContentBatches(access, image::takeContentId, options.chunkBytes());
     expiry = new ExpiryChore(access, engine, visible, watermark, options.clock());
     deadLetters = new DeadLetterReader(access, engine, visible, messages);

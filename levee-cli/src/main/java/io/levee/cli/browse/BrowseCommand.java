@@ -8,6 +8,7 @@ import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
       "  levee browse data/levee orders",
       "  levee browse data/levee ActiveMQ.DLQ --selector \"region = 'eu'\" --json",
       "  levee browse data/levee topic://events --subscription app:audit --after 20",
+      "  levee browse data/levee reminders --delayed",
       "  levee browse data/levee orders --id 1/42 --save-body order.bin",
       "",
       "Exit status:",
@@ -70,6 +72,8 @@ public final class BrowseCommand implements Callable<Integer> {
   private Optional<String> subscription = Optional.empty();
 
   @Mixin private Selection selection;
+
+  @Mixin private DelayFilter filter;
 
   @Option(
       names = "--limit",
@@ -111,10 +115,12 @@ public final class BrowseCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     selection.validate(spec);
+    filter.validate(spec);
     StorePlace place = StorePlace.in(directory, output::warn);
     try (Inspection inspection = Inspection.open(place, output::progressBar);
         MessageStore store = inspection.openStore()) {
-      MessageSource source = Sources.resolve(store, sourceName, subscription);
+      MessageSource whole = Sources.resolve(store, sourceName, subscription);
+      MessageSource source = filter.narrow(whole).orElse(whole);
       Bookmark start = start(source);
       if (bodyFile != null) {
         saveBody(source, start);
@@ -131,7 +137,10 @@ public final class BrowseCommand implements Callable<Integer> {
     }
     String example = source.hasGroups() ? "1/42" : "42";
     return Bookmark.parse(after)
-        .filter(position -> position.isGrouped() == source.hasGroups())
+        .filter(
+            position ->
+                selection.partsOf(source).stream()
+                    .anyMatch(part -> position.isGrouped() == part.hasGroups()))
         .orElseThrow(
             () ->
                 new ParameterException(
@@ -142,7 +151,8 @@ public final class BrowseCommand implements Callable<Integer> {
       throws IOException {
     try (Listing listing = new Listing(output, source, snapshot)) {
       Set<String> missing =
-          selection.forEach(source, start, listing, message -> show(message, source, listing));
+          selection.forEach(
+              selection.partsOf(source), start, listing, message -> show(message, source, listing));
       listing.finish(next);
       return missing;
     }
@@ -157,7 +167,12 @@ public final class BrowseCommand implements Callable<Integer> {
     if (listing.count() < limit) {
       return true;
     }
-    next = Optional.of(message.position()).filter(last -> !source.after(last).isEmpty());
+    next =
+        Optional.of(message.position())
+            .filter(
+                last ->
+                    selection.partsOf(source).stream()
+                        .anyMatch(part -> !part.after(last).isEmpty()));
     return false;
   }
 
@@ -172,7 +187,10 @@ public final class BrowseCommand implements Callable<Integer> {
     List<FoundMessage> found = new ArrayList<>();
     try (ProgressBar bar = output.progressBar()) {
       selection.forEach(
-          source, start, bar, message -> found.add(message) && found.size() < Math.min(limit, 2));
+          selection.partsOf(source),
+          start,
+          bar,
+          message -> found.add(message) && found.size() < Math.min(limit, 2));
     }
     if (found.size() != 1) {
       throw new IOException(

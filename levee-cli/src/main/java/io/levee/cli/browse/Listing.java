@@ -75,6 +75,20 @@ final class Listing implements ProgressListener, AutoCloseable {
                     Plural.of(count, "message"),
                     source.name(),
                     Plural.of(source.count(), "message"))));
+    long retries = countOf(source.retries());
+    if (retries > 0) {
+      out.println(
+          "That includes "
+              + Plural.of(retries, "waiting retry", "waiting retries")
+              + ". To list only retries, add: --retries");
+    }
+    long delayed = countOf(source.delayed());
+    if (delayed > 0) {
+      out.println(
+          "It also has "
+              + Plural.of(delayed, "delayed message")
+              + ". To list delayed ones, add: --delayed");
+    }
     if (truncated) {
       out.println("For whole bodies, raise --max-body or use --save-body.");
     }
@@ -87,7 +101,15 @@ final class Listing implements ProgressListener, AutoCloseable {
         + (snapshot.isPresent() ? ", \"snapshot\": " + toJson(snapshot.get()) : "")
         + ", \"messageCount\": "
         + source.count()
+        + ", \"delayedCount\": "
+        + countOf(source.delayed())
+        + ", \"retryCount\": "
+        + countOf(source.retries())
         + ", \"messages\": [";
+  }
+
+  private static long countOf(Optional<MessageSource> part) {
+    return part.map(MessageSource::count).orElse(0L);
   }
 
   private String toJson(Object value) throws IOException {

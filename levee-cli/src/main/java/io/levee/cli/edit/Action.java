@@ -25,9 +25,10 @@ interface Action {
   }
 
   /**
-   * The message leaves its source.
+   * The message leaves its source, or stops waiting. If the outcome of the first operation is
+   * {@code ABSENT}, it was not changed.
    *
-   * @param target where it goes; empty if it is deleted
+   * @param target where it goes; empty if it is not moved
    * @param duplicate whether the target already has it, so that it is only removed
    * @param bytes about how much it adds to the transaction
    */

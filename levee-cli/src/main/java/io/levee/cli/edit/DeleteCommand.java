@@ -16,24 +16,20 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "delete",
-    description = "Deletes selected messages or scheduled jobs from a store that is not in use.",
+    description = "Deletes selected messages or cancels jobs in a store that is not in use.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
       "  levee delete data/levee orders --selector \"region = 'eu'\" --dry-run",
       "  levee delete data/levee orders --id ID:shop-4021-1764567890-1:1:1:1:7 --yes",
+      "  levee delete data/levee reminders --delayed --selector \"header = 'trial'\" --yes",
       "",
       EditCommand.EXIT_STATUS
     })
 public final class DeleteCommand extends EditCommand {
 
-  @Parameters(
-      paramLabel = "SOURCE",
-      index = "1",
-      description =
-          "queue://NAME, topic://NAME, dlc://NAME (dead-letter channel) or scheduler://JMS. The"
-              + " name alone is enough if it is unique.")
+  @Parameters(paramLabel = "SOURCE", index = "1", description = Sources.HELP)
   private String sourceName;
 
   @Option(names = "--subscription", paramLabel = "NAME", description = SUBSCRIPTION_HELP)

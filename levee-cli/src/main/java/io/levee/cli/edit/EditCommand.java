@@ -9,11 +9,11 @@ import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.message.Bookmark;
+import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.engine.Engine;
 import io.levee.leveldb.read.DelayedJobs;
-import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
@@ -21,10 +21,12 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -60,13 +62,14 @@ abstract class EditCommand implements Callable<Integer> {
   @Option(names = "--yes", description = "Skip the confirmation. Required without a terminal.")
   private boolean yes;
 
+  @Mixin private DelayFilter filter;
+
   @Mixin private Output output;
 
   @Spec private CommandSpec spec;
 
   private final Verb verb;
   private EditRun writing;
-  private DelayedJobs delayedJobs;
 
   EditCommand(Verb verb) {
     this.verb = verb;
@@ -92,14 +95,15 @@ abstract class EditCommand implements Callable<Integer> {
     return Optional.empty();
   }
 
-  /** The queue whose delayed jobs the edit deletes, if any. */
-  Optional<DestinationInfo> clearedQueue(MessageSource source) {
-    return Optional.empty();
+  /** What the edit searches without {@code --delayed} or {@code --retries}. */
+  List<MessageSource> parts(MessageSource source, Selection selection) throws IOException {
+    return selection.partsOf(source);
   }
 
   @Override
   public final Integer call() throws IOException {
     Selection selection = selection(spec);
+    filter.validate(spec);
     if (!dryRun && !yes && !Confirmation.isPossible()) {
       throw new ParameterException(
           spec.commandLine(),
@@ -132,7 +136,8 @@ abstract class EditCommand implements Callable<Integer> {
 
   private int write(StorePlace place, Selection selection) throws IOException {
     EditReport report;
-    try (MessageStore store = place.open(this::pause)) {
+    // What is due was planned as delayed, so it must not join its queue or log topic meanwhile.
+    try (MessageStore store = place.open(DelayedJobs::pauseAll)) {
       report = run(store, selection, false);
     } catch (IOException | UncheckedIOException | StoreException e) {
       if (writing == null || writing.committed() == 0) {
@@ -150,48 +155,59 @@ abstract class EditCommand implements Callable<Integer> {
     return print(report);
   }
 
-  /** Jobs that are due were not part of the plan, so they must not join the queue meanwhile. */
-  private void pause(DelayedJobs jobs) {
-    jobs.pause();
-    delayedJobs = jobs;
-  }
-
   private EditReport run(MessageStore store, Selection selection, boolean planning)
       throws IOException {
     MessageSource source = source(store);
-    Optional<LongSupplier> shortcut = shortcut(source);
-    Optional<DestinationInfo> cleared = clearedQueue(source);
-    long delayed = cleared.map(DestinationInfo::delayedCount).orElse(0L);
-    if (shortcut.isPresent()) {
-      long count = planning ? source.count() + delayed : shortcut.get().getAsLong();
-      return EditReport.ofPurge(source.name(), planning, count, delayed);
-    }
-    EditRun run = new EditRun(store, action(store, source), planning);
-    writing = planning ? null : run;
+    Optional<MessageSource> narrowed = filter.narrow(source);
+    List<MessageSource> parts =
+        narrowed.isPresent() ? List.of(narrowed.get()) : parts(source, selection);
+    Optional<LongSupplier> shortcut = narrowed.isPresent() ? Optional.empty() : shortcut(source);
+    Optional<MessageSource> unselected =
+        source
+            .delayed()
+            .filter(
+                delayed -> parts.stream().noneMatch(part -> part.name().equals(delayed.name())));
     try (ProgressBar bar = output.progressBar()) {
       String phase = (planning ? "Reading " : "Editing ") + source.name();
       ProgressListener progress = (scan, done, total) -> bar.progress(phase, done, total);
-      Set<String> missing =
-          selection.forEach(
-              source,
-              Bookmark.START,
-              progress,
-              message -> {
-                run.add(message);
-                return run.changed() < limit();
-              });
-      if (!missing.isEmpty()) {
-        throw new IOException(
-            Printable.of(
-                "No message %s in %s. Run 'levee browse' to list its messages."
-                    .formatted(String.join(", ", missing), source.name())));
+      long kept = unselected.isPresent() ? selection.countIn(unselected.get(), progress) : 0;
+      if (shortcut.isPresent()) {
+        long all = parts.stream().mapToLong(MessageSource::count).sum();
+        long delayed = all - source.count();
+        long retries = source.retries().map(MessageSource::count).orElse(0L);
+        long count = planning ? all : shortcut.get().getAsLong();
+        return EditReport.ofPurge(source.name(), planning, count, delayed, retries)
+            .keepingDelayed(kept);
       }
-      EditReport report = run.finish(source.name());
-      if (delayed > 0 && !planning) {
-        delayed = delayedJobs.removeAfter(cleared.orElseThrow().destination(), 0);
-        store.flush();
-      }
-      return report.plusDelayed(delayed);
+      EditRun run = new EditRun(store, action(store, source), planning);
+      writing = planning ? null : run;
+      select(selection, parts, progress, run);
+      return run.finish(source.name()).keepingDelayed(kept);
+    }
+  }
+
+  private void select(
+      Selection selection, List<MessageSource> parts, ProgressListener progress, EditRun run)
+      throws IOException {
+    Set<String> missing =
+        selection.forEach(
+            parts,
+            Bookmark.START,
+            progress,
+            message -> {
+              run.add(message);
+              return run.changed() < limit();
+            });
+    if (!missing.isEmpty()) {
+      String searched =
+          parts.stream()
+              .filter(part -> part.equals(parts.get(0)) || part.count() > 0)
+              .map(MessageSource::name)
+              .collect(Collectors.joining(" or "));
+      throw new IOException(
+          Printable.of(
+              "No message %s in %s. Run 'levee browse' to list its messages."
+                  .formatted(String.join(", ", missing), searched)));
     }
   }
 

@@ -9,43 +9,59 @@ import java.util.Map;
 /**
  * What an edit did, or would do in a dry run.
  *
- * @param changed how many messages left the source
- * @param delayed how many of them were delayed jobs
+ * @param changed how many messages left the source, or stopped waiting
+ * @param delayed how many of them were delayed jobs or messages
+ * @param retries how many of them waited for a retry
  * @param targets how many of them went to each destination
  * @param duplicates how many of them their target already had
  * @param created the targets that did not exist before
  * @param left how many selected messages stayed in the source, by reason
+ * @param delayedKept how many delayed jobs or messages match, but were not selected without {@code
+ *     --delayed}
  */
 record EditReport(
     String source,
     boolean dryRun,
     long changed,
     long delayed,
+    long retries,
     Map<String, Long> targets,
     long duplicates,
     List<String> created,
-    Map<String, Long> left) {
+    Map<String, Long> left,
+    long delayedKept) {
 
-  static EditReport ofPurge(String source, boolean dryRun, long count, long delayed) {
-    return new EditReport(source, dryRun, count, delayed, Map.of(), 0, List.of(), Map.of());
+  static EditReport ofPurge(String source, boolean dryRun, long count, long delayed, long retries) {
+    return new EditReport(
+        source, dryRun, count, delayed, retries, Map.of(), 0, List.of(), Map.of(), 0);
   }
 
-  /** The same report, with delayed jobs that were deleted as well. */
-  EditReport plusDelayed(long jobs) {
+  /** The same report, with the delayed messages that were not selected. */
+  EditReport keepingDelayed(long kept) {
     return new EditReport(
-        source, dryRun, changed + jobs, delayed + jobs, targets, duplicates, created, left);
+        source, dryRun, changed, delayed, retries, targets, duplicates, created, left, kept);
   }
 
   /** The same as the result of a real run, for a plan that changes nothing. */
   EditReport asDone() {
-    return new EditReport(source, false, changed, delayed, targets, duplicates, created, left);
+    return new EditReport(
+        source, false, changed, delayed, retries, targets, duplicates, created, left, delayedKept);
   }
 
   void print(Verb verb, PrintWriter out) {
     String action = dryRun ? "Would " + verb.infinitive() : verb.past();
-    line(out, "%s %s from %s.".formatted(action, Plural.of(changed, "message"), source));
+    line(
+        out,
+        "%s %s %s %s.".formatted(action, Plural.of(changed, "message"), verb.relation(), source));
     if (delayed > 0) {
       line(out, "  including " + Plural.of(delayed, "delayed job"));
+    }
+    if (retries > 0 && !targets.isEmpty()) {
+      line(
+          out,
+          "  including "
+              + Plural.of(retries, "waiting retry", "waiting retries")
+              + ", due at once in the target");
     }
     targets.forEach(
         (target, count) -> {
@@ -62,6 +78,13 @@ record EditReport(
                 "%s %s: %s."
                     .formatted(
                         dryRun ? "Would leave" : "Left", Plural.of(count, "message"), reason)));
+    if (delayedKept > 0) {
+      line(
+          out,
+          "%s %s. To select delayed ones, run the command with --delayed."
+              .formatted(
+                  dryRun ? "Would keep" : "Kept", Plural.of(delayedKept, "delayed message")));
+    }
   }
 
   private static void line(PrintWriter out, String text) {

@@ -3,6 +3,7 @@ package io.levee.cli.edit;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
+import io.levee.cli.message.Delay;
 import io.levee.cli.message.FoundMessage;
 import io.levee.store.Destination;
 import io.levee.store.Destination.Kind;
@@ -34,6 +35,9 @@ final class Mover {
     if (target.equals(source.destination())) {
       return new Leave("already in " + target);
     }
+    if (message.delay().orElse(null) instanceof Delay.Job job) {
+      return planJob(message, job, target);
+    }
     if (message.jms().isPresent() && !isFromChannel()) {
       return jms.plan(message, target);
     }
@@ -45,17 +49,36 @@ final class Mover {
     return new Change(Optional.of(target), false, bytes, tx -> move(stored.position(), target, tx));
   }
 
+  /** A JMS message would need new routing headers, which the store's own move does not write. */
+  private Step planJob(FoundMessage message, Delay.Job job, Destination target) {
+    if (target.kind() != Kind.QUEUE || message.jms().isPresent()) {
+      return new Leave("cannot stay delayed in " + target + "; use 'levee run-now' first");
+    }
+    return new Change(
+        Optional.of(target),
+        false,
+        message.recordBytes(),
+        tx -> {
+          declare(target);
+          tx.moveJob(job.queue(), job.key(), target);
+        });
+  }
+
   private boolean isFromChannel() {
     return source.destination().kind() == Kind.DEAD_LETTER_CHANNEL;
   }
 
-  private void move(Position position, Destination target, StoreTransaction transaction) {
+  private void declare(Destination target) {
     boolean toChannel = target.kind() == Kind.DEAD_LETTER_CHANNEL;
     if (store.find(target).isEmpty()) {
       store.declare(
           target, toChannel || isFromChannel() ? DestinationOptions.DEFAULT : source.options());
     }
-    if (toChannel) {
+  }
+
+  private void move(Position position, Destination target, StoreTransaction transaction) {
+    declare(target);
+    if (target.kind() == Kind.DEAD_LETTER_CHANNEL) {
       transaction.deadLetter(position, target.name(), REASON);
     } else if (isFromChannel()) {
       transaction.restore(position, Optional.of(target));

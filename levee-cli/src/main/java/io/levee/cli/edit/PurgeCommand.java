@@ -4,11 +4,12 @@ import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
-import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  levee purge data/levee orders --dry-run",
+      "  levee purge data/levee reminders --delayed --yes",
       "  levee purge data/levee topic://events --subscription app:audit --yes",
       "",
       EditCommand.EXIT_STATUS
@@ -53,9 +55,14 @@ public final class PurgeCommand extends EditCommand {
     return source.purge();
   }
 
+  /**
+   * A queue loses its delayed jobs. A log topic keeps its delayed messages, as at its retention.
+   */
   @Override
-  Optional<DestinationInfo> clearedQueue(MessageSource source) {
-    return source instanceof DestinationSource queue ? Optional.of(queue.info()) : Optional.empty();
+  List<MessageSource> parts(MessageSource source, Selection selection) {
+    Optional<MessageSource> jobs =
+        source.delayed().filter(any -> source instanceof DestinationSource);
+    return Stream.concat(Stream.of(source), jobs.stream()).toList();
   }
 
   @Override

@@ -1,13 +1,16 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.console.Printable;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Sources;
 import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.command.ActiveMQDestination;
 import picocli.CommandLine.Command;
@@ -27,13 +30,15 @@ import picocli.CommandLine.Parameters;
     })
 final class RetryCommand extends TransferCommand {
 
+  private static final Destination BROKER_DLQ = Destination.queue("ActiveMQ.DLQ");
+
   @Parameters(
       paramLabel = "SOURCE",
       index = "1",
       arity = "0..1",
-      defaultValue = "queue://ActiveMQ.DLQ",
-      description = "A dead-letter queue or channel (default: ${DEFAULT-VALUE}).")
-  private String sourceName;
+      description =
+          "A dead-letter queue or channel (default: queue://ActiveMQ.DLQ, or else the store's only channel).")
+  private Optional<String> sourceName = Optional.empty();
 
   RetryCommand() {
     super(new Verb("retry", "Retried"));
@@ -41,7 +46,27 @@ final class RetryCommand extends TransferCommand {
 
   @Override
   MessageSource source(MessageStore store) throws IOException {
-    return Sources.resolve(store, sourceName, Optional.empty());
+    String name = sourceName.isPresent() ? sourceName.get() : defaultSource(store);
+    return Sources.resolve(store, name, Optional.empty());
+  }
+
+  private static String defaultSource(MessageStore store) throws IOException {
+    List<String> channels =
+        store.destinations().stream()
+            .map(DestinationInfo::destination)
+            .filter(each -> each.kind() == Destination.Kind.DEAD_LETTER_CHANNEL)
+            .map(Destination::toString)
+            .toList();
+    if (channels.isEmpty() || store.find(BROKER_DLQ).isPresent()) {
+      return BROKER_DLQ.toString();
+    }
+    if (channels.size() > 1) {
+      throw new IOException(
+          Printable.of(
+              "The store has no %s, and several dead-letter channels. Name one of %s."
+                  .formatted(BROKER_DLQ, String.join(", ", channels))));
+    }
+    return channels.get(0);
   }
 
   @Override

@@ -13,7 +13,6 @@ import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** What {@code move} and {@code dlq retry} share. */
 abstract class TransferCommand extends EditCommand {
@@ -46,11 +45,7 @@ abstract class TransferCommand extends EditCommand {
 
   @Override
   final Selection selection(CommandSpec command) {
-    selection.validate(command);
-    if (all == selection.isRestricted()) {
-      throw new ParameterException(
-          command.commandLine(), "Specify one of --id, --selector and --all");
-    }
+    selection.validate(command, all);
     return selection;
   }
 

@@ -1,4 +1,7 @@
-/** {@code levee delete}, {@code move}, {@code purge} and {@code dlq retry}: offline edits. */
+/**
+ * {@code levee delete}, {@code move}, {@code purge}, {@code run-now} and {@code dlq retry}: offline
+ * edits.
+ */
 @Internal
 package io.levee.cli.edit;
 

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
@@ -37,6 +38,7 @@ public final class DestinationSource implements MessageSource {
   private final DestinationInfo info;
   private final Optional<SubscriptionInfo> subscription;
   private final NavigableMap<Position, BranchId> held;
+  private final long retryCount;
   private final JmsDecoder decoder = JmsDecoder.strict();
 
   DestinationSource(
@@ -44,6 +46,7 @@ public final class DestinationSource implements MessageSource {
     this.store = store;
     this.info = info;
     this.subscription = subscription;
+    this.retryCount = store.delays().retryCount(info.destination());
     this.held = HeldMessages.in(store.dtx(), info, subscription.map(SubscriptionInfo::name));
   }
 
@@ -120,19 +123,27 @@ public final class DestinationSource implements MessageSource {
 
   @Override
   public Optional<FoundMessage> lookUp(String id) {
-    Matcher parts = IDENTITY.matcher(id);
-    if (!parts.matches()) {
-      return Optional.empty();
-    }
-    MessageIdentity identity =
-        new MessageIdentity(Bytes.utf8(parts.group(1)), Long.parseLong(parts.group(2)));
-    return store
-        .locate(info.destination(), identity)
+    return identity(id)
+        .flatMap(identity -> store.locate(info.destination(), identity))
         .flatMap(
             at ->
                 page(PageRequest.after(at.sequence() - 1, 1).inLane(at.lane())).stream()
                     .findFirst())
         .filter(message -> message.id().equals(Optional.of(id)));
+  }
+
+  @Override
+  public Optional<MessageSource> delayed() {
+    return isQueue() ? Optional.of(new DelayedJobSource(store.delays(), info)) : Optional.empty();
+  }
+
+  @Override
+  public Optional<MessageSource> retries() {
+    return isQueue() ? Optional.of(new RetrySource(this, retryCount)) : Optional.empty();
+  }
+
+  private boolean isQueue() {
+    return info.destination().kind() == Destination.Kind.QUEUE;
   }
 
   @Override
@@ -159,6 +170,8 @@ public final class DestinationSource implements MessageSource {
     RawBody body = RawBody.of(store, message);
     Optional<JmsMessage> jms = decoder.decode(message.header(), body);
     fields.put("storedAt", Instant.ofEpochMilli(message.storedAtMillis()));
+    OptionalLong retryAt = retryCount == 0 ? OptionalLong.empty() : store.delays().retryDueAt(at);
+    retryAt.ifPresent(millis -> fields.put("retryAt", Instant.ofEpochMilli(millis)));
     if (jms.isEmpty()) {
       if (message.expiresAtMillis() != 0) {
         fields.put("expiresAt", Instant.ofEpochMilli(message.expiresAtMillis()));
@@ -174,10 +187,20 @@ public final class DestinationSource implements MessageSource {
         jms,
         Optional.of(message),
         Optional.ofNullable(held.get(at)),
+        retryAt.isPresent() ? Optional.of(new Delay.Retry(at)) : Optional.empty(),
         Optional.of(transaction -> remove(at, transaction)));
   }
 
-  private static String text(MessageIdentity identity) {
+  /** Reads what {@link #text} writes. */
+  static Optional<MessageIdentity> identity(String id) {
+    Matcher parts = IDENTITY.matcher(id);
+    return parts.matches()
+        ? Optional.of(
+            new MessageIdentity(Bytes.utf8(parts.group(1)), Long.parseLong(parts.group(2))))
+        : Optional.empty();
+  }
+
+  static String text(MessageIdentity identity) {
     return identity.producer().toUtf8() + ":" + identity.sequence();
   }
 

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * @param jms present if the broker stored it
  * @param stored present in a queue, JMS topic or dead-letter channel
  * @param heldBy the in-doubt branch that holds it
- * @param removal removes it from its source; empty in a log topic
+ * @param delay present if it is delayed or waits for a retry
+ * @param removal removes it from its source; empty if a log topic has appended it
  */
 public record FoundMessage(
     Bookmark position,
@@ -27,12 +28,52 @@ public record FoundMessage(
     Optional<JmsMessage> jms,
     Optional<StoredMessage> stored,
     Optional<BranchId> heldBy,
+    Optional<Delay> delay,
     Optional<Consumer<StoreTransaction>> removal) {
 
   /** The field that names the destination which a dead letter came from. */
   public static final String ORIGIN = "origin";
 
   static final String JOB_ID = "jobId";
+
+  /** A message that is outside its queue or log topic until it is due. */
+  static FoundMessage delayed(
+      Bookmark position,
+      Optional<String> id,
+      Map<String, Object> fields,
+      RawBody body,
+      Optional<JmsMessage> jms,
+      Delay delay) {
+    return new FoundMessage(
+        position,
+        id,
+        fields,
+        body,
+        jms,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(delay),
+        Optional.of(delay::cancel));
+  }
+
+  /** The same waiting retry, with a removal that does nothing once the wait has ended. */
+  FoundMessage removedOnlyWhileWaiting() {
+    return new FoundMessage(
+        position,
+        id,
+        fields,
+        body,
+        jms,
+        stored,
+        heldBy,
+        delay,
+        Optional.of(delay.orElseThrow()::cancel));
+  }
+
+  /** An estimate of what the store writes to give a delayed message another place. */
+  public long recordBytes() {
+    return body.size() + (fields.get("header") instanceof Bytes header ? header.size() : 0);
+  }
 
   static Optional<String> idOf(Optional<JmsMessage> jms) {
     return jms.map(message -> message.headers().getMessageId().toString());

@@ -71,6 +71,7 @@ final class JobSource implements MessageSource {
         jms,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.of(job::delete));
   }
 }

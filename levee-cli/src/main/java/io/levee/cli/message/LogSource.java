@@ -1,6 +1,8 @@
 package io.levee.cli.message;
 
 import io.levee.store.Bytes;
+import io.levee.store.topic.DelayedAppend;
+import io.levee.store.topic.DelayedMessage;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.Topic;
@@ -43,7 +45,7 @@ final class LogSource implements MessageSource {
 
   @Override
   public List<FoundMessage> after(Bookmark position) {
-    return position.number() >= topic.info().last()
+    return position.isGrouped() || position.number() >= topic.info().last()
         ? List.of()
         : topic.read(Seek.after(position.number()), PAGE).messages().stream()
             .map(this::found)
@@ -55,29 +57,81 @@ final class LogSource implements MessageSource {
     return Optional.of(() -> topic.removeBefore(topic.info().last() + 1));
   }
 
+  @Override
+  public Optional<MessageSource> delayed() {
+    return Optional.of(new Schedule());
+  }
+
   private FoundMessage found(StoredTopicMessage stored) {
     TopicMessage message = stored.message();
-    RawBody body = RawBody.of(message.value());
-    Optional<JmsMessage> jms =
-        Optional.ofNullable(message.headers().get(JmsDecoder.LOG_HEADER))
-            .flatMap(header -> decoder.decode(header, body));
+    Optional<JmsMessage> jms = decode(message);
+    return new FoundMessage(
+        new Bookmark(Bookmark.NO_GROUP, stored.position()),
+        FoundMessage.idOf(jms).or(message::identity),
+        fields("storedAt", stored.appendedAtMillis(), message, jms.isPresent()),
+        RawBody.of(message.value()),
+        jms,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private Optional<JmsMessage> decode(TopicMessage message) {
+    return Optional.ofNullable(message.headers().get(JmsDecoder.LOG_HEADER))
+        .flatMap(header -> decoder.decode(header, RawBody.of(message.value())));
+  }
+
+  private static Map<String, Object> fields(
+      String timeField, long millis, TopicMessage message, boolean jms) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("storedAt", Instant.ofEpochMilli(stored.appendedAtMillis()));
+    fields.put(timeField, Instant.ofEpochMilli(millis));
     message.key().ifPresent(key -> fields.put("key", key));
-    if (jms.isEmpty()) {
+    if (!jms) {
       message.eventAtMillis().ifPresent(at -> fields.put("eventAt", Instant.ofEpochMilli(at)));
       for (Map.Entry<String, Bytes> header : message.headers().entrySet()) {
         fields.put("header_" + header.getKey(), header.getValue());
       }
     }
-    return new FoundMessage(
-        new Bookmark(Bookmark.NO_GROUP, stored.position()),
-        FoundMessage.idOf(jms).or(message::identity),
-        fields,
-        body,
-        jms,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return fields;
+  }
+
+  /** The topic's delayed messages, in the order in which they are due. */
+  private final class Schedule implements MessageSource {
+
+    @Override
+    public String name() {
+      return "schedule of " + LogSource.this.name();
+    }
+
+    @Override
+    public long count() {
+      return topic.info().delayed().messages();
+    }
+
+    @Override
+    public boolean hasGroups() {
+      return true;
+    }
+
+    @Override
+    public List<FoundMessage> after(Bookmark position) {
+      DelayedAppend last =
+          new DelayedAppend(topic.name(), Math.max(0, position.group()), position.number());
+      return topic.delayedAfter(last, PAGE).items().stream().map(this::foundDelayed).toList();
+    }
+
+    private FoundMessage foundDelayed(DelayedMessage delayed) {
+      DelayedAppend append = delayed.append();
+      TopicMessage message = delayed.message();
+      Optional<JmsMessage> jms = decode(message);
+      return FoundMessage.delayed(
+          new Bookmark(append.dueAtMillis(), append.number()),
+          FoundMessage.idOf(jms).or(message::identity),
+          fields("dueAt", append.dueAtMillis(), message, jms.isPresent()),
+          RawBody.of(message.value()),
+          jms,
+          new Delay.Append(append));
+    }
   }
 }

@@ -24,6 +24,18 @@ public interface MessageSource {
     return Optional.empty();
   }
 
+  /**
+   * Its delayed jobs or messages, which it neither counts nor lists; empty if it cannot have any.
+   */
+  default Optional<MessageSource> delayed() {
+    return Optional.empty();
+  }
+
+  /** Those of its messages that wait for a retry; empty if it cannot have any. */
+  default Optional<MessageSource> retries() {
+    return Optional.empty();
+  }
+
   /** Removes all messages in one step and returns their number; empty if that is not possible. */
   default Optional<LongSupplier> purge() {
     return Optional.empty();

@@ -3,6 +3,9 @@ package io.levee.cli.message;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
 import io.levee.store.ContentWriter;
+import io.levee.store.DelayedJob;
+import io.levee.store.Delays;
+import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.StoredMessage;
 import java.io.ByteArrayInputStream;
@@ -59,6 +62,27 @@ public interface RawBody {
                 () ->
                     new IOException(
                         "The body of the message at " + message.position() + " is missing."));
+      }
+    };
+  }
+
+  /** The same for a delayed job of {@code queue}. */
+  static RawBody of(Delays delays, Destination queue, DelayedJob job) {
+    if (job.body().isPresent()) {
+      return of(job.body().get());
+    }
+    return new RawBody() {
+      @Override
+      public long size() {
+        return job.bodySize();
+      }
+
+      @Override
+      public InputStream open() throws IOException {
+        return delays
+            .openBody(queue, job.key())
+            .orElseThrow(
+                () -> new IOException("The body of a delayed job of " + queue + " is missing."));
       }
     };
   }

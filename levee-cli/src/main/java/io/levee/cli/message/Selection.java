@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -47,15 +48,50 @@ public final class Selection {
     }
   }
 
+  /** For a command that also has {@code --all}: requires exactly one of the three options. */
+  public void validate(CommandSpec spec, boolean all) {
+    validate(spec);
+    if (all == isRestricted()) {
+      throw new ParameterException(spec.commandLine(), "Specify one of --id, --selector and --all");
+    }
+  }
+
+  /** What to search: {@code source}, and for IDs also its delayed jobs or messages. */
+  public List<MessageSource> partsOf(MessageSource source) {
+    return Stream.concat(Stream.of(source), source.delayed().filter(any -> !ids.isEmpty()).stream())
+        .toList();
+  }
+
   /**
-   * Visits the chosen messages after {@code start}.
+   * How many messages of a part that was not searched would have been chosen. IDs name messages
+   * that were found elsewhere.
+   */
+  public long countIn(MessageSource part, ProgressListener progress) throws IOException {
+    if (selector == null) {
+      return ids.isEmpty() ? part.count() : 0;
+    }
+    long[] count = {0};
+    forEach(
+        List.of(part),
+        Bookmark.START,
+        progress,
+        message -> {
+          count[0]++;
+          return true;
+        });
+    return count[0];
+  }
+
+  /**
+   * Visits the chosen messages after {@code start}, part by part. An ID belongs to the first part
+   * that has it.
    *
    * @return the IDs that no message has; none if the visitor stopped early
    */
   public Set<String> forEach(
-      MessageSource source, Bookmark start, ProgressListener progress, Visitor visitor)
+      List<MessageSource> parts, Bookmark start, ProgressListener progress, Visitor visitor)
       throws IOException {
-    Optional<List<FoundMessage>> indexed = lookUpAll(source);
+    Optional<List<FoundMessage>> indexed = lookUpAll(parts);
     if (indexed.isPresent()) {
       for (FoundMessage message : indexed.get()) {
         if (message.position().compareTo(start) > 0 && !visitor.visit(message)) {
@@ -64,19 +100,30 @@ public final class Selection {
       }
       return Set.of();
     }
-    return scan(source, start, progress, visitor);
+    Set<String> missing = new LinkedHashSet<>(ids);
+    for (MessageSource part : parts) {
+      if ((ids.isEmpty() || !missing.isEmpty()) && !scan(part, start, missing, progress, visitor)) {
+        return Set.of();
+      }
+    }
+    return missing;
   }
 
-  private Optional<List<FoundMessage>> lookUpAll(MessageSource source) {
-    SortedMap<Bookmark, FoundMessage> found = new TreeMap<>();
-    for (String id : ids) {
-      Optional<FoundMessage> message = source.lookUp(id).or(() -> atPosition(source, id));
-      if (message.isEmpty()) {
-        return Optional.empty();
+  private Optional<List<FoundMessage>> lookUpAll(List<MessageSource> parts) {
+    Set<String> missing = new LinkedHashSet<>(ids);
+    List<FoundMessage> all = new ArrayList<>();
+    for (MessageSource part : parts) {
+      SortedMap<Bookmark, FoundMessage> found = new TreeMap<>();
+      for (String id : List.copyOf(missing)) {
+        Optional<FoundMessage> message = part.lookUp(id).or(() -> atPosition(part, id));
+        if (message.isPresent()) {
+          found.put(message.get().position(), message.get());
+          missing.remove(id);
+        }
       }
-      found.put(message.get().position(), message.get());
+      all.addAll(found.values());
     }
-    return ids.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(found.values()));
+    return ids.isEmpty() || !missing.isEmpty() ? Optional.empty() : Optional.of(all);
   }
 
   private static Optional<FoundMessage> atPosition(MessageSource source, String id) {
@@ -89,29 +136,34 @@ public final class Selection {
                     .filter(message -> message.position().equals(at)));
   }
 
-  private Set<String> scan(
-      MessageSource source, Bookmark start, ProgressListener progress, Visitor visitor)
+  /** Removes the IDs that it finds from {@code missing}. Returns whether to continue. */
+  private boolean scan(
+      MessageSource source,
+      Bookmark start,
+      Set<String> missing,
+      ProgressListener progress,
+      Visitor visitor)
       throws IOException {
-    Set<String> wanted = Set.copyOf(ids);
-    Set<String> missing = new LinkedHashSet<>(ids);
+    Set<String> wanted = Set.copyOf(missing);
     long total = source.count();
     long scanned = 0;
-    List<FoundMessage> page = source.after(start);
+    // An ID on an earlier page is not missing.
+    List<FoundMessage> page = source.after(wanted.isEmpty() ? start : Bookmark.START);
     while (!page.isEmpty()) {
       for (FoundMessage message : page) {
         boolean chosen =
             wanted.isEmpty()
                 ? selector == null || selector.matches(message)
                 : isNamed(message, wanted, missing);
-        if (chosen && !visitor.visit(message)) {
-          return Set.of();
+        if (chosen && message.position().compareTo(start) > 0 && !visitor.visit(message)) {
+          return false;
         }
       }
       scanned += page.size();
       progress.progress("Scanning " + source.name(), scanned, total);
       page = source.after(page.get(page.size() - 1).position());
     }
-    return missing;
+    return true;
   }
 
   private static boolean isNamed(FoundMessage message, Set<String> wanted, Set<String> missing) {

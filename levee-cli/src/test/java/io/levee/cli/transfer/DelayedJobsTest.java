@@ -383,6 +383,42 @@ final class DelayedJobsTest {
   }
 
   @Test
+  void aDueTimeInSecondsIsRefused() throws IOException {
+    for (String line :
+        List.of(
+            "{'type':'delayed-entry','destination':'work','dueAt':1900000000}",
+            "{'type':'entry','destination':'work','retryAt':1900000000}",
+            "{'type':'job','destination':'work','body':'b','dueAt':'1900000000'}",
+            "{'type':'log-topic','destination':'log://l'}\n"
+                + "{'type':'delayed-message','destination':'log://l','dueAt':1900000000}")) {
+      assertThat(fail("import", write(root, line), source()))
+          .contains(
+              "is 1900000000, which looks like seconds",
+              "2030-03-17T17:46:40Z",
+              "Nothing was imported");
+    }
+
+    succeed(
+        "import",
+        write(
+            root,
+            "{'type':'delayed-entry','destination':'work','dueAt':1900000000000}",
+            "{'type':'delayed-entry','destination':'work','dueAt':'1970-01-22T23:46:40Z'}",
+            "{'type':'delayed-entry','destination':'work','dueAt':0}"),
+        source());
+  }
+
+  @Test
+  void anExpirationInSecondsGetsOneWarning() throws IOException {
+    String line = "{'destination':'work','body':'b','expiration':1900000000}";
+
+    assertThat(succeed("import", write(root, line, line), source()).err())
+        .singleElement()
+        .asString()
+        .contains("Line 1", "\"expiration\" is 1900000000, which looks like seconds");
+  }
+
+  @Test
   void aTopicTakesNoDelays() throws IOException {
     assertThat(fail("import", write(root, job("").replace("work", "topic://t")), source()))
         .contains("topic://t");

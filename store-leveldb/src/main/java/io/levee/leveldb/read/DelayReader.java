@@ -149,6 +149,9 @@ public final class DelayReader implements Delays {
     return access.reading(
         () -> {
           DestinationView view = visible.require(queue);
+          if (view.counters().schedule().jobs() == 0) {
+            return Optional.empty();
+          }
           return get(Keys.identity(identity, view.id()), IdentityRecord::fromBytes)
               .flatMap(place -> place.dueIn(view.counters().schedule().generation()))
               .map(due -> key(view, due))

@@ -155,7 +155,7 @@ class DelayedJobTest {
 
       store.delayedJobs().setRetryAt(job, 5_000_000);
 
-      assertThat(store.delayedJobs().retryAt(job)).isEqualTo(5_000_000);
+      assertThat(store.delays().retryDueAt(job)).hasValue(5_000_000);
     }
   }
 

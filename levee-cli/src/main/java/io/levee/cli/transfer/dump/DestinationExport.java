@@ -17,9 +17,8 @@ import io.levee.cli.transfer.scan.DelayedJobScan;
 import io.levee.cli.transfer.scan.ExportSource;
 import io.levee.cli.transfer.scan.MessageScan;
 import io.levee.cli.transfer.scan.SubscriptionScan;
-import io.levee.leveldb.key.EntryRecord;
-import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.DeadLetter;
+import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.Message;
@@ -145,8 +144,8 @@ final class DestinationExport {
         record(message.isPresent() ? RecordType.MESSAGE : RecordType.ENTRY, info)
             .put("sequence", stored.position().sequence())
             .put("acknowledgedBy", acknowledgedBy.isEmpty() ? null : acknowledgedBy);
-    if (source.delayedJobs().retries(info.destination()) > 0) {
-      record.number("retryAt", source.delayedJobs().retryAt(stored.position()));
+    if (store.delays().retryCount(info.destination()) > 0) {
+      record.number("retryAt", store.delays().retryDueAt(stored.position()).orElse(0));
     }
     if (message.isPresent()) {
       record.flag(
@@ -159,19 +158,18 @@ final class DestinationExport {
   }
 
   private void delayedJobs(DestinationInfo queue) throws IOException {
-    for (DelayedJobScan scan = new DelayedJobScan(source.delayedJobs(), queue); scan.hasNext(); ) {
-      DelayedJobs.Job job = scan.next();
-      EntryRecord entry = job.entry();
+    for (DelayedJobScan scan = new DelayedJobScan(store.delays(), queue); scan.hasNext(); ) {
+      DelayedJob job = scan.next();
       JsonObject record =
           record(RecordType.DELAYED_ENTRY, queue)
-              .put("dueAt", job.due().atMillis())
-              .put("storedAt", entry.storedAtMillis());
+              .put("dueAt", job.key().dueAtMillis())
+              .put("storedAt", job.storedAtMillis());
       write(
-          identity(record, entry.identity())
+          identity(record, job.identity())
               .number("lane", job.lane())
-              .number("expiration", entry.expiresAtMillis())
-              .put("header", entry.header().isEmpty() ? null : entry.header())
-              .body(scan.body(job)));
+              .number("expiration", job.expiresAtMillis())
+              .put("header", job.header().isEmpty() ? null : job.header())
+              .body(RawBody.of(store.delays(), queue.destination(), job)));
       totals.add(Unit.DELAYED_JOBS);
     }
   }

@@ -24,6 +24,11 @@ public final class Fields {
     return Optional.ofNullable(unread.remove(name)).map(json -> new Value(name, json));
   }
 
+  /** Like {@link #optional}, but leaves the field unread. */
+  public Optional<Value> peek(String name) {
+    return Optional.ofNullable(unread.get(name)).map(json -> new Value(name, json));
+  }
+
   public Value required(String name) {
     return optional(name)
         .orElseThrow(

@@ -2,6 +2,7 @@ package io.levee.cli.transfer.format;
 
 import io.levee.store.Bytes;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -95,6 +96,32 @@ public record Value(String name, Object json) {
     } catch (DateTimeParseException | ArithmeticException e) {
       throw expected("milliseconds since 1970, or a time such as \"2030-01-31T12:00:00Z\"");
     }
+  }
+
+  /** Reads a time at which something becomes due. One in seconds would make it due at once. */
+  public long dueTime() {
+    if (isInSeconds()) {
+      throw new IllegalArgumentException(
+          secondsProblem()
+              + " Write milliseconds, or a time such as \""
+              + Instant.ofEpochSecond(time())
+              + "\".");
+    }
+    return time();
+  }
+
+  /**
+   * Whether it is a number that means 1970 to 1973 in milliseconds, and 2001 or later in seconds.
+   */
+  public boolean isInSeconds() {
+    long number = exact().orElse(0);
+    return number >= 1_000_000_000L && number < 100_000_000_000L;
+  }
+
+  /** Describes a time that {@link #isInSeconds}. */
+  public String secondsProblem() {
+    return "%s is %d, which looks like seconds: as milliseconds it means %s."
+        .formatted(Fields.quote(name), time(), Instant.ofEpochMilli(time()));
   }
 
   public <E extends Enum<E>> E constant(Class<E> type) {

@@ -112,13 +112,13 @@ public final class KahaDbExport {
 
   private IOException delaysUnsupported(DestinationInfo info) {
     return new IOException(
-        ("%s has %s and %s, which KahaDB cannot hold. Let the application process them first,"
+        ("%s has %s and %s, which KahaDB cannot hold. Make them available with 'levee run-now',"
                 + " leave the queue out with --destination, or export to a file.")
             .formatted(
                 info.destination(),
                 Plural.of(info.delayedCount(), "delayed job"),
                 Plural.of(
-                    source.delayedJobs().retries(info.destination()),
+                    source.store().delays().retryCount(info.destination()),
                     "waiting retry",
                     "waiting retries")));
   }

@@ -56,7 +56,7 @@ final class JobLoader {
         new OfflineJobs.Job(
             id,
             in.optional("dueAt")
-                .map(value -> Math.max(0, Math.min(value.time(), Long.MAX_VALUE - 1)))
+                .map(value -> Math.max(0, Math.min(value.dueTime(), Long.MAX_VALUE - 1)))
                 .orElse(-1L),
             cron,
             in.optional("scheduledAt").map(Value::time).orElseGet(System::currentTimeMillis),

@@ -178,7 +178,7 @@ final class LogTopicLoader {
   void delayed(Fields in) throws IOException {
     Log log = fill(in);
     skipThrough(log, log.compactedThrough, true);
-    long dueAtMillis = in.required("dueAt").time();
+    long dueAtMillis = in.required("dueAt").dueTime();
     TopicMessage message = read(in, log);
     batch.add(
         message.size(),

@@ -9,6 +9,7 @@ import io.levee.cli.transfer.format.Address.Kind;
 import io.levee.cli.transfer.format.Fields;
 import io.levee.cli.transfer.format.JmsCodec;
 import io.levee.cli.transfer.format.Totals.Unit;
+import io.levee.cli.transfer.format.Value;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.store.Bytes;
 import io.levee.store.Content;
@@ -117,7 +118,7 @@ final class MessageLoader {
   }
 
   private Consumer<Position> retry(Destination destination, Fields in) {
-    long atMillis = in.time("retryAt");
+    long atMillis = in.optional("retryAt").map(Value::dueTime).orElse(0L);
     if (atMillis <= 0) {
       return position -> {};
     }
@@ -131,7 +132,7 @@ final class MessageLoader {
 
   void delayed(Fields in) throws IOException {
     Destination queue = in.address(Kind.QUEUE).toDestination();
-    long dueAtMillis = in.required("dueAt").time();
+    long dueAtMillis = in.required("dueAt").dueTime();
     destinations.open(queue, DestinationOptions.DEFAULT);
     if (delaying.add(queue)) {
       context.undo().beforeDelaying(queue);

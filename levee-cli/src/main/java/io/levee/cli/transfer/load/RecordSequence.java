@@ -23,6 +23,7 @@ final class RecordSequence implements Closeable {
   private Layout layout = Layout.BROKER;
   private long headerLine;
   private long records;
+  private boolean warnedOfSeconds;
 
   RecordSequence(RecordReader reader, Totals totals) {
     this.reader = reader;
@@ -52,12 +53,23 @@ final class RecordSequence implements Closeable {
         case END -> end(fields.get());
         default -> records++;
       }
+      fields.get().peek("expiration").filter(Value::isInSeconds).ifPresent(this::warnOfSeconds);
       return Optional.of(new Line(reader.line(), type, fields.get()));
     } catch (IllegalArgumentException e) {
       throw new InvalidLine(reader.line(), e);
     } catch (CharacterCodingException e) {
       throw new IOException(
           "The input starts as UTF-16 but is not valid UTF-16. Save it as UTF-8.", e);
+    }
+  }
+
+  /** Not refused: a client can send such an expiration, so an export can have it. */
+  private void warnOfSeconds(Value expiration) {
+    if (!warnedOfSeconds) {
+      totals.warn(
+          "Line %d: %s Every message with such a time has expired."
+              .formatted(reader.line(), expiration.secondsProblem()));
+      warnedOfSeconds = true;
     }
   }
 

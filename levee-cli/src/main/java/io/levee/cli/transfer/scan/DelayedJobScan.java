@@ -1,31 +1,31 @@
 package io.levee.cli.transfer.scan;
 
-import io.levee.cli.message.RawBody;
-import io.levee.leveldb.key.Due;
-import io.levee.leveldb.read.DelayedJobs;
+import io.levee.store.DelayedJob;
+import io.levee.store.Delays;
 import io.levee.store.DestinationInfo;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Reads the delayed jobs of a queue in the order in which they become due. */
 public final class DelayedJobScan {
 
-  private final DelayedJobs jobs;
+  private static final int PAGE = 1_000;
+
+  private final Delays jobs;
   private final DestinationInfo queue;
-  private final Deque<DelayedJobs.Job> page = new ArrayDeque<>();
-  private Due next = Due.FIRST;
+  private final Deque<DelayedJob> page = new ArrayDeque<>();
+  private DelayedJob.Key last = new DelayedJob.Key(0, 0);
   private long read;
 
-  public DelayedJobScan(DelayedJobs jobs, DestinationInfo queue) {
+  public DelayedJobScan(Delays jobs, DestinationInfo queue) {
     this.jobs = jobs;
     this.queue = queue;
   }
 
   public boolean hasNext() throws IOException {
     if (page.isEmpty()) {
-      page.addAll(jobs.page(queue.destination(), next));
+      page.addAll(jobs.jobsAfter(queue.destination(), last, PAGE).items());
     }
     if (page.isEmpty() && read != queue.delayedCount()) {
       throw new IOException(
@@ -35,25 +35,10 @@ public final class DelayedJobScan {
     return !page.isEmpty();
   }
 
-  public DelayedJobs.Job next() {
-    DelayedJobs.Job job = page.remove();
-    next = job.due().next();
+  public DelayedJob next() {
+    DelayedJob job = page.remove();
+    last = job.key();
     read++;
     return job;
-  }
-
-  /** The body of {@code job}, which is read only when it is opened. */
-  public RawBody body(DelayedJobs.Job job) {
-    return new RawBody() {
-      @Override
-      public long size() {
-        return job.entry().bodySize();
-      }
-
-      @Override
-      public InputStream open() {
-        return jobs.openBody(queue.destination(), job);
-      }
-    };
   }
 }

@@ -15,7 +15,6 @@ import io.levee.cli.transfer.format.Totals;
 import io.levee.engine.Engine;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
-import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.CollectionInfo;
 import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
@@ -137,13 +136,9 @@ public final class ExportSource implements AutoCloseable {
     return store;
   }
 
-  public DelayedJobs delayedJobs() {
-    return store.delayedJobs();
-  }
-
   /** Whether a destination has delayed jobs, or messages that wait for a retry. */
   public boolean hasDelays(DestinationInfo info) {
-    return info.delayedCount() > 0 || delayedJobs().retries(info.destination()) > 0;
+    return info.delayedCount() > 0 || store.delays().retryCount(info.destination()) > 0;
   }
 
   public JmsCodec newCodec() {

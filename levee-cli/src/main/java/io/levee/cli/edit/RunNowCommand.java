@@ -1,0 +1,76 @@
+package io.levee.cli.edit;
+
+import io.levee.cli.console.Printable;
+import io.levee.cli.edit.Action.Change;
+import io.levee.cli.message.MessageSource;
+import io.levee.cli.message.Selection;
+import io.levee.cli.message.Sources;
+import io.levee.store.MessageStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "run-now",
+    description = "Makes delayed jobs and waiting retries available in a store that is not in use.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Examples:",
+      "  levee run-now data/jobs reminders --id trial-ends:17 --yes",
+      "  levee run-now data/jobs mails --retries --all --dry-run",
+      "",
+      EditCommand.EXIT_STATUS
+    })
+public final class RunNowCommand extends EditCommand {
+
+  @Parameters(
+      paramLabel = "SOURCE",
+      index = "1",
+      description = "A queue or log topic: NAME, queue://NAME or log://NAME.")
+  private String sourceName;
+
+  @Mixin private Selection selection;
+
+  @Option(names = "--all", description = "Select everything that waits.")
+  private boolean all;
+
+  RunNowCommand() {
+    super(new Verb("make", "Made", "available in"));
+  }
+
+  @Override
+  Selection selection(CommandSpec command) {
+    selection.validate(command, all);
+    return selection;
+  }
+
+  @Override
+  MessageSource source(MessageStore store) throws IOException {
+    MessageSource source = Sources.resolve(store, sourceName, Optional.empty());
+    if (source.delayed().isEmpty()) {
+      throw new IOException(
+          "Cannot run messages of %s early. The source must be a queue or a log topic."
+              .formatted(Printable.of(source.name())));
+    }
+    return source;
+  }
+
+  @Override
+  List<MessageSource> parts(MessageSource source, Selection chosen) {
+    return Stream.concat(source.retries().stream(), source.delayed().stream()).toList();
+  }
+
+  @Override
+  Action action(MessageStore store, MessageSource source) {
+    return message ->
+        new Change(
+            Optional.empty(), false, message.recordBytes(), message.delay().orElseThrow()::runNow);
+  }
+}
