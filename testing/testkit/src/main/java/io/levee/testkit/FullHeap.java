@@ -1,5 +1,8 @@
 package io.levee.testkit;
 
+import java.lang.ref.PhantomReference;
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -23,7 +26,20 @@ public final class FullHeap {
 
   /** Throws {@link OutOfMemoryError}, and keeps the heap full until {@link #free}. */
   public static void fill() {
+    runCleaners();
+    runCleaners(); // the first round's may still have been running
     fill(1 << 12);
+  }
+
+  /** The JDK ends the process if a buffer's cleaner, such as that of a memory map, lacks heap. */
+  private static void runCleaners() {
+    ReferenceQueue<Object> collected = new ReferenceQueue<>();
+    Reference<Object> marker = new PhantomReference<>(new Object(), collected);
+    System.gc();
+    while (collected.poll() == null) {
+      LockSupport.parkNanos(1_000_000);
+    }
+    Reference.reachabilityFence(marker);
   }
 
   private static void fill(int length) {
