@@ -2,6 +2,7 @@ package io.levee.dtx;
 
 import io.levee.store.Bytes;
 import io.levee.store.CommitDurability;
+import io.levee.store.DelayedJob;
 import io.levee.store.Destination;
 import io.levee.store.Message;
 import io.levee.store.MessageIdentity;
@@ -45,6 +46,36 @@ record BranchWork(StoreTransaction work) implements StoreTransaction {
   @Override
   public synchronized void cancelDelayed(Destination queue, MessageIdentity identity) {
     work.cancelDelayed(queue, identity);
+  }
+
+  @Override
+  public synchronized void cancelJob(Destination queue, DelayedJob.Key job) {
+    work.cancelJob(queue, job);
+  }
+
+  @Override
+  public synchronized void runJobNow(Destination queue, DelayedJob.Key job) {
+    work.runJobNow(queue, job);
+  }
+
+  @Override
+  public synchronized void moveJob(Destination queue, DelayedJob.Key job, Destination target) {
+    work.moveJob(queue, job, target);
+  }
+
+  @Override
+  public synchronized void cancelRetry(Position position) {
+    work.cancelRetry(position);
+  }
+
+  @Override
+  public synchronized void retryNow(Position position) {
+    work.retryNow(position);
+  }
+
+  @Override
+  public synchronized void appendNow(DelayedAppend delayed) {
+    work.appendNow(delayed);
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.levee.cli.edit.DeleteCommand;
 import io.levee.cli.edit.DlqCommand;
 import io.levee.cli.edit.MoveCommand;
 import io.levee.cli.edit.PurgeCommand;
+import io.levee.cli.edit.RunNowCommand;
 import io.levee.cli.option.DecodedArguments;
 import io.levee.cli.repair.RepairCommand;
 import io.levee.cli.transfer.ExportCommand;
@@ -48,6 +49,7 @@ import picocli.CommandLine.ParameterException;
       DeleteCommand.class,
       MoveCommand.class,
       PurgeCommand.class,
+      RunNowCommand.class,
       DlqCommand.class,
       XaCommand.class,
       ClusterCommand.class,
