@@ -30,6 +30,25 @@ public final class Inspection implements AutoCloseable {
     return stopped.isPresent() ? stopped.get() : ofSnapshot(place, bars);
   }
 
+  /**
+   * As {@link #open}, for a command that reads little and does not pause. A running store then
+   * sends only what is read.
+   */
+  public static Inspection openBriefly(StorePlace place, Supplier<ProgressBar> bars)
+      throws IOException {
+    Optional<Inspection> found = ifStopped(place);
+    if (found.isEmpty() && !place.isBackup()) {
+      found = OpenedSnapshot.paged(place.path(), false).map(opened -> shown(place, opened));
+    }
+    return found.isPresent() ? found.get() : ofSnapshot(place, bars);
+  }
+
+  /** Opens a running store; empty if its release has no online edits. */
+  static Optional<Inspection> toEdit(StorePlace place) {
+    return OpenedSnapshot.paged(place.path(), true)
+        .map(opened -> new Inspection(place, opened.engine(), Optional.of(opened)));
+  }
+
   /** As {@link #open}, but empty for a running store. */
   public static Optional<Inspection> unlessRunning(StorePlace place, Supplier<ProgressBar> bars)
       throws IOException {
@@ -37,7 +56,7 @@ public final class Inspection implements AutoCloseable {
   }
 
   /** Refuses a running store and a backup. */
-  static Inspection ofStopped(StorePlace place) {
+  public static Inspection ofStopped(StorePlace place) {
     return new Inspection(place, place.openEngineReadOnly(), Optional.empty());
   }
 
@@ -63,6 +82,10 @@ public final class Inspection implements AutoCloseable {
               : OpenedSnapshot.ofRunning(
                   place.path(), Path.of(System.getProperty("java.io.tmpdir")), bar);
     }
+    return shown(place, opened);
+  }
+
+  private static Inspection shown(StorePlace place, OpenedSnapshot opened) {
     place.warnings().accept("Showing " + SnapshotInfo.from(opened).describe(place.path()) + ".");
     return new Inspection(place, opened.engine(), Optional.of(opened));
   }

@@ -41,7 +41,7 @@ public final class StatsCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     StoreFigures figures;
     StorePlace place = StorePlace.in(directory, output::warn);
-    try (Inspection inspection = Inspection.open(place, output::progressBar);
+    try (Inspection inspection = Inspection.openBriefly(place, output::progressBar);
         ProgressBar bar = output.progressBar()) {
       figures = StoreFigures.of(inspection, bar);
     }

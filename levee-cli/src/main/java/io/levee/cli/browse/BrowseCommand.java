@@ -54,6 +54,9 @@ import picocli.CommandLine.Spec;
     })
 public final class BrowseCommand implements Callable<Integer> {
 
+  /** A longer listing is read from a copy, because a pager can stall it for any time. */
+  private static final int BRIEF_LIMIT = 500;
+
   private static final long MAX_SHOWN_BYTES = 1L << 30;
 
   @Parameters(
@@ -117,7 +120,10 @@ public final class BrowseCommand implements Callable<Integer> {
     selection.validate(spec);
     filter.validate(spec);
     StorePlace place = StorePlace.in(directory, output::warn);
-    try (Inspection inspection = Inspection.open(place, output::progressBar);
+    try (Inspection inspection =
+            limit <= BRIEF_LIMIT
+                ? Inspection.openBriefly(place, output::progressBar)
+                : Inspection.open(place, output::progressBar);
         MessageStore store = inspection.openStore()) {
       MessageSource whole = Sources.resolve(store, sourceName, subscription);
       MessageSource source = filter.narrow(whole).orElse(whole);

@@ -58,7 +58,7 @@ final class XaListCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     StorePlace place = StorePlace.in(directory, line -> err.println(Printable.of(line)));
     PrintWriter out = spec.commandLine().getOut();
-    try (Inspection inspection = Inspection.open(place, () -> Output.progressBarOn(err));
+    try (Inspection inspection = Inspection.openBriefly(place, () -> Output.progressBarOn(err));
         MessageStore store = inspection.openStore()) {
       PartIndex index = new PartIndex(store);
       if (json) {

@@ -64,7 +64,7 @@ final class XaShowCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     StorePlace place = StorePlace.in(directory, output::warn);
     PrintWriter out = output.out();
-    try (Inspection inspection = Inspection.open(place, output::progressBar);
+    try (Inspection inspection = Inspection.openBriefly(place, output::progressBar);
         MessageStore store = inspection.openStore()) {
       BranchInfo branch = ChosenBranches.require(store.dtx(), id, place.path());
       PartIndex index = new PartIndex(store);

@@ -43,6 +43,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -354,7 +355,8 @@ final class InspectionTest {
     long reserve = Files.getFileStore(store).getUsableSpace() * 3 / 2;
     try (MessageStore open =
         LevelDbMessageStore.open(store, OPTIONS.withDiskReserveBytes(reserve))) {
-      assertRefused("stats DIR", store, "reserves", "inspect the backup");
+      assertRefused("export DIR FILE", store, "reserves", "inspect the backup");
+      assertThat(json("stats DIR", store).get("messageCount").asLong()).isEqualTo(1);
       backUp();
     }
     assertThat(json("stats DIR", backup).get("messageCount").asLong()).isEqualTo(1);
@@ -378,7 +380,8 @@ final class InspectionTest {
           }
         };
     SnapshotServer server =
-        new SnapshotServer(store, store, new LocalSnapshot(endless, () -> 0, () -> 1L << 40, 0));
+        new SnapshotServer(
+            store, store, new LocalSnapshot(endless, () -> 0, () -> 1L << 40, 0), Optional.empty());
     server.start();
     try (DirectoryLock running = DirectoryLock.take(store);
         ChildProcess export =

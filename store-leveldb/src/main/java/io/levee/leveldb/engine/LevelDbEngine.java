@@ -13,7 +13,9 @@ import io.levee.engine.ScanVisitor;
 import io.levee.engine.WritePipeline;
 import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.engine.Opening.Held;
+import io.levee.leveldb.engine.backup.EditEndpoint;
 import io.levee.leveldb.engine.backup.LocalSnapshot;
+import io.levee.leveldb.engine.backup.SessionSource;
 import io.levee.leveldb.engine.backup.SnapshotServer;
 import io.levee.leveldb.engine.directory.DiskSpace;
 import io.levee.leveldb.engine.directory.Epoch;
@@ -61,6 +63,7 @@ public final class LevelDbEngine implements RawEngine {
   private final EngineOptions options;
   private final LocalSnapshot snapshot;
   private final SnapshotServer backups;
+  private final EditEndpoint edits;
   private final DiskUsage usage;
   private final BackgroundScrubber scrubber;
   private final boolean created;
@@ -123,7 +126,10 @@ public final class LevelDbEngine implements RawEngine {
             () -> approximateSizeBytes(EngineOptions.ALL_KEYS),
             space::usableBytes,
             options.floorBytes());
-    backups = new SnapshotServer(directory, epoch().fencedDirectory(), snapshot);
+    edits = new EditEndpoint(directory);
+    SessionSource sessions = new SessionSource(reads::snapshot, this::approximateSizeBytes, edits);
+    backups =
+        new SnapshotServer(directory, epoch().fencedDirectory(), snapshot, Optional.of(sessions));
     created = state.log().segments().isEmpty();
     scrubber =
         new BackgroundScrubber(
@@ -329,6 +335,9 @@ public final class LevelDbEngine implements RawEngine {
   public <T> Optional<T> service(Class<T> type) {
     if (type == StartState.class) {
       return Optional.of(type.cast(startState));
+    }
+    if (type == EditEndpoint.class) {
+      return Optional.of(type.cast(edits));
     }
     if (type == Maintenance.class) {
       return Optional.of(type.cast(maintenance));

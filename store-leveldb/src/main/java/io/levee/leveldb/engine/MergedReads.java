@@ -5,6 +5,7 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.engine.ScanVisitor;
 import io.levee.leveldb.engine.ReadViews.View;
+import io.levee.leveldb.engine.backup.SessionSource;
 import io.levee.leveldb.engine.index.IndexReader;
 import io.levee.leveldb.engine.log.DamagedSegmentException;
 import io.levee.leveldb.engine.log.SegmentFiles;
@@ -66,22 +67,83 @@ final class MergedReads {
         // After a freeze, the index snapshot could contain writes that this view does not know.
         if (views.isCurrent(view)) {
           indexed.seek(range.first());
-          return merge(active, view.frozen().cursor(range), indexed, visitor);
+          return merge(active, view.frozen().cursor(range), indexed, null, visitor);
         }
       }
     }
   }
 
-  /** Steps only after the visitor asks for more: a step may cross many deleted index keys. */
+  /** Takes a snapshot for several scans. */
+  SessionSource.View snapshot() {
+    while (true) {
+      View view = views.enter();
+      IndexReader.Cursor indexed = null;
+      SessionSource.View snapshot = null;
+      try {
+        indexed = index.cursor(EngineOptions.ALL_KEYS);
+        int batch = view.active().visibleBatch();
+        if (views.isCurrent(view)) { // as in scan()
+          snapshot = new Snapshot(view, batch, indexed);
+          return snapshot;
+        }
+      } finally {
+        if (snapshot == null) {
+          release(view, indexed);
+        }
+      }
+    }
+  }
+
+  private static void release(View view, IndexReader.Cursor indexed) {
+    try (view) {
+      if (indexed != null) {
+        indexed.close();
+      }
+    }
+  }
+
+  private final class Snapshot implements SessionSource.View {
+    private final View view;
+    private final int batch;
+    private final int frozenBatch;
+    private final IndexReader.Cursor indexed;
+
+    Snapshot(View view, int batch, IndexReader.Cursor indexed) {
+      this.view = view;
+      this.batch = batch;
+      this.frozenBatch = view.frozen().visibleBatch();
+      this.indexed = indexed;
+    }
+
+    @Override
+    public boolean scan(KeyRange range, ScanVisitor visitor) {
+      indexed.seek(range.first());
+      Overlay.Cursor active = view.active().cursorAt(range, batch);
+      Overlay.Cursor frozen = view.frozen().cursorAt(range, frozenBatch);
+      return merge(active, frozen, indexed, range.end(), visitor);
+    }
+
+    @Override
+    public void close() {
+      release(view, indexed);
+    }
+  }
+
+  /**
+   * Steps only after the visitor asks for more: a step may cross many deleted index keys.
+   *
+   * @param end null if the cursors end by themselves
+   */
   private boolean merge(
       Overlay.Cursor active,
       Overlay.Cursor frozen,
       IndexReader.Cursor indexed,
+      byte[] end,
       ScanVisitor visitor) {
     ValueReader values = segments.newReader();
     while (true) {
       byte[] key = lowest(active.key(), lowest(frozen.key(), indexed.key()));
-      if (key == null) {
+      if (key == null || (end != null && Arrays.compareUnsigned(key, end) >= 0)) {
         return true;
       }
       boolean inActive = Arrays.equals(key, active.key());

@@ -68,8 +68,8 @@ final class Overlay implements OperationVisitor {
     private byte[] stored;
 
     /** With a null {@code end} it runs to the last key. */
-    private Cursor(byte[] first, byte[] end, boolean unpublished) {
-      this.batch = insertComplete(unpublished);
+    private Cursor(byte[] first, byte[] end, int batch) {
+      this.batch = batch;
       this.end = end;
       moveTo(keys.ceiling(first));
     }
@@ -221,11 +221,20 @@ final class Overlay implements OperationVisitor {
   }
 
   Cursor cursor(KeyRange range, boolean unpublished) {
-    return new Cursor(range.first(), range.end(), unpublished);
+    return cursorAt(range, insertComplete(unpublished));
+  }
+
+  /** Returns the number of the last visible batch, for {@link #cursorAt}. */
+  int visibleBatch() {
+    return insertComplete(false);
+  }
+
+  Cursor cursorAt(KeyRange range, int batch) {
+    return new Cursor(range.first(), range.end(), batch);
   }
 
   Cursor cursor() {
-    return new Cursor(new byte[0], null, false);
+    return new Cursor(new byte[0], null, visibleBatch());
   }
 
   /** An upper estimate of the heap it takes. For the writer, or once it is frozen. */

@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A backup or the snapshot of a running store, open for reading. Opening reads every piece once and
- * verifies it.
+ * A backup or the snapshot of a running store, open for reading.
  *
  * @param engine read-only; the caller closes it
  * @param takenAt every commit that was confirmed before this time is included
@@ -22,7 +21,9 @@ import java.util.Set;
  */
 public record OpenedSnapshot(Engine engine, Instant takenAt, Optional<BackupManifest> backup) {
 
-  /** Reads the backup where it is, and keeps it from being updated until the engine is closed. */
+  /**
+   * Verifies the backup where it is, and keeps it from being updated until the engine is closed.
+   */
   public static OpenedSnapshot ofBackup(Path directory, ProgressListener progress)
       throws IOException {
     BackupReader reader = BackupReader.open(directory);
@@ -56,6 +57,20 @@ public record OpenedSnapshot(Engine engine, Instant takenAt, Optional<BackupMani
       copy.close();
       throw e;
     }
+  }
+
+  /**
+   * Opens a snapshot of the running store that is transferred only as far as it is read. The store
+   * holds it until the engine is closed, or has read nothing for a minute.
+   *
+   * @param toEdit whether the caller will use the engine's service {@link RemoteSession}
+   * @return empty if the store runs a release that can only send a whole snapshot
+   */
+  public static Optional<OpenedSnapshot> paged(Path store, boolean toEdit) {
+    Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    return RemoteSession.open(store, toEdit ? Purpose.EDIT : Purpose.INSPECTION, Spool.TIMEOUT)
+        .map(session -> new GuardedEngine(new PagedEngine(session)))
+        .map(engine -> new OpenedSnapshot(engine, now, Optional.empty()));
   }
 
   private static void receive(Path store, TemporaryCopy copy) {

@@ -7,7 +7,10 @@ enum Purpose {
   BACKUP,
 
   /** Never uses the store's disk reserve, and is dropped as soon as its process has ended. */
-  INSPECTION;
+  INSPECTION,
+
+  /** A session that changes the store. The server counts it as an inspection. */
+  EDIT;
 
   /** The word for it in messages and in a request. */
   String word() {

@@ -1,5 +1,9 @@
 package io.levee.leveldb.engine.backup;
 
+import io.levee.engine.EngineException;
+import io.levee.engine.EngineException.Code;
+import java.nio.file.Path;
+
 /** Limits the snapshots that are sent at once, and keeps one slot for backups. Thread-safe. */
 final class SenderSlots {
 
@@ -9,13 +13,15 @@ final class SenderSlots {
   private int senders;
   private int inspections;
 
-  synchronized boolean tryAcquire(Purpose purpose) {
+  /** Throws {@code LOCKED} if no slot is free. */
+  synchronized void acquire(Purpose purpose, Path directory) {
     if (senders == MAX_SENDERS
         || (purpose == Purpose.INSPECTION && inspections == MAX_INSPECTIONS)) {
-      return false;
+      throw new EngineException(
+          Code.LOCKED,
+          "Too many backups or inspections of " + directory + " are running. Try again later.");
     }
     add(purpose, 1);
-    return true;
   }
 
   synchronized void release(Purpose purpose) {

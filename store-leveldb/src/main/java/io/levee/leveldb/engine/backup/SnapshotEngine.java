@@ -85,7 +85,7 @@ final class SnapshotEngine implements RawEngine {
     throw readOnly();
   }
 
-  private static EngineException readOnly() {
+  static EngineException readOnly() {
     return new EngineException(Code.READ_ONLY, "A snapshot or backup cannot be changed.");
   }
 

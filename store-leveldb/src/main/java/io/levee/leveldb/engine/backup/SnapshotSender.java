@@ -2,8 +2,6 @@ package io.levee.leveldb.engine.backup;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
@@ -62,25 +60,8 @@ final class SnapshotSender implements Snapshot.Receiver {
     this.stopping = stopping;
   }
 
-  /** Sends the snapshot, or a refusal if no slot is free. */
-  void run(SenderSlots slots) {
-    try {
-      answer(slots);
-      long since = System.nanoTime();
-      while (!clientGone && !stopping.getAsBoolean()) {
-        clientGone = !Spool.exists(spool.request()) || isKilled() || isLate(since);
-        spool.pause();
-      }
-      // A client that is still there needs the last parts, and deletes them itself.
-      if (clientGone || !Spool.exists(spool.request())) {
-        spool.delete();
-      }
-    } catch (IOException | EngineException e) {
-      log.warn("Cannot delete the files of a backup request in {}: {}", directory, e.toString());
-    }
-  }
-
-  private void answer(SenderSlots slots) {
+  /** Sends the snapshot, or a refusal. Returns whether the client may still read parts. */
+  boolean run(SenderSlots slots) {
     boolean admitted = false;
     try {
       Set<String> known = known();
@@ -89,12 +70,8 @@ final class SnapshotSender implements Snapshot.Receiver {
         frames.writeByte(Spool.RESERVE);
         frames.writeLong(snapshot.reserveBytes());
       }
-      admitted = slots.tryAcquire(purpose);
-      if (!admitted) {
-        throw new EngineException(
-            Code.LOCKED,
-            "Too many backups or inspections of " + directory + " are running. Try again later.");
-      }
+      slots.acquire(purpose, directory);
+      admitted = true;
       log.info(
           "Another process is {} the store in {}.",
           purpose == Purpose.BACKUP ? "backing up" : "inspecting",
@@ -115,6 +92,7 @@ final class SnapshotSender implements Snapshot.Receiver {
         slots.release(purpose);
       }
     }
+    return !clientGone;
   }
 
   private Set<String> known() throws IOException {
@@ -221,11 +199,11 @@ final class SnapshotSender implements Snapshot.Receiver {
         throw new EngineException(
             Code.FAILED, "The other process has read nothing for " + timeout.toSeconds() + " s.");
       }
-      spool.pause();
+      spool.pause(since);
     }
   }
 
-  private boolean isKilled() throws IOException {
+  boolean isKilled() throws IOException {
     return purpose == Purpose.INSPECTION && !ClientLock.isHeld(spool.request());
   }
 
@@ -252,9 +230,7 @@ final class SnapshotSender implements Snapshot.Receiver {
   }
 
   private void writePart() throws IOException {
-    Path file = spool.part(parts);
-    Files.write(Spool.unfinished(file), part.toByteArray(), CREATE_NEW);
-    Files.move(Spool.unfinished(file), file, ATOMIC_MOVE);
+    spool.writePart(parts, part.toByteArray());
     parts++;
     part.reset();
     partAtNanos = System.nanoTime();

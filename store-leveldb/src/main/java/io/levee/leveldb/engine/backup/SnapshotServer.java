@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine.backup;
 
+import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.directory.FileSystemSupport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -24,6 +26,7 @@ public final class SnapshotServer {
   private final Path directory;
   private final Path fencedPath;
   private final LocalSnapshot snapshot;
+  private final Optional<SessionSource> sessions;
   private final Duration timeout;
   private final Thread thread = new Thread(this::run, "levee-backup");
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -36,15 +39,23 @@ public final class SnapshotServer {
    *
    * @param fencedPath the name of {@code directory} that stops working when another process takes
    *     the store over, so that a former owner never answers
+   * @param sessions if empty, a request for a session gets the whole snapshot, as from 1.0.0
    */
-  public SnapshotServer(Path directory, Path fencedPath, LocalSnapshot snapshot) {
-    this(directory, fencedPath, snapshot, Spool.TIMEOUT);
+  public SnapshotServer(
+      Path directory, Path fencedPath, LocalSnapshot snapshot, Optional<SessionSource> sessions) {
+    this(directory, fencedPath, snapshot, sessions, Spool.TIMEOUT);
   }
 
-  SnapshotServer(Path directory, Path fencedPath, LocalSnapshot snapshot, Duration timeout) {
+  SnapshotServer(
+      Path directory,
+      Path fencedPath,
+      LocalSnapshot snapshot,
+      Optional<SessionSource> sessions,
+      Duration timeout) {
     this.directory = directory;
     this.fencedPath = fencedPath;
     this.snapshot = snapshot;
+    this.sessions = sessions;
     this.timeout = timeout;
     thread.setDaemon(true);
   }
@@ -112,14 +123,47 @@ public final class SnapshotServer {
     }
   }
 
+  private void answer(Spool spool) {
+    try {
+      if (sessions.isPresent() && SessionServer.isRequested(spool)) {
+        SessionServer session =
+            new SessionServer(directory, spool, snapshot, sessions.get(), timeout, () -> stopping);
+        cleanUp(spool, session.run(slots), () -> !ClientLock.isHeld(spool.request()));
+      } else {
+        SnapshotSender sender =
+            new SnapshotSender(directory, spool, snapshot, timeout, () -> stopping);
+        cleanUp(spool, sender.run(slots), sender::isKilled);
+      }
+    } catch (IOException | EngineException e) {
+      log.warn("Cannot delete the files of a backup request in {}: {}", directory, e.toString());
+    }
+  }
+
+  private interface ClientProbe {
+    boolean isKilled() throws IOException;
+  }
+
+  /** A client that is still there needs the last parts, and deletes them itself. */
+  private void cleanUp(Spool spool, boolean clientReads, ClientProbe client) throws IOException {
+    boolean gone = !clientReads;
+    for (long since = System.nanoTime(); !gone && !stopping; spool.pause(since)) {
+      gone =
+          !Spool.exists(spool.request())
+              || client.isKilled()
+              || System.nanoTime() - since > timeout.toNanos();
+    }
+    if (gone || !Spool.exists(spool.request())) {
+      spool.delete();
+    }
+  }
+
   private void send(Spool spool) {
-    SnapshotSender sender = new SnapshotSender(directory, spool, snapshot, timeout, () -> stopping);
     CompletableFuture<Void> done = new CompletableFuture<>();
     Thread sending =
         new Thread(
             () -> {
               try {
-                sender.run(slots);
+                answer(spool);
               } finally {
                 done.complete(null);
               }

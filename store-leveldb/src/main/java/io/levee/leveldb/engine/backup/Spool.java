@@ -1,6 +1,8 @@
 package io.levee.leveldb.engine.backup;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
@@ -13,18 +15,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 
 /**
- * The files in a store's directory through which one process sends a snapshot to another. They
- * replace a socket: any user who can write the store's files can back it up.
+ * The files in a store's directory through which another process reads or edits the open store.
+ * They replace a socket: any user who can write the store's files can use them.
  *
  * <pre>
  *   levee.backup        empty; tells the server to look for requests
  *   levee.backup.ID     the request: the pieces that the client has, one name per line.
  *                       An inspection has the line "inspection" instead, and locks the file.
+ *                       A session adds the line "session".
  *                       Either side ends the transfer by deleting it.
  *   levee.backup.ID.N   part N of the answer, from 0; the client deletes it when it has read it
+ *   levee.backup.ID.call.N   a session's {@linkplain SessionFrame call} that part N answers
  *
  *   part  = frame*
  *   frame = 'B', expected bytes u64 | 'C', name, length u32, piece | 'U', name, length u32
@@ -39,6 +44,9 @@ record Spool(Path directory, String id) {
   static final String BELL = "levee.backup";
   static final Pattern REQUEST = Pattern.compile("levee\\.backup\\.([0-9a-f]{16})");
 
+  /** The request for a session. A release without sessions takes it for an inspection. */
+  static final String SESSION = Purpose.INSPECTION.word() + "\nsession";
+
   /** Bounds the server's heap. Pieces beyond it are sent although the client has them. */
   static final int MAX_KNOWN_PIECES = 200_000;
 
@@ -52,7 +60,8 @@ record Spool(Path directory, String id) {
   static final byte END = 'E';
   static final byte FAILURE = 'F';
 
-  private static final long POLL_MILLIS = 3;
+  private static final long MIN_PAUSE_NANOS = 100_000;
+  private static final long MAX_PAUSE_NANOS = 3_000_000;
 
   Path request() {
     return directory.resolve(BELL + "." + id);
@@ -60,6 +69,15 @@ record Spool(Path directory, String id) {
 
   Path part(long number) {
     return directory.resolve(BELL + "." + id + "." + number);
+  }
+
+  Path call(long number) {
+    return directory.resolve(BELL + "." + id + ".call." + number);
+  }
+
+  void writePart(long number, byte[] bytes) throws IOException {
+    Files.write(unfinished(part(number)), bytes, CREATE_NEW);
+    Files.move(unfinished(part(number)), part(number), ATOMIC_MOVE);
   }
 
   static Path unfinished(Path file) {
@@ -70,13 +88,12 @@ record Spool(Path directory, String id) {
     return Files.exists(file, NOFOLLOW_LINKS);
   }
 
-  /** Waits a moment for the other side. */
-  void pause() throws IOException {
-    try {
-      Thread.sleep(POLL_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new EngineException(Code.FAILED, "The transfer of the snapshot was interrupted.", e);
+  /** Waits a moment for the other side; less early in a wait, when an answer is most likely. */
+  void pause(long waitingSinceNanos) throws IOException {
+    long waited = System.nanoTime() - waitingSinceNanos;
+    LockSupport.parkNanos(Math.min(MAX_PAUSE_NANOS, MIN_PAUSE_NANOS + waited / 4));
+    if (Thread.currentThread().isInterrupted()) {
+      throw new EngineException(Code.FAILED, "The transfer of the snapshot was interrupted.");
     }
     FileSystemSupport.refresh(directory);
   }

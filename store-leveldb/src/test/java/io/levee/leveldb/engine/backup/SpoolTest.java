@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -69,7 +70,7 @@ final class SpoolTest {
   }
 
   private void serve(Duration timeout) {
-    server = new SnapshotServer(directory, epoch.fencedPath(), endless, timeout);
+    server = new SnapshotServer(directory, epoch.fencedPath(), endless, Optional.empty(), timeout);
     server.start();
   }
 
