@@ -2,6 +2,7 @@ package io.levee.activemq;
 
 import io.levee.activemq.codec.ScheduledPayload;
 import io.levee.activemq.destination.BrokerSequence;
+import io.levee.activemq.edit.BrokerEditor;
 import io.levee.activemq.jmx.AdapterMBean;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.lifecycle.FailureReporter;
@@ -250,6 +251,9 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       PrivateMembers.raiseSequence(region, getLastMessageBrokerSequenceId());
     }
     TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
+    if (brokerService != null) {
+      BrokerEditor.install(brokerService, handle, this::newJobSchedulers);
+    }
     registerMBean();
     LOG.info("{}", lifecycle.startLine(place()));
   }

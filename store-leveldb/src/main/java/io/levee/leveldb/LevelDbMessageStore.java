@@ -3,6 +3,8 @@ package io.levee.leveldb;
 import io.levee.engine.Engine;
 import io.levee.leveldb.change.Intent;
 import io.levee.leveldb.commit.StoreGateway;
+import io.levee.leveldb.edit.Editor;
+import io.levee.leveldb.edit.StoreEditor;
 import io.levee.leveldb.engine.StartState;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.leveldb.transaction.BufferedTransaction;
@@ -64,6 +66,7 @@ public final class LevelDbMessageStore implements MessageStore {
     this.home = Optional.ofNullable(directory);
     this.parts = parts;
     this.access = parts.access;
+    parts.edits.acceptUnlessBrokers(new StoreEditor(this));
   }
 
   /**
@@ -345,6 +348,12 @@ public final class LevelDbMessageStore implements MessageStore {
   @Internal
   public DelayedJobs delayedJobs() {
     return parts.delayedJobs;
+  }
+
+  /** Lets {@code editor} apply the edits of the {@code levee} command. For Levee's adapter. */
+  @Internal
+  public void acceptEdits(Editor editor) {
+    parts.edits.accept(editor);
   }
 
   @Override

@@ -84,6 +84,7 @@ final class StoreComponents {
   final Collections collections;
   final StoredTopics topics;
   final WorkQueues workQueues;
+  final OnlineEdits edits;
   private final Committer committer;
   private final boolean readOnly;
 
@@ -92,6 +93,7 @@ final class StoreComponents {
     this.options = options;
     this.image = image;
     this.readOnly = readOnly;
+    edits = new OnlineEdits(unmeasured, readOnly);
     visible.open(image.everything());
     Measures measures = new Measures(unmeasured, options.clock(), System::nanoTime);
     engine = measures.engine();
@@ -169,6 +171,7 @@ final class StoreComponents {
   void close() {
     access.requireMayWait();
     if (access.close()) {
+      edits.close();
       visible.topics().wake();
       boolean failedBefore = committer.failure().isPresent();
       housekeeper.stop();

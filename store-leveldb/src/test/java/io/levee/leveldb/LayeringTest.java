@@ -43,6 +43,7 @@ class LayeringTest {
               "check.findings",
               "commit",
               "damage",
+              "edit",
               "expiry",
               "heap",
               "housekeeping",

@@ -33,6 +33,7 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
   private final RemovalLocks removalLocks = new RemovalLocks();
   private volatile MessageStore store;
   private volatile Optional<StoreMetrics> beforeResuming = Optional.empty();
+  private Consumer<MessageStore> whenOpened = opened -> {};
   private boolean closed;
 
   public StoreGate(MessageStore store, Consumer<IOException> whenFailed) {
@@ -132,8 +133,15 @@ public final class StoreGate implements StoreAccess, AutoCloseable {
       beforeResuming = metrics();
       store.close();
       store = reopening.open();
+      whenOpened.accept(store);
       beforeResuming = Optional.empty();
     }
+  }
+
+  /** Passes the store to {@code action}, and again whenever {@link #resume} has reopened it. */
+  public synchronized void forEachOpening(Consumer<MessageStore> action) {
+    whenOpened = action;
+    action.accept(store);
   }
 
   private boolean hasFailed() throws IOException {

@@ -26,6 +26,7 @@ public final class QueueCursor {
   private final NavigableSet<Position> returned = new TreeSet<>();
   private final NavigableMap<Long, Position> unannounced = new ConcurrentSkipListMap<>();
   private final NavigableMap<Long, Position> foundAhead = new TreeMap<>();
+  private final Set<Position> claimed = new HashSet<>();
   private int pauses;
   private Runnable deferredPage;
 
@@ -91,6 +92,31 @@ public final class QueueCursor {
 
   public boolean wasFound(Position position) {
     return foundAhead.containsKey(position.sequence());
+  }
+
+  /**
+   * Keeps a stored message out of all pages until {@link #endClaim}.
+   *
+   * @param cached whether the queue's cache is on, so that it has every announced message
+   * @return false if the queue has been given the message already
+   */
+  public synchronized boolean claim(Position position, boolean cached) {
+    boolean owed = !cached && position.sequence() > after(position.lane()) && !wasFound(position);
+    owed |= returned.remove(position);
+    owed |= unannounced.remove(position.sequence()) != null;
+    return owed && claimed.add(position);
+  }
+
+  public boolean isClaimed(Position position) {
+    return !claimed.isEmpty() && claimed.contains(position);
+  }
+
+  /** With {@code back}, the message is still stored, and is paged in even if it was passed. */
+  public synchronized void endClaim(Position position, boolean back) {
+    claimed.remove(position);
+    if (back) {
+      returned.add(position);
+    }
   }
 
   public synchronized void reset() {

@@ -175,7 +175,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   private int handOutOne(Position position, int wanted, MessageRecoveryListener listener)
       throws Exception {
     Optional<StoredMessage> stored = read(position);
-    if (stored.isEmpty()) { // deleted, or its commit is still running
+    if (stored.isEmpty() || cursor.isClaimed(position)) { // deleted, or a commit is still running
       return wanted;
     }
     delivered.raise(position);
@@ -202,7 +202,10 @@ public final class QueueStoreAdapter extends DestinationStore {
         return left;
       }
       // The queue's own audit forgets old ids, and would dead-letter a second copy.
-      boolean taken = !cursor.wasFound(stored.position()) && handOut(stored, listener);
+      boolean taken =
+          !cursor.wasFound(stored.position())
+              && !cursor.isClaimed(stored.position())
+              && handOut(stored, listener);
       delivered.raise(stored.position());
       cursor.advance(stored.position());
       if (!listener.canRecoveryNextMessage()) {
@@ -211,6 +214,16 @@ public final class QueueStoreAdapter extends DestinationStore {
       left = taken ? left - 1 : left;
     }
     return left;
+  }
+
+  /** As {@link QueueCursor#claim}. The caller holds the lock of the queue's cursor. */
+  public boolean claimUnpaged(Position position, boolean cached) {
+    return feed().mayPageIn(position.sequence()) && cursor.claim(position, cached);
+  }
+
+  /** As {@link QueueCursor#endClaim}. */
+  public void endClaim(Position position, boolean back) {
+    cursor.endClaim(position, back);
   }
 
   @Override

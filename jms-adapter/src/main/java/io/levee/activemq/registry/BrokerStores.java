@@ -89,7 +89,8 @@ public final class BrokerStores implements AutoCloseable {
     return created;
   }
 
-  private synchronized Optional<DestinationStore> find(Destination place) {
+  /** The store of a destination that the broker has opened. */
+  public synchronized Optional<DestinationStore> find(Destination place) {
     return Optional.ofNullable(stores.get(place));
   }
 

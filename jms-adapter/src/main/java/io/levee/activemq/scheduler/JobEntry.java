@@ -2,6 +2,7 @@ package io.levee.activemq.scheduler;
 
 import static io.levee.activemq.scheduler.StoredJobSchedulers.COLLECTION_PREFIX;
 
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.Bytes;
 import io.levee.store.CollectionInfo;
 import io.levee.store.ItemRequest;
@@ -54,11 +55,16 @@ public record JobEntry(
         job.payload());
   }
 
-  /** Deletes the job with all its keys. */
-  public void delete(StoreTransaction transaction) {
-    JobKey key = new JobKey(dueAtMillis, number);
-    for (Bytes each : List.of(key.job(), key.byId(id), key.stored())) {
-      transaction.delete(COLLECTION_PREFIX + scheduler, each);
+  /** The job as the subject of an edit. */
+  public Subject.Scheduled subject() {
+    return new Subject.Scheduled(scheduler, id, dueAtMillis, number);
+  }
+
+  /** Deletes a job with all its keys, while no broker runs. */
+  public static void delete(Subject.Scheduled job, StoreTransaction transaction) {
+    JobKey key = new JobKey(job.dueAtMillis(), job.number());
+    for (Bytes each : List.of(key.job(), key.byId(job.id()), key.stored())) {
+      transaction.delete(COLLECTION_PREFIX + job.scheduler(), each);
     }
   }
 }

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The jobs of one scheduler in a collection of the store, which is made with the first of them.
@@ -179,11 +180,16 @@ final class JobTable {
     return keys;
   }
 
-  /** Removes the job of that id, durably, if there is one. */
-  synchronized void remove(String id) throws IOException {
-    for (JobKey key : keys(id)) {
-      commit(tx -> delete(tx, key, id), CommitDurability.SYNC);
+  /** Removes the jobs with these ids in one durable commit, and returns the ids that had any. */
+  synchronized Set<String> remove(List<String> ids) throws IOException {
+    Map<JobKey, String> found = new HashMap<>();
+    for (String id : ids) {
+      keys(id).forEach(key -> found.put(key, id));
     }
+    if (!found.isEmpty()) {
+      commit(tx -> found.forEach((key, id) -> delete(tx, key, id)), CommitDurability.SYNC);
+    }
+    return Set.copyOf(found.values());
   }
 
   /** Removes all jobs that are due from one time to another, both inclusive, durably. */

@@ -4,6 +4,7 @@ import io.levee.activemq.codec.Payload;
 import io.levee.store.CommitDurability;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -163,7 +164,11 @@ final class StoredJobScheduler implements JobScheduler {
 
   @Override
   public void remove(String id) throws IOException {
-    table.remove(id);
+    table.remove(List.of(id));
+  }
+
+  Set<String> remove(List<String> ids) throws IOException {
+    return table.remove(ids);
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -102,6 +103,11 @@ public final class StoredJobSchedulers implements JobSchedulerStore {
         known ->
             new StoredJobScheduler(
                 known, new JobTable(store, COLLECTION_PREFIX + known), brokerStarted, payloads));
+  }
+
+  /** Removes the jobs with these ids durably, and returns the ids that had any. */
+  public Set<String> removeJobs(String scheduler, List<String> ids) throws IOException {
+    return getJobScheduler(scheduler).remove(ids);
   }
 
   /** Removes a scheduler with all its jobs, durably. */

@@ -10,6 +10,7 @@ import io.levee.store.BranchId;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -124,6 +125,14 @@ public final class TransactionStoreAdapter implements TransactionStore {
     } finally {
       ending.remove(ended);
     }
+  }
+
+  /**
+   * Where the open transaction {@code id} will store each message after its first {@code skipped}.
+   */
+  public List<Destination> sentIn(TransactionId id, int skipped) {
+    BrokerTransaction transaction = open.get(id);
+    return transaction == null ? List.of() : transaction.targetsAfter(skipped);
   }
 
   /** Whether a transaction that is not yet committed or prepared uses {@code place}. */

@@ -137,8 +137,8 @@ public record StorePlace(Path path, Consumer<String> warnings) {
     return new StoreException(
         StoreException.Code.DIRECTORY_UNUSABLE,
         ("Cannot change %s: it belongs to a node of a cluster, and would differ from the other"
-                + " nodes. Make the change through the active broker, or run 'levee cluster"
-                + " detach' to make it a single store.")
+                + " nodes. Make the change through the active broker, as the edits do with"
+                + " --online, or run 'levee cluster detach' to make it a single store.")
             .formatted(path));
   }
 

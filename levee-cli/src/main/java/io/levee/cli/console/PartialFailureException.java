@@ -1,6 +1,5 @@
 package io.levee.cli.console;
 
-import io.levee.store.StoreException;
 import jakarta.jms.JMSException;
 import java.io.EOFException;
 import java.net.SocketException;
@@ -42,7 +41,7 @@ public final class PartialFailureException extends Exception {
    *
    * @param done what was committed before the failure, in words
    */
-  public static PartialFailureException of(StoreException failure, String done) {
+  public static PartialFailureException of(Exception failure, String done) {
     return new PartialFailureException(
         done + " before this error: " + ErrorLine.of(failure), failure);
   }

@@ -1,7 +1,7 @@
 package io.levee.cli.edit;
 
 import io.levee.cli.message.FoundMessage;
-import io.levee.store.Destination;
+import io.levee.leveldb.edit.Operation;
 import io.levee.store.StoreTransaction;
 import java.io.IOException;
 import java.util.Optional;
@@ -12,7 +12,7 @@ interface Action {
   /** Deletes each message. */
   Action DELETE =
       message ->
-          new Change(Optional.empty(), false, 0, tx -> message.removal().orElseThrow().accept(tx));
+          new Change(Operation.of(Operation.Action.DELETE, message.subject().orElseThrow()), 0);
 
   Step plan(FoundMessage message) throws IOException;
 
@@ -25,15 +25,19 @@ interface Action {
   }
 
   /**
-   * The message leaves its source, or stops waiting. If the outcome of the first operation is
-   * {@code ABSENT}, it was not changed.
+   * The message leaves its source, or stops waiting.
    *
-   * @param target where it goes; empty if it is not moved
    * @param duplicate whether the target already has it, so that it is only removed
    * @param bytes about how much it adds to the transaction
+   * @param offline does it in a stopped store, if a running one would need its broker for it
    */
-  record Change(Optional<Destination> target, boolean duplicate, long bytes, Operations operations)
-      implements Step {}
+  record Change(Operation operation, boolean duplicate, long bytes, Optional<Operations> offline)
+      implements Step {
+
+    Change(Operation operation, long bytes) {
+      this(operation, false, bytes, Optional.empty());
+    }
+  }
 
   /** The message stays where it is. */
   record Leave(String reason) implements Step {}

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "delete",
-    description = "Deletes selected messages or cancels jobs in a store that is not in use.",
+    description = "Deletes selected messages or cancels jobs.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -59,7 +59,7 @@ public final class DeleteCommand extends EditCommand {
   @Override
   Action action(MessageStore store, MessageSource source) {
     return message -> {
-      if (message.removal().isEmpty()) {
+      if (message.subject().isEmpty()) {
         throw new IOException(
             Printable.of(source.name())
                 + " is append-only, so single messages cannot be deleted. Use 'levee purge'.");

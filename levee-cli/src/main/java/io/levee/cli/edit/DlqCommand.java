@@ -8,7 +8,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
     name = "dlq",
-    description = "Handles the dead letters of a store that is not in use.",
+    description = "Handles the dead letters of a store.",
     mixinStandardHelpOptions = true,
     subcommands = RetryCommand.class,
     footer = {"", "Example:", "  levee dlq retry data/levee --all --dry-run"})

@@ -1,5 +1,8 @@
 package io.levee.cli.edit;
 
+import io.levee.cli.admin.Inspection;
+import io.levee.cli.admin.OnlineEditor;
+import io.levee.cli.admin.OnlineOption;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Confirmation;
 import io.levee.cli.console.ErrorLine;
@@ -13,7 +16,13 @@ import io.levee.cli.message.DelayFilter;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.engine.Engine;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.Operation;
+import io.levee.leveldb.edit.Subject;
+import io.levee.leveldb.edit.UnknownOutcomeException;
 import io.levee.leveldb.read.DelayedJobs;
+import io.levee.store.Destination.Kind;
 import io.levee.store.MessageStore;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
@@ -25,7 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -35,7 +43,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * What all edits share. Each is first planned on the store opened read-only, so a dry run, a
+ * What all edits share. Each is first planned on a read-only view of the store, so a dry run, a
  * mistake or a cancelled edit changes no file.
  */
 abstract class EditCommand implements Callable<Integer> {
@@ -62,6 +70,8 @@ abstract class EditCommand implements Callable<Integer> {
   @Option(names = "--yes", description = "Skip the confirmation. Required without a terminal.")
   private boolean yes;
 
+  @Mixin private OnlineOption online;
+
   @Mixin private DelayFilter filter;
 
   @Mixin private Output output;
@@ -70,6 +80,8 @@ abstract class EditCommand implements Callable<Integer> {
 
   private final Verb verb;
   private EditRun writing;
+  private Edit purge;
+  private boolean purgesQueue;
 
   EditCommand(Verb verb) {
     this.verb = verb;
@@ -90,8 +102,8 @@ abstract class EditCommand implements Callable<Integer> {
     return Long.MAX_VALUE;
   }
 
-  /** Does the whole edit in one step, if that is possible. */
-  Optional<LongSupplier> shortcut(MessageSource source) {
+  /** What to delete to do the whole edit in one step, if that is possible. */
+  Optional<Subject> shortcut(MessageSource source) {
     return Optional.empty();
   }
 
@@ -110,22 +122,37 @@ abstract class EditCommand implements Callable<Integer> {
           "Cannot ask for confirmation without a terminal. Pass --yes, or --dry-run");
     }
     StorePlace place = StorePlace.in(directory, output::warn);
+    boolean running;
+    EditReport plan;
+    try (Inspection inspection = open(place);
+        MessageStore store = inspection.openStore()) {
+      running = inspection.isRunning();
+      if (running && !dryRun) {
+        new OnlineEditor(inspection).requireAccepting();
+      }
+      inspect(inspection.engine());
+      plan = run(store, selection, Optional.empty(), running);
+    }
+    // A running broker can have messages that are not stored.
+    if (dryRun || (plan.changed() == 0 && !(running && purgesQueue))) {
+      return print(dryRun ? plan : plan.asDone());
+    }
+    if (!yes && !confirm(plan)) {
+      output.warn("Cancelled. No message was changed.");
+      return Exit.FAILED;
+    }
+    return write(place, selection, running);
+  }
+
+  private Inspection open(StorePlace place) throws IOException {
+    Optional<Inspection> running = online.openIfRunning(place);
+    if (running.isPresent()) {
+      return running.get();
+    }
     if (!dryRun) {
       place.requireSingleStore();
     }
-    Engine engine = place.openEngineReadOnly();
-    try (MessageStore store = place.openReadOnly(engine)) {
-      inspect(engine);
-      EditReport plan = run(store, selection, true);
-      if (dryRun || plan.changed() == 0) {
-        return print(dryRun ? plan : plan.asDone());
-      }
-      if (!yes && !confirm(plan)) {
-        output.warn("Cancelled. No message was changed.");
-        return Exit.FAILED;
-      }
-    }
-    return write(place, selection);
+    return OnlineOption.whileStopped(() -> Inspection.ofStopped(place));
   }
 
   private boolean confirm(EditReport plan) throws IOException {
@@ -134,34 +161,57 @@ abstract class EditCommand implements Callable<Integer> {
     return Confirmation.given("This cannot be undone.", System.in, err);
   }
 
-  private int write(StorePlace place, Selection selection) throws IOException {
-    EditReport report;
-    // What is due was planned as delayed, so it must not join its queue or log topic meanwhile.
-    try (MessageStore store = place.open(DelayedJobs::pauseAll)) {
-      report = run(store, selection, false);
-    } catch (IOException | UncheckedIOException | StoreException e) {
-      if (writing == null || writing.committed() == 0) {
+  private int write(StorePlace place, Selection selection, boolean running) throws IOException {
+    try {
+      return print(running ? writeOnline(place, selection) : writeOffline(place, selection));
+    } catch (IOException | UncheckedIOException | StoreException | EngineException e) {
+      long done =
+          Math.max(writing == null ? 0 : writing.committed(), purge == null ? 0 : purge.changed());
+      boolean unknown = e instanceof UnknownOutcomeException;
+      if (done == 0 && !unknown) {
         throw e;
       }
       output.warn(
-          "%s: %s %s before this error: %s"
+          "%s: %s %s%s before this error: %s"
               .formatted(
                   spec.qualifiedName(),
                   verb.past(),
-                  Plural.of(writing.committed(), "message"),
+                  Plural.of(done, "message"),
+                  unknown ? ", and perhaps more," : "",
                   ErrorLine.of(e)));
       return Exit.BAD;
     }
-    return print(report);
   }
 
-  private EditReport run(MessageStore store, Selection selection, boolean planning)
+  private EditReport writeOffline(StorePlace place, Selection selection) throws IOException {
+    // What is due was planned as delayed, so it must not join its queue or log topic meanwhile.
+    try (MessageStore store = place.open(DelayedJobs::pauseAll)) {
+      return run(store, selection, Optional.of(new EditWriter.Offline(store)), false);
+    }
+  }
+
+  /** Selects on a new snapshot, because the store keeps none while the operator thinks. */
+  private EditReport writeOnline(StorePlace place, Selection selection) throws IOException {
+    try (Inspection inspection = OnlineOption.openRunning(place);
+        MessageStore store = inspection.openStore()) {
+      EditWriter writer = new EditWriter.Online(new OnlineEditor(inspection));
+      return run(store, selection, Optional.of(writer), true);
+    }
+  }
+
+  /** Without a {@code writer} it only plans. */
+  private EditReport run(
+      MessageStore store, Selection selection, Optional<EditWriter> writer, boolean running)
       throws IOException {
+    boolean planning = writer.isEmpty();
     MessageSource source = source(store);
     Optional<MessageSource> narrowed = filter.narrow(source);
     List<MessageSource> parts =
         narrowed.isPresent() ? List.of(narrowed.get()) : parts(source, selection);
-    Optional<LongSupplier> shortcut = narrowed.isPresent() ? Optional.empty() : shortcut(source);
+    // A broker has to take a topic's messages from each subscription.
+    Optional<Subject> shortcut =
+        shortcut(source).filter(all -> narrowed.isEmpty() && !(running && isKind(all, Kind.TOPIC)));
+    purgesQueue = shortcut.filter(all -> isKind(all, Kind.QUEUE)).isPresent();
     Optional<MessageSource> unselected =
         source
             .delayed()
@@ -175,15 +225,25 @@ abstract class EditCommand implements Callable<Integer> {
         long all = parts.stream().mapToLong(MessageSource::count).sum();
         long delayed = all - source.count();
         long retries = source.retries().map(MessageSource::count).orElse(0L);
-        long count = planning ? all : shortcut.get().getAsLong();
+        long count = planning ? all : purge(shortcut.get(), writer.get());
         return EditReport.ofPurge(source.name(), planning, count, delayed, retries)
             .keepingDelayed(kept);
       }
-      EditRun run = new EditRun(store, action(store, source), planning);
+      EditRun run = new EditRun(store, action(store, source), writer);
       writing = planning ? null : run;
       select(selection, parts, progress, run);
       return run.finish(source.name()).keepingDelayed(kept);
     }
+  }
+
+  private static boolean isKind(Subject subject, Kind kind) {
+    return subject instanceof Subject.Whole whole && whole.destination().kind() == kind;
+  }
+
+  private long purge(Subject all, EditWriter writer) throws IOException {
+    purge = new Edit(Operation.of(Operation.Action.DELETE, all));
+    writer.purge(purge);
+    return purge.changed();
   }
 
   private void select(

@@ -3,15 +3,14 @@ package io.levee.cli.edit;
 import io.levee.cli.edit.Action.Change;
 import io.levee.cli.edit.Action.Leave;
 import io.levee.cli.edit.Action.Step;
-import io.levee.cli.message.Delay;
 import io.levee.cli.message.FoundMessage;
-import io.levee.store.Destination;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.EditCodec;
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.MessageStore;
-import io.levee.store.Receipt.Outcome;
-import io.levee.store.Receipt.Status;
-import io.levee.store.StoreTransaction;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +24,6 @@ import java.util.TreeSet;
  */
 final class EditRun {
 
-  private static final int BATCH_MESSAGES = 1_000;
   private static final long BATCH_BYTES = 4 << 20;
 
   /** Each in-doubt branch is a reason of its own, and there may be very many. */
@@ -33,26 +31,23 @@ final class EditRun {
 
   private final MessageStore store;
   private final Action action;
-  private final boolean dryRun;
+  private final Optional<EditWriter> writer;
   private final Map<String, Long> targets = new TreeMap<>();
   private final Set<String> created = new TreeSet<>();
   private final Map<String, Long> left = new TreeMap<>();
-  private final List<Pending> pending = new ArrayList<>();
-  private StoreTransaction batch;
+  private final Map<Edit, Change> pending = new LinkedHashMap<>();
+  private final Map<Edit, Subject> waits = new HashMap<>();
   private long batchBytes;
   private long changed;
   private long delayed;
   private long retries;
   private long duplicates;
 
-  /** A change in the open batch, with the index of its first outcome. */
-  private record Pending(
-      int outcome, Optional<Delay> delay, Optional<Destination> target, boolean duplicate) {}
-
-  EditRun(MessageStore store, Action action, boolean dryRun) {
+  /** Without a {@code writer} it is a dry run. */
+  EditRun(MessageStore store, Action action, Optional<EditWriter> writer) {
     this.store = store;
     this.action = action;
-    this.dryRun = dryRun;
+    this.writer = writer;
   }
 
   /** How many messages were changed, including those of the open batch. */
@@ -71,7 +66,7 @@ final class EditRun {
             ? new Leave("held by the in-doubt XA branch " + message.heldBy().get())
             : action.plan(message);
     if (step instanceof Change change) {
-      apply(change, message.delay());
+      apply(change, message);
     } else if (step instanceof Leave leave) {
       leave(leave.reason());
     }
@@ -82,60 +77,63 @@ final class EditRun {
     left.merge(listed ? reason : "other reasons", 1L, Long::sum);
   }
 
-  private void apply(Change change, Optional<Delay> delay) throws IOException {
+  private void apply(Change change, FoundMessage message) throws IOException {
     change
+        .operation()
         .target()
         .filter(target -> store.find(target).isEmpty())
         .ifPresent(target -> created.add(target.toString()));
-    if (dryRun) {
-      count(new Pending(0, delay, change.target(), change.duplicate()));
+    if (writer.isEmpty()) {
+      count(change, message.delay().orElse(null));
       return;
     }
-    if (batch == null) {
-      batch = store.begin();
-    }
-    pending.add(new Pending(batch.size(), delay, change.target(), change.duplicate()));
-    change.operations().addTo(batch);
-    batchBytes += change.bytes();
-    if (pending.size() >= BATCH_MESSAGES || batchBytes >= BATCH_BYTES) {
+    Edit edit = new Edit(change.operation());
+    pending.put(edit, change);
+    message.delay().ifPresent(wait -> waits.put(edit, wait));
+    batchBytes += writer.get().bytes(change, message);
+    if (pending.size() >= EditCodec.MAX_OPERATIONS || batchBytes >= BATCH_BYTES) {
       commit();
     }
   }
 
-  private void count(Pending done) {
+  /** {@code wait} is null for a message that was available. */
+  private void count(Change done, Subject wait) {
     changed++;
-    done.target().ifPresent(target -> targets.merge(target.toString(), 1L, Long::sum));
+    done.operation().target().ifPresent(target -> targets.merge(target.toString(), 1L, Long::sum));
     duplicates += done.duplicate() ? 1 : 0;
-    if (done.delay().orElse(null) instanceof Delay.Retry) {
+    if (wait instanceof Subject.Retry) {
       retries++;
-    } else if (done.delay().isPresent()) {
+    } else if (wait != null) {
       delayed++;
     }
   }
 
-  private void commit() {
-    if (batch == null) {
+  private void commit() throws IOException {
+    if (pending.isEmpty()) {
       return;
     }
-    List<Outcome> outcomes = batch.commit().outcomes();
-    for (Pending each : pending) {
-      if (outcomes.get(each.outcome()).status() == Status.ABSENT) {
-        leave("removed or no longer waiting when the edit was applied");
-      } else {
-        count(each);
-      }
+    try {
+      writer.orElseThrow().write(pending);
+    } finally { // a running store can fail after a part of the batch
+      pending.forEach(
+          (edit, change) -> {
+            edit.reasonLeft().ifPresent(this::leave);
+            if (edit.changed() > 0) {
+              count(change, waits.get(edit));
+            }
+          });
+      pending.clear();
+      waits.clear();
+      batchBytes = 0;
     }
-    pending.clear();
-    batch = null;
-    batchBytes = 0;
   }
 
   /** Commits the last batch. */
-  EditReport finish(String source) {
+  EditReport finish(String source) throws IOException {
     commit();
     return new EditReport(
         source,
-        dryRun,
+        writer.isEmpty(),
         changed,
         delayed,
         retries,

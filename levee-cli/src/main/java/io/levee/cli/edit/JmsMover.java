@@ -10,6 +10,7 @@ import io.levee.cli.edit.Action.Step;
 import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.JmsMessage;
 import io.levee.cli.message.RawBody;
+import io.levee.leveldb.edit.Operation;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
@@ -117,18 +118,19 @@ final class JmsMover {
     int priority = found.jms().orElseThrow().headers().getPriority();
     int lane = lanes.lane(target.info(), priority, stored.position().lane());
     return new Change(
-        Optional.of(queue),
+        Operation.move(found.subject().orElseThrow(), queue),
         duplicate,
         bytes(stored),
-        tx -> {
-          if (store.find(queue).isEmpty()) {
-            store.declare(queue, QueueStoreAdapter.OPTIONS);
-          }
-          tx.consume(stored.position());
-          if (!duplicate) {
-            tx.enqueue(queue, copy(found, lane));
-          }
-        });
+        Optional.of(
+            tx -> {
+              if (store.find(queue).isEmpty()) {
+                store.declare(queue, QueueStoreAdapter.OPTIONS);
+              }
+              tx.consume(stored.position());
+              if (!duplicate) {
+                tx.enqueue(queue, copy(found, lane));
+              }
+            }));
   }
 
   /** The broker would drop a message that it cannot store here. That loses it, so it is left. */
@@ -143,13 +145,14 @@ final class JmsMover {
       return new Leave(topic + " still holds the original for a subscription");
     }
     return new Change(
-        Optional.of(topic),
+        Operation.move(found.subject().orElseThrow(), topic),
         false,
         bytes(stored),
-        tx -> {
-          tx.consume(stored.position());
-          subscribers.publish(copy(found, 0), unmatched, tx);
-        });
+        Optional.of(
+            tx -> {
+              tx.consume(stored.position());
+              subscribers.publish(copy(found, 0), unmatched, tx);
+            }));
   }
 
   private boolean isIn(Target target, StoredMessage message) {

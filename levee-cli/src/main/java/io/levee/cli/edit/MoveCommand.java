@@ -15,7 +15,7 @@ import picocli.CommandLine.TypeConversionException;
 
 @Command(
     name = "move",
-    description = "Moves messages to another destination in a store that is not in use.",
+    description = "Moves messages to another destination.",
     mixinStandardHelpOptions = true,
     footer = {
       "",

@@ -4,11 +4,11 @@ import io.levee.cli.message.DestinationSource;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "purge",
-    description = "Deletes all messages of one source in a store that is not in use.",
+    description = "Deletes all messages of one source.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -51,8 +51,8 @@ public final class PurgeCommand extends EditCommand {
   }
 
   @Override
-  Optional<LongSupplier> shortcut(MessageSource source) {
-    return source.purge();
+  Optional<Subject> shortcut(MessageSource source) {
+    return source.whole();
   }
 
   /**

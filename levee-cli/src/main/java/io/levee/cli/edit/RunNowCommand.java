@@ -5,6 +5,7 @@ import io.levee.cli.edit.Action.Change;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.cli.message.Sources;
+import io.levee.leveldb.edit.Operation;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.util.List;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "run-now",
-    description = "Makes delayed jobs and waiting retries available in a store that is not in use.",
+    description = "Makes delayed jobs and waiting retries available.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -71,6 +72,7 @@ public final class RunNowCommand extends EditCommand {
   Action action(MessageStore store, MessageSource source) {
     return message ->
         new Change(
-            Optional.empty(), false, message.recordBytes(), message.delay().orElseThrow()::runNow);
+            Operation.of(Operation.Action.RUN_NOW, message.delay().orElseThrow()),
+            message.recordBytes());
   }
 }

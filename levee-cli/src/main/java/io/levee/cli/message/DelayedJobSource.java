@@ -1,5 +1,6 @@
 package io.levee.cli.message;
 
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.DelayedJob;
 import io.levee.store.Delays;
 import io.levee.store.DestinationInfo;
@@ -77,6 +78,6 @@ final class DelayedJobSource implements MessageSource {
         fields,
         body,
         jms,
-        new Delay.Job(queue.destination(), job.key()));
+        new Subject.Job(queue.destination(), job.key()));
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.cli.message;
 
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
 import io.levee.store.DeadLetter;
@@ -10,7 +11,6 @@ import io.levee.store.MessageStore;
 import io.levee.store.Page;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import io.levee.store.SubscriptionInfo;
 import java.time.Instant;
@@ -21,7 +21,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -147,9 +146,9 @@ public final class DestinationSource implements MessageSource {
   }
 
   @Override
-  public Optional<LongSupplier> purge() {
+  public Optional<Subject> whole() {
     return subscription.isEmpty() && store.dtx().needing(info.destination()).isEmpty()
-        ? Optional.of(() -> store.purge(info.destination()))
+        ? Optional.of(new Subject.Whole(info.destination(), info.id()))
         : Optional.empty();
   }
 
@@ -187,8 +186,11 @@ public final class DestinationSource implements MessageSource {
         jms,
         Optional.of(message),
         Optional.ofNullable(held.get(at)),
-        retryAt.isPresent() ? Optional.of(new Delay.Retry(at)) : Optional.empty(),
-        Optional.of(transaction -> remove(at, transaction)));
+        retryAt.isPresent()
+            ? Optional.of(new Subject.Retry(info.destination(), at))
+            : Optional.empty(),
+        Optional.of(
+            new Subject.Stored(info.destination(), at, subscription.map(SubscriptionInfo::name))));
   }
 
   /** Reads what {@link #text} writes. */
@@ -202,11 +204,5 @@ public final class DestinationSource implements MessageSource {
 
   static String text(MessageIdentity identity) {
     return identity.producer().toUtf8() + ":" + identity.sequence();
-  }
-
-  private void remove(Position position, StoreTransaction transaction) {
-    subscription.ifPresentOrElse(
-        each -> transaction.settle(info.destination(), each.name(), position.sequence()),
-        () -> transaction.consume(position));
   }
 }

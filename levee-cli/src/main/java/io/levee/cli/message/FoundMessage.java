@@ -1,12 +1,11 @@
 package io.levee.cli.message;
 
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.BranchId;
 import io.levee.store.Bytes;
-import io.levee.store.StoreTransaction;
 import io.levee.store.StoredMessage;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A message of any source.
@@ -17,8 +16,8 @@ import java.util.function.Consumer;
  * @param jms present if the broker stored it
  * @param stored present in a queue, JMS topic or dead-letter channel
  * @param heldBy the in-doubt branch that holds it
- * @param delay present if it is delayed or waits for a retry
- * @param removal removes it from its source; empty if a log topic has appended it
+ * @param delay names its wait, if it is delayed or waits for a retry
+ * @param subject names it in an edit; empty if a log topic has appended it
  */
 public record FoundMessage(
     Bookmark position,
@@ -28,8 +27,8 @@ public record FoundMessage(
     Optional<JmsMessage> jms,
     Optional<StoredMessage> stored,
     Optional<BranchId> heldBy,
-    Optional<Delay> delay,
-    Optional<Consumer<StoreTransaction>> removal) {
+    Optional<Subject> delay,
+    Optional<Subject> subject) {
 
   /** The field that names the destination which a dead letter came from. */
   public static final String ORIGIN = "origin";
@@ -43,7 +42,7 @@ public record FoundMessage(
       Map<String, Object> fields,
       RawBody body,
       Optional<JmsMessage> jms,
-      Delay delay) {
+      Subject delay) {
     return new FoundMessage(
         position,
         id,
@@ -53,21 +52,12 @@ public record FoundMessage(
         Optional.empty(),
         Optional.empty(),
         Optional.of(delay),
-        Optional.of(delay::cancel));
+        Optional.of(delay));
   }
 
-  /** The same waiting retry, with a removal that does nothing once the wait has ended. */
+  /** The same waiting retry, whose deletion does nothing once the wait has ended. */
   FoundMessage removedOnlyWhileWaiting() {
-    return new FoundMessage(
-        position,
-        id,
-        fields,
-        body,
-        jms,
-        stored,
-        heldBy,
-        delay,
-        Optional.of(delay.orElseThrow()::cancel));
+    return new FoundMessage(position, id, fields, body, jms, stored, heldBy, delay, delay);
   }
 
   /** An estimate of what the store writes to give a delayed message another place. */

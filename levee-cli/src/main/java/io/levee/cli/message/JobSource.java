@@ -72,6 +72,6 @@ final class JobSource implements MessageSource {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.of(job::delete));
+        Optional.of(job.subject()));
   }
 }

@@ -1,5 +1,6 @@
 package io.levee.cli.message;
 
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.Bytes;
 import io.levee.store.topic.DelayedAppend;
 import io.levee.store.topic.DelayedMessage;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /** The retained messages of a log topic. */
 final class LogSource implements MessageSource {
@@ -53,8 +53,8 @@ final class LogSource implements MessageSource {
   }
 
   @Override
-  public Optional<LongSupplier> purge() {
-    return Optional.of(() -> topic.removeBefore(topic.info().last() + 1));
+  public Optional<Subject> whole() {
+    return Optional.of(new Subject.Log(topic.name()));
   }
 
   @Override
@@ -131,7 +131,7 @@ final class LogSource implements MessageSource {
           fields("dueAt", append.dueAtMillis(), message, jms.isPresent()),
           RawBody.of(message.value()),
           jms,
-          new Delay.Append(append));
+          new Subject.Append(append));
     }
   }
 }

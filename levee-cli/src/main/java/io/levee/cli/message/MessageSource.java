@@ -1,8 +1,8 @@
 package io.levee.cli.message;
 
+import io.levee.leveldb.edit.Subject;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /** An ordered set of messages: a destination, a subscription, a log topic or a scheduler. */
 public interface MessageSource {
@@ -36,8 +36,8 @@ public interface MessageSource {
     return Optional.empty();
   }
 
-  /** Removes all messages in one step and returns their number; empty if that is not possible. */
-  default Optional<LongSupplier> purge() {
+  /** Names all its messages, if they can be deleted in one step. */
+  default Optional<Subject> whole() {
     return Optional.empty();
   }
 }

@@ -2,45 +2,34 @@ package io.levee.cli.xa;
 
 import io.levee.activemq.xa.BranchParts;
 import io.levee.activemq.xa.PartIndex;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.Operation;
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.BranchId;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
-import io.levee.store.DtxStore;
 import io.levee.store.StoreException;
 import io.levee.store.StoreException.Code;
 
 /** What an operator can do to a branch whose transaction manager does not. */
 enum BranchAction {
-  COMMIT("Commit", "committed") {
-    @Override
-    void apply(DtxStore branches, BranchId id) {
-      branches.forceCommit(id, receipt -> {});
-    }
-  },
-
-  ROLLBACK("Roll back", "rolled back") {
-    @Override
-    void apply(DtxStore branches, BranchId id) {
-      branches.forceRollback(id);
-    }
-  },
-
-  FORGET("Forget", "forgotten") {
-    @Override
-    void apply(DtxStore branches, BranchId id) {
-      branches.forget(id);
-    }
-  };
+  COMMIT("Commit", "committed", Operation.Action.COMMIT),
+  ROLLBACK("Roll back", "rolled back", Operation.Action.ROLLBACK),
+  FORGET("Forget", "forgotten", Operation.Action.FORGET);
 
   private final String verb;
   private final String done;
+  private final Operation.Action action;
 
-  BranchAction(String verb, String done) {
+  BranchAction(String verb, String done, Operation.Action action) {
     this.verb = verb;
     this.done = done;
+    this.action = action;
   }
 
-  abstract void apply(DtxStore branches, BranchId id);
+  Edit on(BranchId id) {
+    return new Edit(Operation.of(action, new Subject.Branch(id)));
+  }
 
   String verb() {
     return verb;

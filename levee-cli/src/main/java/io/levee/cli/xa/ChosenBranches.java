@@ -40,6 +40,16 @@ final class ChosenBranches {
 
   private final Set<BranchId> ids = new LinkedHashSet<>();
 
+  /** On a running store, {@code --all} would also decide transactions between their two phases. */
+  void requireNamed(CommandSpec spec) {
+    if (all) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "The store is running, so --all would include healthy transactions that are between"
+              + " prepare and commit. Name the branches, as 'levee xa list' prints them");
+    }
+  }
+
   /** Where they are. */
   Path directory() {
     return directory;

@@ -1,15 +1,20 @@
 package io.levee.cli.xa;
 
 import io.levee.activemq.xa.PartIndex;
+import io.levee.cli.admin.Inspection;
+import io.levee.cli.admin.OnlineEditor;
+import io.levee.cli.admin.OnlineOption;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
+import io.levee.leveldb.edit.StoreEditor;
 import io.levee.store.MessageStore;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,6 +39,8 @@ abstract class XaEndCommand implements Callable<Integer> {
 
   @Mixin private ChosenBranches chosen;
 
+  @Mixin private OnlineOption online;
+
   @Mixin private Output output;
 
   @Spec private CommandSpec spec;
@@ -47,34 +54,68 @@ abstract class XaEndCommand implements Callable<Integer> {
     chosen.requireSensible(spec);
     requireWord(spec);
     StorePlace place = StorePlace.in(chosen.directory(), spec.commandLine().getErr()::println);
-    try (MessageStore store = place.open()) {
-      return end(store, place.path());
+    Optional<Inspection> running = online.openIfRunning(place);
+    if (running.isPresent()) {
+      return endOnline(running.get());
+    }
+    try (MessageStore store = OnlineOption.whileStopped(place::open)) {
+      if (!isConfirmed(count(store, place.path()), place.path())) {
+        return Exit.FAILED;
+      }
+      XaEnding ending =
+          end(store, place.path(), edits -> new StoreEditor(store).apply(edits, () -> {}));
+      ending.finishParts(store);
+      return print(ending, place.path());
     }
   }
 
-  private int end(MessageStore store, Path path) throws Exception {
-    PartIndex index = new PartIndex(store);
-    long count = chosen.count(store.dtx(), index, action, path);
-    XaEnding ending = new XaEnding(action, store.dtx(), path, output);
-    if (count == 0) {
-      ending.finishParts(store);
-      output.print(
-          new Report(path.toString(), action.done(), List.of()),
-          out -> out.println("no " + action.subject() + " branches in " + path));
-      return Exit.DONE;
+  /** Opens two snapshots, because the store keeps none while the operator thinks. */
+  private int endOnline(Inspection first) throws Exception {
+    Path path = first.place().path();
+    long count;
+    try (first;
+        MessageStore store = first.openStore()) {
+      if (action != BranchAction.FORGET) {
+        chosen.requireNamed(spec);
+      }
+      new OnlineEditor(first).requireAccepting();
+      count = count(store, path);
     }
+    if (!isConfirmed(count, path)) {
+      return Exit.FAILED;
+    }
+    try (Inspection second = OnlineOption.openRunning(first.place());
+        MessageStore store = second.openStore()) {
+      return print(end(store, path, new OnlineEditor(second)::apply), path);
+    }
+  }
+
+  private long count(MessageStore store, Path path) {
+    return chosen.count(store.dtx(), new PartIndex(store), action, path);
+  }
+
+  private boolean isConfirmed(long count, Path path) throws IOException {
     String branchCount =
         Plural.of(count, action.subject() + " branch", action.subject() + " branches");
     String question = "%s %s in %s?".formatted(action.verb(), branchCount, path);
-    if (!hasWord(question, spec.commandLine().getErr())) {
-      spec.commandLine().getErr().println("Cancelled. No branch was changed.");
-      return Exit.FAILED;
+    if (count == 0 || hasWord(question, spec.commandLine().getErr())) {
+      return true;
     }
-    ending.run(chosen, index, count);
-    ending.finishParts(store);
+    spec.commandLine().getErr().println("Cancelled. No branch was changed.");
+    return false;
+  }
+
+  private XaEnding end(MessageStore store, Path path, XaEnding.Writer writer) throws Exception {
+    XaEnding ending = new XaEnding(action, writer, store.dtx(), path, output);
+    ending.run(chosen, new PartIndex(store), count(store, path));
+    return ending;
+  }
+
+  private int print(XaEnding ending, Path path) {
+    String done = ending.ids().isEmpty() ? "no " + action.subject() + " branches" : ending.done();
     output.print(
         new Report(path.toString(), action.done(), ending.ids()),
-        out -> out.println(ending.done() + " in " + path));
+        out -> out.println(done + " in " + path));
     return Exit.DONE;
   }
 

@@ -7,11 +7,16 @@ import io.levee.cli.console.Output;
 import io.levee.cli.console.PartialFailureException;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.ProgressBar;
+import io.levee.engine.EngineException;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.UnknownOutcomeException;
 import io.levee.store.BranchInfo;
 import io.levee.store.BranchInfo.State;
 import io.levee.store.DtxStore;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,21 +29,29 @@ final class XaEnding {
 
   private static final Logger log = LoggerFactory.getLogger(XaCommand.class);
 
+  /** Makes one change. */
+  interface Writer {
+    void apply(List<Edit> edits) throws IOException;
+  }
+
   private final BranchAction action;
+  private final Writer writer;
   private final DtxStore branches;
   private final Path path;
   private final Output output;
   private final List<String> ids = new ArrayList<>();
 
-  XaEnding(BranchAction action, DtxStore branches, Path path, Output output) {
+  XaEnding(BranchAction action, Writer writer, DtxStore branches, Path path, Output output) {
     this.action = action;
+    this.writer = writer;
     this.branches = branches;
     this.path = path;
     this.output = output;
   }
 
   /** Does it to all {@code chosen}, up to the first that is refused. */
-  void run(ChosenBranches chosen, PartIndex index, long count) throws PartialFailureException {
+  void run(ChosenBranches chosen, PartIndex index, long count)
+      throws IOException, PartialFailureException {
     // The text form shows its progress with a line for each branch.
     try (ProgressBar bar = output.isJson() ? output.progressBar() : null) {
       chosen.forEach(
@@ -51,11 +64,18 @@ final class XaEnding {
               bar.progress("Branches " + action.done(), ids.size(), count);
             }
           });
-    } catch (StoreException e) {
+    } catch (StoreException | EngineException e) {
       if (ids.isEmpty()) {
         throw e;
       }
       throw PartialFailureException.of(e, done());
+    } catch (UncheckedIOException e) {
+      boolean unknown = e.getCause() instanceof UnknownOutcomeException;
+      if (ids.isEmpty() && !unknown) {
+        throw e.getCause();
+      }
+      throw PartialFailureException.of(
+          e.getCause(), done() + (unknown ? ", and perhaps one more," : ""));
     }
   }
 
@@ -84,7 +104,11 @@ final class XaEnding {
   }
 
   private void run(BranchInfo branch) {
-    action.apply(branches, branch.id());
+    try {
+      writer.apply(List.of(action.on(branch.id())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
     ids.add(branch.id().toString());
     String size =
         Plural.of(branch.operations(), "operation") + ", " + Plural.of(branch.bytes(), "byte");

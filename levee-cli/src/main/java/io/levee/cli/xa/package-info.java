@@ -1,4 +1,4 @@
-/** {@code levee xa}: lists in-doubt XA branches, and resolves them in a stopped store. */
+/** {@code levee xa}: lists in-doubt XA branches, and resolves them. */
 @Internal
 package io.levee.cli.xa;
 

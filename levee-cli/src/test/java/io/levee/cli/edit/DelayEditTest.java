@@ -13,6 +13,9 @@ import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Sources;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.edit.Operation;
+import io.levee.leveldb.edit.StoreEditor;
+import io.levee.leveldb.edit.Subject;
 import io.levee.store.Bytes;
 import io.levee.store.Destination;
 import io.levee.store.Message;
@@ -215,9 +218,12 @@ final class DelayEditTest {
               .flatMap(part -> part.orElseThrow().after(Bookmark.START).stream())
               .toList();
       StoreTransaction meanwhile = store.begin();
-      selected.subList(0, 2).forEach(message -> message.delay().orElseThrow().runNow(meanwhile));
+      for (FoundMessage message : selected.subList(0, 2)) {
+        Subject wait = message.delay().orElseThrow();
+        new StoreEditor(store).add(Operation.of(Operation.Action.RUN_NOW, wait), meanwhile);
+      }
       meanwhile.commit();
-      EditRun run = new EditRun(store, Action.DELETE, false);
+      EditRun run = new EditRun(store, Action.DELETE, Optional.of(new EditWriter.Offline(store)));
 
       for (FoundMessage message : selected) {
         run.add(message);

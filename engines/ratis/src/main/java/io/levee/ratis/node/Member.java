@@ -2,6 +2,7 @@ package io.levee.ratis.node;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.leveldb.engine.backup.EditEndpoint;
 import io.levee.ratis.control.Control;
 import io.levee.ratis.directory.Identity;
 import io.levee.ratis.directory.MemberList;
@@ -81,6 +82,28 @@ final class Member implements StoreStateMachine.Listener, AutoCloseable {
     this.snapshots = new SnapshotSource(store, this::members, holds);
     this.purger = new LogPurger(store, files, node.options().logRetentionBytes());
     this.watchdog = new Watchdog(node, this, leaderStores);
+    engine.service(EditEndpoint.class).ifPresent(edits -> edits.refuseWith(this::whereToEdit));
+  }
+
+  private String whereToEdit() {
+    String self = node.self().id();
+    Optional<RaftNode> running = Optional.ofNullable(raft);
+    String leader = running.flatMap(RaftNode::leaderId).orElse(null);
+    if (leader == null) {
+      return "Node %s knows no leader. Run 'levee cluster status', and try again later."
+          .formatted(self);
+    }
+    if (leader.equals(self)) {
+      return "Node %s leads, but has not opened its store yet. Try again later.".formatted(self);
+    }
+    String host =
+        running.get().members().stream()
+            .filter(peer -> peer.id().equals(leader))
+            .map(peer -> " on " + peer.host())
+            .findAny()
+            .orElse("");
+    return "Node %s is a standby. Run the command on the directory of the leader, node %s%s."
+        .formatted(self, leader, host);
   }
 
   /**

@@ -1,0 +1,186 @@
+package io.levee.activemq.edit;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
+import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.jmx.BranchControl;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.reflect.CursorMembers;
+import io.levee.activemq.registry.BrokerStores;
+import io.levee.activemq.registry.StoreHandle;
+import io.levee.activemq.scheduler.StoredJobSchedulers;
+import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.Editor;
+import io.levee.leveldb.edit.StoreEditor;
+import io.levee.leveldb.edit.Subject;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
+
+/** Passes each edit to the part of the broker that owns its subject, or else to the store. */
+public final class BrokerEditor implements Editor {
+
+  static final String DISPATCHED =
+      "dispatched to a consumer; run the edit again when it has closed";
+  static final String HELD = "held by an in-doubt XA branch";
+
+  private final BrokerService service;
+  private final StoreHandle handle;
+  private final Supplier<StoredJobSchedulers> idleSchedulers;
+
+  private BrokerEditor(
+      BrokerService service, StoreHandle handle, Supplier<StoredJobSchedulers> idleSchedulers) {
+    this.service = service;
+    this.handle = handle;
+    this.idleSchedulers = idleSchedulers;
+  }
+
+  /**
+   * Lets the open store accept edits, also after it is reopened.
+   *
+   * @param idleSchedulers gives access to the jobs if the broker runs without its scheduler
+   */
+  public static void install(
+      BrokerService service, StoreHandle handle, Supplier<StoredJobSchedulers> idleSchedulers)
+      throws IOException {
+    BrokerEditor editor = new BrokerEditor(service, handle, idleSchedulers);
+    handle
+        .gate()
+        .forEachOpening(
+            store -> {
+              if (store instanceof LevelDbMessageStore own) {
+                own.acceptEdits(editor);
+              }
+            });
+  }
+
+  @Override
+  public void apply(List<Edit> edits, Client client) throws IOException {
+    if (!service.isStarted() || service.isStopping()) {
+      throw new IOException("The broker is starting or stopping. Try again later.");
+    }
+    CursorMembers.requireAll();
+    try {
+      for (List<Edit> group :
+          edits.stream()
+              .collect(groupingBy(BrokerEditor::kindAndPlace, LinkedHashMap::new, toList()))
+              .values()) {
+        applyAlike(group, client);
+      }
+    } catch (IOException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IOException(Objects.requireNonNullElse(e.getMessage(), e.toString()), e);
+    }
+  }
+
+  private static List<Object> kindAndPlace(Edit edit) {
+    Subject subject = edit.subject();
+    int id = subject instanceof Subject.Stored stored ? stored.position().destinationId() : 0;
+    return List.of(subject.getClass(), subject.place(), id);
+  }
+
+  private void applyAlike(List<Edit> edits, Client client) throws Exception {
+    Subject first = edits.get(0).subject();
+    BrokerStores stores = handle.opened();
+    if (first instanceof Subject.Branch branch) {
+      for (Edit edit : edits) {
+        client.requireWaiting();
+        end(edit, branch.id().toString());
+      }
+    } else if (first instanceof Subject.Scheduled job) {
+      client.requireWaiting();
+      removeJobs(job.scheduler(), edits);
+    } else if (first instanceof Subject.Stored stored && stores.find(stored.source()).isPresent()) {
+      change(stores.find(stored.source()), stored.position().destinationId(), edits, client);
+    } else if (first instanceof Subject.Whole all && stores.find(all.destination()).isPresent()) {
+      change(stores.find(all.destination()), all.id(), edits, client);
+    } else { // the broker keeps none of it in memory
+      new StoreEditor(stores.gate().unguarded()).apply(edits, client);
+    }
+  }
+
+  private void end(Edit edit, String id) throws Exception {
+    BranchControl branches = new BranchControl(service, handle);
+    switch (edit.operation().action()) {
+      case COMMIT -> branches.commit(id);
+      case ROLLBACK -> branches.rollback(id);
+      default -> branches.forget(id);
+    }
+    edit.count(1);
+  }
+
+  private void removeJobs(String scheduler, List<Edit> edits) throws IOException {
+    StoredJobSchedulers schedulers =
+        service.getJobSchedulerStore() instanceof StoredJobSchedulers running
+            ? running
+            : idleSchedulers.get();
+    Set<String> removed =
+        schedulers.removeJobs(scheduler, edits.stream().map(BrokerEditor::jobId).toList());
+    for (Edit edit : edits) {
+      if (removed.contains(jobId(edit))) {
+        edit.count(1);
+      } else {
+        edit.leave(Edit.GONE);
+      }
+    }
+  }
+
+  private static String jobId(Edit edit) {
+    return ((Subject.Scheduled) edit.subject()).id();
+  }
+
+  private void change(Optional<DestinationStore> found, int id, List<Edit> edits, Client client)
+      throws Exception {
+    Broker broker = service.getBroker();
+    DestinationStore store = found.filter(it -> it.id() == id && !it.isRemoved()).orElse(null);
+    Destination region = store == null ? null : region(broker, store.place());
+    boolean purge = edits.get(0).subject() instanceof Subject.Whole;
+    if (region instanceof Queue queue && store instanceof QueueStoreAdapter own) {
+      QueueEditor editor = new QueueEditor(broker, handle.opened(), queue, own, client);
+      if (purge) {
+        editor.purge(edits.get(0));
+      } else {
+        editor.apply(edits);
+      }
+    } else if (region instanceof Topic topic && store instanceof TopicStoreAdapter own) {
+      if (purge) {
+        throw new IOException("A request for " + store.place() + " must name each message.");
+      }
+      new TopicEditor(topic, own, client).apply(edits);
+    } else {
+      edits.forEach(edit -> edit.leave(Edit.GONE));
+    }
+  }
+
+  static ActiveMQDestination name(io.levee.store.Destination place) {
+    return place.kind() == io.levee.store.Destination.Kind.TOPIC
+        ? new ActiveMQTopic(place.name())
+        : new ActiveMQQueue(place.name());
+  }
+
+  /** The broker's queue or topic without its interceptors, or null if it has none. */
+  static Destination region(Broker broker, io.levee.store.Destination place) {
+    Destination destination = broker.getDestinationMap(name(place)).get(name(place));
+    while (destination instanceof DestinationFilter filter) {
+      destination = filter.getNext();
+    }
+    return destination;
+  }
+}

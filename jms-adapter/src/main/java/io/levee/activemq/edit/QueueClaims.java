@@ -1,0 +1,171 @@
+package io.levee.activemq.edit;
+
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.reflect.CursorMembers;
+import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.store.Position;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import org.apache.activemq.broker.region.IndirectMessageReference;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.QueueMessageReference;
+import org.apache.activemq.broker.region.cursors.AbstractPendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.PendingList;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.command.Message;
+import org.apache.activemq.command.MessageId;
+
+/**
+ * Keeps stored messages of a running queue from its consumers while an edit commits. A message
+ * waits for a consumer, is in the cursor's memory, or has not been paged in. No lock of the queue
+ * is held between {@link #take} and {@link #end}, so the edit can send to any destination.
+ */
+final class QueueClaims {
+
+  private final Queue queue;
+  private final QueueStoreAdapter store;
+  private final PendingMessageCursor cursor;
+
+  /** The queue's own reference to each message, or null if it was not paged in. */
+  private final Map<MessageId, QueueMessageReference> claims = new HashMap<>();
+
+  QueueClaims(Queue queue, QueueStoreAdapter store) {
+    this.queue = queue;
+    this.store = store;
+    this.cursor = CursorMembers.persistent(queue);
+  }
+
+  /** Claims those of {@code messages}, just read from the store, that no consumer has. */
+  void take(List<Message> messages) throws ReflectiveOperationException {
+    PrivateMembers.updateCursor(queue);
+    Map<MessageId, Message> wanted = new LinkedHashMap<>();
+    messages.forEach(message -> wanted.put(message.getMessageId(), message));
+    locked(
+        () -> {
+          recount(); // after a reset, this is what makes the store's cursor current
+          locked(CursorMembers.pagedInLock(queue), () -> takePagedIn(wanted));
+          takeFromCursor(wanted);
+          takeUnpaged(wanted);
+          // The message can come back as soon as the edit commits, and is no duplicate then.
+          claims.keySet().forEach(cursor::rollback);
+          recount();
+        });
+  }
+
+  boolean has(Message message) {
+    return claims.containsKey(message.getMessageId());
+  }
+
+  private void takePagedIn(Map<MessageId, Message> wanted) {
+    PendingList pagedIn = CursorMembers.pagedIn(queue);
+    for (MessageId id : List.copyOf(wanted.keySet())) {
+      if (pagedIn.get(id) instanceof QueueMessageReference reference) {
+        wanted.remove(id);
+        if (!reference.isAcked()
+            && !reference.isDropped()
+            && CursorMembers.undispatched(queue).remove(reference) != null) {
+          pagedIn.remove(reference);
+          claims.put(id, reference);
+        }
+      }
+    }
+  }
+
+  private void takeFromCursor(Map<MessageId, Message> wanted) {
+    CursorScan.take(cursor, message -> wanted.containsKey(message.getMessageId()), wanted.size())
+        .forEach(
+            (id, message) -> {
+              wanted.remove(id);
+              claims.put(id, new IndirectMessageReference(message.getMessage()));
+            });
+  }
+
+  private void takeUnpaged(Map<MessageId, Message> wanted) {
+    if (cursor instanceof AbstractStoreCursor paging) {
+      boolean cached = paging.isCacheEnabled();
+      int before = claims.size();
+      for (Message message : wanted.values()) {
+        if (store.claimUnpaged(position(message), cached)) {
+          claims.put(message.getMessageId(), null);
+        }
+      }
+      CursorMembers.shrink(paging, claims.size() - before);
+    }
+  }
+
+  static Position position(Message stored) {
+    return (Position) stored.getMessageId().getEntryLocator();
+  }
+
+  private void recount() {
+    try {
+      queue.getMessages().reset();
+    } finally {
+      queue.getMessages().release();
+    }
+  }
+
+  /** Ends the claim on a message that the store no longer has. */
+  void removed(Message message) {
+    QueueMessageReference reference = claims.remove(message.getMessageId());
+    if (reference == null) {
+      store.endClaim(position(message), false);
+    }
+    if (reference == null || reference.dropIfLive()) { // or it has expired meanwhile
+      queue.getDestinationStatistics().getDequeues().increment();
+      queue.getDestinationStatistics().getMessages().decrement();
+    }
+  }
+
+  /** Gives the queue those of {@code messages} back that are still claimed. */
+  void end(List<Message> messages) {
+    List<QueueMessageReference> references = new ArrayList<>();
+    int unpaged = 0;
+    for (Message message : messages) {
+      if (has(message)) {
+        QueueMessageReference reference = claims.remove(message.getMessageId());
+        if (reference == null) {
+          store.endClaim(position(message), true);
+          unpaged++;
+        } else {
+          references.add(reference);
+        }
+      }
+    }
+    if (!references.isEmpty()) {
+      locked(() -> locked(CursorMembers.pagedInLock(queue), () -> references.forEach(this::put)));
+    }
+    if (unpaged > 0) {
+      queue.clearPendingMessages(unpaged); // as after the rollback of a recovered branch
+    }
+    queue.wakeup();
+  }
+
+  private void put(QueueMessageReference reference) {
+    if (!reference.isDropped()) {
+      if (cursor instanceof AbstractPendingMessageCursor audited) {
+        audited.recordUniqueId(reference.getMessageId());
+      }
+      CursorMembers.pagedIn(queue).addMessageLast(reference);
+      CursorMembers.undispatched(queue).addMessageLast(reference);
+    }
+  }
+
+  private void locked(Runnable step) {
+    locked(CursorMembers.dispatchLock(queue), () -> locked(CursorMembers.cursorLock(queue), step));
+  }
+
+  private static void locked(Lock lock, Runnable step) {
+    lock.lock();
+    try {
+      step.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

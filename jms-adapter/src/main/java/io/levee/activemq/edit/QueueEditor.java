@@ -1,0 +1,238 @@
+package io.levee.activemq.edit;
+
+import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.limit.Refusals;
+import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.registry.BrokerStores;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.Editor;
+import io.levee.leveldb.edit.Operation;
+import io.levee.leveldb.edit.Subject;
+import io.levee.store.Destination;
+import io.levee.store.DestinationInfo;
+import io.levee.store.PageRequest;
+import io.levee.store.Position;
+import io.levee.store.StoreException;
+import io.levee.store.StoredMessage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.region.DestinationStatistics;
+import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.command.Message;
+
+/** Deletes and moves the messages of one running queue. */
+final class QueueEditor {
+
+  private static final int BATCH_MESSAGES = 1_000;
+  private static final long BATCH_BYTES = 4 << 20;
+
+  /** A message as it was just read from the store. */
+  private record Item(Edit edit, Message message) {}
+
+  private final Broker broker;
+  private final BrokerStores stores;
+  private final Queue queue;
+  private final QueueStoreAdapter store;
+  private final Editor.Client client;
+
+  QueueEditor(
+      Broker broker,
+      BrokerStores stores,
+      Queue queue,
+      QueueStoreAdapter store,
+      Editor.Client client) {
+    this.broker = broker;
+    this.stores = stores;
+    this.queue = queue;
+    this.store = store;
+    this.client = client;
+  }
+
+  /** Each subject is a {@link Subject.Stored} of this queue. */
+  void apply(List<Edit> edits) throws Exception {
+    List<Item> items = new ArrayList<>();
+    Set<Position> seen = new HashSet<>();
+    for (Edit edit : edits) {
+      Position at = ((Subject.Stored) edit.subject()).position();
+      // Unlike a read, a page skips the messages that branches hold.
+      Optional<StoredMessage> free =
+          store.page(PageRequest.after(at.sequence() - 1, 1).inLane(at.lane())).items().stream()
+              .filter(message -> message.position().equals(at))
+              .findAny();
+      if (free.isPresent() && seen.add(at)) {
+        load(edit, free.get(), items);
+      } else {
+        boolean held = free.isEmpty() && store.read(open -> open.read(at)).isPresent();
+        edit.leave(held ? BrokerEditor.HELD : Edit.GONE);
+      }
+    }
+    change(items);
+  }
+
+  private void load(Edit edit, StoredMessage stored, List<Item> items) throws IOException {
+    Optional<Message> message = stores.messages().toJms(stored);
+    Optional<Destination> target = edit.operation().target();
+    if (message.isEmpty()) {
+      edit.leave(Edit.GONE);
+    } else if (target.isPresent() && message.get().isExpired()) {
+      edit.leave("expired, so the target would not accept it");
+    } else if (target.isPresent() && !accepts(target.get(), stored)) {
+      edit.leave(target.get() + " cannot take it now");
+    } else {
+      items.add(new Item(edit, message.get()));
+    }
+  }
+
+  /** A topic that still holds the message would not store it again for its other subscriptions. */
+  private boolean accepts(Destination target, StoredMessage stored) throws IOException {
+    return switch (target.kind()) {
+      case QUEUE -> !target.equals(store.place());
+      case TOPIC ->
+          store.read(open -> stored.identity().flatMap(id -> open.locate(target, id))).isEmpty();
+      case DEAD_LETTER_CHANNEL -> false;
+    };
+  }
+
+  /**
+   * Removes the stored messages in batches, which needs no room in the broker's memory and lets
+   * producers go on. The queue's own purge then takes the non-persistent and dispatched ones.
+   */
+  void purge(Edit purge) throws Exception {
+    Optional<DestinationInfo> info = store.read(open -> open.find(store.place()));
+    for (int lane = 0; info.isPresent() && lane < info.get().options().lanes(); lane++) {
+      purgeLane(new LaneScan(store::page, lane, 0), info.get().lastSequence(), purge);
+    }
+    client.requireWaiting();
+    DestinationStatistics statistics = queue.getDestinationStatistics();
+    long rest = statistics.getMessages().getCount();
+    long dequeued = statistics.getDequeues().getCount();
+    queue.purge();
+    store.read(
+        open -> {
+          open.flush();
+          return open;
+        });
+    // Consumers may have taken some of them meanwhile.
+    purge.count(Math.max(0, Math.min(rest, statistics.getDequeues().getCount() - dequeued)));
+  }
+
+  private void purgeLane(LaneScan scan, long lastSequence, Edit purge) throws Exception {
+    List<Item> items = new ArrayList<>();
+    long bytes = 0;
+    boolean more = true;
+    while (more) {
+      more = scan.advance(BATCH_MESSAGES) && scan.current().position().sequence() <= lastSequence;
+      if (more) {
+        StoredMessage stored = scan.current();
+        load(new Edit(Operation.of(Operation.Action.DELETE, purge.subject())), stored, items);
+        bytes += stored.countedBytes();
+      }
+      if (!more || items.size() >= BATCH_MESSAGES || bytes >= BATCH_BYTES) {
+        try {
+          change(items);
+        } finally {
+          items.forEach(item -> purge.count(item.edit().changed()));
+        }
+        items.clear();
+        bytes = 0;
+      }
+    }
+  }
+
+  private void change(List<Item> items) throws Exception {
+    if (items.isEmpty()) {
+      return;
+    }
+    if (items.stream().anyMatch(item -> item.edit().operation().target().isPresent())) {
+      requireRoom(null);
+    }
+    List<Message> messages = items.stream().map(Item::message).toList();
+    QueueClaims claims = new QueueClaims(queue, store);
+    try {
+      claims.take(messages);
+      List<Item> claimed = new ArrayList<>();
+      for (Item item : items) {
+        if (claims.has(item.message())) {
+          claimed.add(item);
+        } else {
+          item.edit().leave(isStored(item) ? BrokerEditor.DISPATCHED : Edit.GONE);
+        }
+      }
+      commitAround(claimed, claims);
+    } finally {
+      claims.end(messages);
+    }
+  }
+
+  /** Commits all items but those that the broker refuses. */
+  private void commitAround(List<Item> items, QueueClaims claims) throws Exception {
+    for (List<Item> rest = items; !rest.isEmpty(); ) {
+      int refused = commit(rest, claims);
+      if (refused == rest.size()) {
+        return;
+      }
+      commitAround(rest.subList(0, refused), claims);
+      rest = rest.subList(refused + 1, rest.size());
+    }
+  }
+
+  /** Commits all items and returns their number, or none and the index of a refused one. */
+  private int commit(List<Item> items, QueueClaims claims) throws Exception {
+    try (EditTransaction transaction = new EditTransaction(broker, stores)) {
+      for (int i = 0; i < items.size(); i++) {
+        if (!resend(items.get(i), transaction)) {
+          return i;
+        }
+        transaction.remove(queue, items.get(i).message());
+      }
+      client.requireWaiting();
+      try {
+        transaction.commit();
+      } catch (Exception e) {
+        if (!isStored(items.get(0))) { // only a step after the commit has failed
+          items.forEach(item -> removed(item, claims));
+        }
+        throw e;
+      }
+    }
+    items.forEach(item -> removed(item, claims));
+    return items.size();
+  }
+
+  private boolean resend(Item item, EditTransaction transaction) throws IOException {
+    Optional<Destination> target = item.edit().operation().target();
+    try {
+      if (target.isEmpty() || transaction.resend(item.message(), BrokerEditor.name(target.get()))) {
+        return true;
+      }
+      item.edit().leave("the broker would not store it in " + target.get());
+    } catch (Exception e) {
+      requireRoom(e);
+      String why = Refusals.find(e).map(StoreException::getMessage).orElseGet(e::toString);
+      item.edit().leave(target.orElseThrow() + " has refused it: " + why);
+    }
+    return false;
+  }
+
+  private void requireRoom(Exception cause) throws IOException {
+    if (broker.getBrokerService().getSystemUsage().getStoreUsage().isFull()) {
+      throw new IOException(
+          "The broker's store is full, so it cannot move messages. Delete some, or free disk space.",
+          cause);
+    }
+  }
+
+  private boolean isStored(Item item) throws IOException {
+    return store.read(open -> open.read(QueueClaims.position(item.message()))).isPresent();
+  }
+
+  private static void removed(Item item, QueueClaims claims) {
+    claims.removed(item.message());
+    item.edit().count(1);
+  }
+}

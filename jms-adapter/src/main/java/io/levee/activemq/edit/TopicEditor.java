@@ -1,0 +1,149 @@
+package io.levee.activemq.edit;
+
+import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.codec.JmsSubscriptions;
+import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.reflect.CursorMembers;
+import io.levee.activemq.reflect.PrivateMembers;
+import io.levee.activemq.topic.TopicStoreAdapter;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.Editor;
+import io.levee.leveldb.edit.Subject;
+import io.levee.store.Bytes;
+import io.levee.store.MessageIdentity;
+import io.levee.store.Position;
+import io.levee.store.StoreTransaction;
+import io.levee.store.SubscriptionInfo;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
+import org.apache.activemq.broker.region.MessageReference;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+
+/** Deletes messages of a running topic, for one durable subscription after the other. */
+final class TopicEditor {
+
+  private final Topic topic;
+  private final TopicStoreAdapter store;
+  private final Editor.Client client;
+  private final Set<Edit> removed = new HashSet<>();
+
+  TopicEditor(Topic topic, TopicStoreAdapter store, Editor.Client client) {
+    this.topic = topic;
+    this.store = store;
+    this.client = client;
+  }
+
+  /** Each subject is a {@link Subject.Stored} of this topic. */
+  void apply(List<Edit> edits) throws IOException {
+    for (SubscriptionInfo each : store.read(open -> open.subscriptions().list(store.place()))) {
+      List<Edit> own =
+          edits.stream()
+              .filter(edit -> stored(edit).subscription().map(each.name()::equals).orElse(true))
+              .toList();
+      if (!own.isEmpty()) {
+        delete(each.name(), own);
+      }
+    }
+    for (Edit edit : edits) {
+      if (edit.reasonLeft().isPresent()) {
+        continue;
+      }
+      Subject.Stored subject = stored(edit);
+      if (subject.subscription().isEmpty()
+          && store.read(open -> open.read(subject.position())).isPresent()) {
+        edit.leave(BrokerEditor.HELD);
+      } else if (removed.contains(edit)) {
+        edit.count(1);
+      } else {
+        edit.leave(Edit.GONE);
+      }
+    }
+  }
+
+  private static Subject.Stored stored(Edit edit) {
+    return (Subject.Stored) edit.subject();
+  }
+
+  private void delete(Bytes name, List<Edit> edits) throws IOException {
+    Optional<DurableTopicSubscription> known =
+        topic.getDurableTopicSubs().values().stream()
+            .filter(subscription -> name.equals(nameOf(subscription)))
+            .findAny();
+    if (known.isEmpty()) { // it counts its messages when it becomes active
+      settle(name, edits, Set.of());
+      return;
+    }
+    DurableTopicSubscription subscription = known.get();
+    synchronized (CursorMembers.pendingLock(subscription)) {
+      Set<MessageIdentity> dispatched =
+          PrivateMembers.dispatched(subscription).stream()
+              .map(TopicEditor::identity)
+              .collect(Collectors.toSet());
+      Set<MessageIdentity> gone = Set.copyOf(settle(name, edits, dispatched));
+      CursorMembers.persistent(subscription, topic).ifPresent(cursor -> drop(cursor, gone));
+      subscription.getSubscriptionStatistics().getDequeues().add(gone.size());
+      topic.getDestinationStatistics().getDequeues().add(gone.size());
+    }
+  }
+
+  private static Bytes nameOf(DurableTopicSubscription subscription) {
+    return JmsSubscriptions.name(
+        subscription.getSubscriptionKey().getClientId(),
+        subscription.getSubscriptionKey().getSubscriptionName());
+  }
+
+  private static MessageIdentity identity(MessageReference message) {
+    return JmsMessages.identity(message.getMessageId());
+  }
+
+  /** Acknowledges what the subscription waits for and has not dispatched, and returns that. */
+  private Collection<MessageIdentity> settle(
+      Bytes name, List<Edit> edits, Set<MessageIdentity> dispatched) throws IOException {
+    Map<Edit, MessageIdentity> settled = new HashMap<>();
+    StoreTransaction transaction = store.gate().ask(open -> open.begin());
+    for (Edit edit : edits) {
+      Position at = stored(edit).position();
+      LaneScan pending = store.pending(name, at.sequence() - 1);
+      if (pending.advance(1) && pending.current().position().equals(at)) {
+        MessageIdentity identity = pending.current().identity().orElseThrow();
+        if (dispatched.contains(identity)) {
+          edit.leave(BrokerEditor.DISPATCHED);
+        } else {
+          transaction.settle(store.place(), name, at.sequence());
+          settled.put(edit, identity);
+        }
+      }
+    }
+    if (!settled.isEmpty()) {
+      client.requireWaiting();
+      store.gate().ask(open -> transaction.commit());
+      removed.addAll(settled.keySet());
+    }
+    return settled.values();
+  }
+
+  private void drop(PendingMessageCursor cursor, Set<MessageIdentity> gone) {
+    Collection<MessageReference> inMemory =
+        CursorScan.take(
+                cursor,
+                message ->
+                    topic.equals(message.getRegionDestination())
+                        && gone.contains(identity(message)),
+                gone.size())
+            .values();
+    inMemory.forEach(MessageReference::decrementReferenceCount);
+    if (cursor instanceof AbstractStoreCursor paging) {
+      CursorMembers.shrink(paging, gone.size() - inMemory.size());
+    }
+  }
+}

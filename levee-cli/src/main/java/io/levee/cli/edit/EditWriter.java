@@ -1,0 +1,90 @@
+package io.levee.cli.edit;
+
+import io.levee.activemq.scheduler.JobEntry;
+import io.levee.cli.admin.OnlineEditor;
+import io.levee.cli.edit.Action.Change;
+import io.levee.cli.message.FoundMessage;
+import io.levee.leveldb.edit.Edit;
+import io.levee.leveldb.edit.StoreEditor;
+import io.levee.leveldb.edit.Subject;
+import io.levee.store.MessageStore;
+import io.levee.store.Receipt.Outcome;
+import io.levee.store.StoreTransaction;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** Commits the batches of an edit. */
+sealed interface EditWriter {
+
+  /** How much a change counts towards the size of its batch. */
+  long bytes(Change change, FoundMessage message);
+
+  /** Commits the changes, and records each outcome in its key. */
+  void write(Map<Edit, Change> batch) throws IOException;
+
+  /** Deletes all messages of a source in one step. */
+  void purge(Edit edit) throws IOException;
+
+  /** Writes to a store that the command has opened itself. */
+  record Offline(MessageStore store) implements EditWriter {
+    @Override
+    public long bytes(Change change, FoundMessage message) {
+      return change.bytes();
+    }
+
+    @Override
+    public void write(Map<Edit, Change> batch) throws IOException {
+      StoreTransaction transaction = store.begin();
+      int[] firstOutcomes = new int[batch.size()];
+      int index = 0;
+      for (Change change : batch.values()) {
+        firstOutcomes[index++] = transaction.size();
+        if (change.offline().isPresent()) {
+          change.offline().get().addTo(transaction);
+        } else if (change.operation().subject() instanceof Subject.Scheduled job) {
+          JobEntry.delete(job, transaction);
+        } else {
+          new StoreEditor(store).add(change.operation(), transaction);
+        }
+      }
+      List<Outcome> outcomes = transaction.commit().outcomes();
+      index = 0;
+      for (Edit edit : batch.keySet()) {
+        StoreEditor.record(edit, outcomes.get(firstOutcomes[index++]));
+      }
+    }
+
+    @Override
+    public void purge(Edit edit) throws IOException {
+      new StoreEditor(store).apply(List.of(edit), () -> {});
+    }
+  }
+
+  /** Asks the process that has the store open. */
+  record Online(OnlineEditor owner) implements EditWriter {
+
+    /** Twice the most bytes of a character, so that a request stays below its limit. */
+    private static final int NAME_WEIGHT = 6;
+
+    /** A broker loads each message. */
+    @Override
+    public long bytes(Change change, FoundMessage message) {
+      long names =
+          change.operation().subject().place().length()
+              + change.operation().target().map(it -> it.name().length()).orElse(0)
+              + message.id().orElse("").length();
+      return Math.max(change.bytes(), message.body().size()) + NAME_WEIGHT * names;
+    }
+
+    @Override
+    public void write(Map<Edit, Change> batch) throws IOException {
+      owner.apply(List.copyOf(batch.keySet()));
+    }
+
+    @Override
+    public void purge(Edit edit) throws IOException {
+      owner.apply(List.of(edit));
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.levee.cli.edit;
+
+import static io.levee.cli.BranchStore.ORDERS;
+import static io.levee.cli.BranchStore.branch;
+import static io.levee.cli.BranchStore.message;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.levee.cli.BranchStore;
+import io.levee.cli.Levee;
+import io.levee.cli.console.Exit;
+import io.levee.leveldb.LevelDbMessageStore;
+import io.levee.leveldb.StoreOptions;
+import io.levee.leveldb.cluster.Leadership;
+import io.levee.leveldb.cluster.Replica;
+import io.levee.store.Destination;
+import io.levee.store.MessageStore;
+import io.levee.store.PageRequest;
+import io.levee.store.QueueDelivery;
+import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
+import io.levee.store.cluster.ClusterOptions;
+import io.levee.store.cluster.Peer;
+import io.levee.store.cluster.ReplicaOptions;
+import io.levee.testkit.process.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The edits with {@code --online} on an application's store. */
+final class OnlineEditTest {
+
+  private static final StoreOptions OPTIONS = StoreOptions.DEFAULT.withDiskReserveBytes(0);
+  private static final Destination PARKED = Destination.queue("parked");
+
+  @TempDir private Path directory;
+
+  private MessageStore open(String... bodies) {
+    return fill(LevelDbMessageStore.open(directory, OPTIONS), bodies);
+  }
+
+  private static MessageStore fill(MessageStore store, String... bodies) {
+    store.declare(ORDERS);
+    Stream.of(bodies).forEach(body -> BranchStore.put(store, ORDERS, message(body)));
+    return store;
+  }
+
+  private Levee.Result run(String line) {
+    return Levee.run(
+        Stream.of(line.split(" ")).map(word -> word.equals("DIR") ? directory : word).toArray());
+  }
+
+  private String succeed(String line) {
+    Levee.Result result = run(line + " --online");
+    assertThat(result.status()).as("%s: %s", line, result).isEqualTo(Exit.DONE);
+    return result.text();
+  }
+
+  private void assertRefused(String line, String... words) {
+    Levee.Result result = run(line);
+    assertThat(result.err()).as(line).singleElement().asString().contains(words);
+    assertThat(result.status()).as(line).isEqualTo(Exit.FAILED);
+  }
+
+  private static List<String> bodies(MessageStore store, Destination queue) {
+    return store.browse(queue, PageRequest.first(100)).items().stream()
+        .map(message -> message.body().orElseThrow().toUtf8())
+        .toList();
+  }
+
+  @Test
+  void aRunningStoreIsChangedOnlyWithTheOption() {
+    try (MessageStore store = open("a", "b")) {
+      assertRefused("purge DIR orders --yes", "--online");
+      assertRefused("xa forget DIR --all", "--online");
+      assertThat(succeed("purge DIR orders --dry-run")).startsWith("Would delete 2 ");
+      assertThat(bodies(store, ORDERS)).hasSize(2);
+
+      assertThat(succeed("delete DIR orders --id 1 --yes")).startsWith("Deleted 1 ");
+      assertThat(directory).isDirectoryNotContaining("glob:**/levee.backup*");
+    }
+    assertThat(succeed("purge DIR orders --yes")).as("stopped").startsWith("Deleted 1 ");
+  }
+
+  @Test
+  @Tag("slow")
+  void workersSeeEachEdit() throws InterruptedException {
+    try (MessageStore store = open("a", "b", "c")) {
+      QueueDelivery leased = store.workQueue(ORDERS).receive(60_000).orElseThrow();
+      StoreTransaction later = store.begin();
+      later.enqueueAfter(ORDERS, message("later"), 3_600_000);
+      later.commit();
+
+      succeed("move DIR orders --to parked --id 1 --yes");
+      succeed("move DIR orders --to dlc://dead --id 2 --yes");
+      succeed("dlq retry DIR --all --yes");
+      succeed("run-now DIR orders --all --yes");
+
+      StoreTransaction acknowledgement = store.begin();
+      acknowledgement.acknowledge(leased);
+      assertThatThrownBy(acknowledgement::commit)
+          .isInstanceOf(StoreException.class)
+          .hasMessageContaining("DELIVERY_LAPSED");
+      assertThat(bodies(store, PARKED)).containsExactly("a");
+      assertThat(bodies(store, ORDERS)).containsExactly("c", "b", "later");
+      assertThat(succeed("purge DIR orders --yes")).startsWith("Deleted 3 ");
+      assertThat(store.workQueue(ORDERS).receive(0)).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void branchesAreResolved() throws IOException {
+    new BranchStore(directory).prepare("first", "second");
+    try (MessageStore store = open()) {
+      succeed("xa commit DIR " + branch(1) + " --yes");
+      succeed("xa rollback DIR " + branch(2) + " --yes");
+      assertThat(succeed("xa forget DIR --all")).contains("2 branches forgotten");
+
+      assertThat(bodies(store, ORDERS)).containsExactly("first");
+      assertThat(store.dtx().find(branch(1))).isEmpty();
+    }
+  }
+
+  /** The broker has copies of the messages, so it must not be bypassed while it starts. */
+  @Test
+  void aBrokersStoreAcceptsNoEditWithoutItsBroker() throws IOException {
+    Files.writeString(directory.resolve("broker"), "test");
+    try (MessageStore store =
+        fill(LevelDbMessageStore.open(directory.resolve("store"), OPTIONS), "a")) {
+      assertRefused("purge DIR orders --yes --online", "starting or stopping");
+      assertThat(bodies(store, ORDERS)).hasSize(1);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void theLeaderAppliesAnEditAndAStandbyNamesIt() throws Exception {
+    Path root = directory;
+    ClusterOptions peers =
+        ClusterOptions.of(
+            List.of(
+                new Peer("a", "127.0.0.1", Ports.free()),
+                new Peer("b", "127.0.0.1", Ports.free())));
+    try (Replica a = Replica.start(root.resolve("a"), ReplicaOptions.of("a", peers), OPTIONS);
+        Replica b = Replica.start(root.resolve("b"), ReplicaOptions.of("b", peers), OPTIONS);
+        Leadership leader = a.awaitLeadership(Duration.ofMinutes(2)).orElseThrow()) {
+      fill(leader.store(), "a", "b");
+      await().until(() -> b.status().appliedIndex() >= a.status().commitIndex());
+
+      directory = root.resolve("b");
+      assertRefused(
+          "purge DIR orders --yes --online", "Node b is a standby", "node a on 127.0.0.1");
+      directory = root.resolve("a");
+      assertRefused("purge DIR orders --yes", "--online");
+      succeed("move DIR orders --to parked --id 1 --yes");
+
+      assertThat(bodies(leader.store(), PARKED)).containsExactly("a");
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.levee.leveldb.edit;
+
+import java.util.Optional;
+
+/** An operation, and what has become of it so far. Used by one thread. */
+public final class Edit {
+
+  /** The reason for a subject that was consumed, removed or due before its operation. */
+  public static final String GONE = "removed or no longer waiting when the edit was applied";
+
+  private final Operation operation;
+  private long changed;
+  private String reason;
+
+  public Edit(Operation operation) {
+    this.operation = operation;
+  }
+
+  public Operation operation() {
+    return operation;
+  }
+
+  public Subject subject() {
+    return operation.subject();
+  }
+
+  /** Records that {@code count} more messages, jobs or branches were changed durably. */
+  public void count(long count) {
+    changed += count;
+  }
+
+  /** Records why the subject stays as it is. */
+  public void leave(String why) {
+    reason = why;
+  }
+
+  public long changed() {
+    return changed;
+  }
+
+  public Optional<String> reasonLeft() {
+    return Optional.ofNullable(reason);
+  }
+}

@@ -1,0 +1,220 @@
+package io.levee.leveldb.edit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.levee.store.BranchId;
+import io.levee.store.Bytes;
+import io.levee.store.DelayedJob;
+import io.levee.store.Destination;
+import io.levee.store.Position;
+import io.levee.store.topic.DelayedAppend;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The bytes of a request for edits, and of its result.
+ *
+ * <pre>
+ *   request   = version u8, count u32, operation*
+ *   operation = action, subject's tag u8, subject's fields, target?
+ *   result    = error?, 1 if its outcome is unknown u8, count u32, (changed u64, reason?)*
+ * </pre>
+ *
+ * <p>A text is its length, a u32, and UTF-8. An optional field starts with 1, or is only 0.
+ */
+public final class EditCodec {
+
+  /** The most operations in one request. */
+  public static final int MAX_OPERATIONS = 1_000;
+
+  private static final int VERSION = 1;
+
+  private EditCodec() {}
+
+  public static byte[] request(List<Edit> edits) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(bytes);
+    out.writeByte(VERSION);
+    out.writeInt(edits.size());
+    for (Edit edit : edits) {
+      write(out, edit.operation().action().name());
+      write(out, edit.subject());
+      Optional<Destination> target = edit.operation().target();
+      out.writeBoolean(target.isPresent());
+      if (target.isPresent()) {
+        write(out, target.get());
+      }
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Throws {@link IOException} or {@link IllegalArgumentException} if it is malformed. */
+  static List<Edit> readRequest(byte[] request) throws IOException {
+    DataInputStream in = new DataInputStream(new ByteArrayInputStream(request));
+    int version = in.readUnsignedByte();
+    if (version != VERSION) {
+      throw new IOException("its version is " + version + ", and not " + VERSION);
+    }
+    int count = in.readInt();
+    if (count < 0 || count > MAX_OPERATIONS) {
+      throw new IOException("it has " + count + " operations, and the limit is " + MAX_OPERATIONS);
+    }
+    List<Edit> edits = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      edits.add(
+          new Edit(
+              new Operation(
+                  Operation.Action.valueOf(text(in)),
+                  subject(in),
+                  in.readBoolean() ? Optional.of(destination(in)) : Optional.empty())));
+    }
+    if (in.available() > 0) {
+      throw new IOException("it has " + in.available() + " bytes after its last operation");
+    }
+    return edits;
+  }
+
+  static byte[] result(List<Edit> edits, Optional<String> error, boolean unknown)
+      throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    DataOutputStream out = new DataOutputStream(bytes);
+    write(out, error.map(Bytes::utf8));
+    out.writeBoolean(unknown);
+    out.writeInt(edits.size());
+    for (Edit edit : edits) {
+      out.writeLong(edit.changed());
+      write(out, edit.reasonLeft().map(Bytes::utf8));
+    }
+    return bytes.toByteArray();
+  }
+
+  /**
+   * Records the outcomes in the {@code edits} that were requested.
+   *
+   * @throws IOException with the store's error, after the outcomes before it were recorded
+   */
+  public static void readResult(byte[] result, List<Edit> edits) throws IOException {
+    DataInputStream in = new DataInputStream(new ByteArrayInputStream(result));
+    Optional<String> error = optional(in).map(Bytes::toUtf8);
+    boolean unknown = in.readBoolean();
+    for (Edit edit : edits.subList(0, in.readInt())) {
+      edit.count(in.readLong());
+      optional(in).map(Bytes::toUtf8).ifPresent(edit::leave);
+    }
+    if (error.isPresent()) {
+      throw unknown ? new UnknownOutcomeException(error.get()) : new IOException(error.get());
+    }
+  }
+
+  private static void write(DataOutputStream out, Subject subject) throws IOException {
+    if (subject instanceof Subject.Stored stored) {
+      out.writeByte('M');
+      write(out, stored.source());
+      write(out, stored.position());
+      write(out, stored.subscription());
+    } else if (subject instanceof Subject.Retry retry) {
+      out.writeByte('R');
+      write(out, retry.queue());
+      write(out, retry.position());
+    } else if (subject instanceof Subject.Job job) {
+      out.writeByte('J');
+      write(out, job.queue());
+      out.writeLong(job.key().dueAtMillis());
+      out.writeLong(job.key().number());
+    } else if (subject instanceof Subject.Append delayed) {
+      out.writeByte('A');
+      write(out, delayed.append().topic());
+      out.writeLong(delayed.append().dueAtMillis());
+      out.writeLong(delayed.append().number());
+    } else if (subject instanceof Subject.Scheduled job) {
+      out.writeByte('S');
+      write(out, job.scheduler());
+      write(out, job.id());
+      out.writeLong(job.dueAtMillis());
+      out.writeLong(job.number());
+    } else if (subject instanceof Subject.Whole whole) {
+      out.writeByte('W');
+      write(out, whole.destination());
+      out.writeInt(whole.id());
+    } else if (subject instanceof Subject.Log log) {
+      out.writeByte('L');
+      write(out, log.topic());
+    } else {
+      out.writeByte('B');
+      write(out, ((Subject.Branch) subject).id().toString());
+    }
+  }
+
+  private static Subject subject(DataInputStream in) throws IOException {
+    int tag = in.readUnsignedByte();
+    return switch (tag) {
+      case 'M' -> new Subject.Stored(destination(in), position(in), optional(in));
+      case 'R' -> new Subject.Retry(destination(in), position(in));
+      case 'J' ->
+          new Subject.Job(destination(in), new DelayedJob.Key(in.readLong(), in.readLong()));
+      case 'A' -> new Subject.Append(new DelayedAppend(text(in), in.readLong(), in.readLong()));
+      case 'S' -> new Subject.Scheduled(text(in), text(in), in.readLong(), in.readLong());
+      case 'W' -> new Subject.Whole(destination(in), in.readInt());
+      case 'L' -> new Subject.Log(text(in));
+      case 'B' -> new Subject.Branch(BranchId.parse(text(in)));
+      default -> throw new IOException("a subject has the unknown kind " + tag);
+    };
+  }
+
+  private static void write(DataOutputStream out, Destination destination) throws IOException {
+    write(out, destination.kind().name());
+    write(out, destination.name());
+  }
+
+  private static Destination destination(DataInputStream in) throws IOException {
+    return new Destination(Destination.Kind.valueOf(text(in)), text(in));
+  }
+
+  private static void write(DataOutputStream out, Position position) throws IOException {
+    out.writeInt(position.destinationId());
+    out.writeInt(position.lane());
+    out.writeLong(position.sequence());
+  }
+
+  private static Position position(DataInputStream in) throws IOException {
+    return new Position(in.readInt(), in.readInt(), in.readLong());
+  }
+
+  private static void write(DataOutputStream out, Optional<Bytes> field) throws IOException {
+    out.writeBoolean(field.isPresent());
+    if (field.isPresent()) {
+      write(out, field.get().toArray());
+    }
+  }
+
+  private static Optional<Bytes> optional(DataInputStream in) throws IOException {
+    return in.readBoolean() ? Optional.of(Bytes.wrap(bytes(in))) : Optional.empty();
+  }
+
+  private static void write(DataOutputStream out, String text) throws IOException {
+    write(out, text.getBytes(UTF_8));
+  }
+
+  private static String text(DataInputStream in) throws IOException {
+    return new String(bytes(in), UTF_8);
+  }
+
+  private static void write(DataOutputStream out, byte[] bytes) throws IOException {
+    out.writeInt(bytes.length);
+    out.write(bytes);
+  }
+
+  private static byte[] bytes(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    if (length < 0 || length > in.available()) {
+      throw new IOException("a field of " + length + " bytes does not fit into it");
+    }
+    return in.readNBytes(length);
+  }
+}

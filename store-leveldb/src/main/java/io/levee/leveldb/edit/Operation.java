@@ -1,0 +1,58 @@
+package io.levee.leveldb.edit;
+
+import io.levee.store.Destination;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One change that an operator has asked for.
+ *
+ * @param target present exactly for a move
+ */
+public record Operation(Action action, Subject subject, Optional<Destination> target) {
+
+  /** What is done, with the subjects that it fits. */
+  public enum Action {
+    DELETE,
+    MOVE,
+    RUN_NOW,
+    COMMIT,
+    ROLLBACK,
+    FORGET;
+
+    private boolean fits(Subject subject) {
+      return switch (this) {
+        case DELETE -> !(subject instanceof Subject.Branch);
+        case MOVE ->
+            subject instanceof Subject.Job
+                || (subject instanceof Subject.Stored stored
+                    && stored.source().kind() != Destination.Kind.TOPIC
+                    && stored.subscription().isEmpty());
+        case RUN_NOW ->
+            List.of(Subject.Job.class, Subject.Retry.class, Subject.Append.class)
+                .contains(subject.getClass());
+        case COMMIT, ROLLBACK, FORGET -> subject instanceof Subject.Branch;
+      };
+    }
+  }
+
+  /** Throws {@link IllegalArgumentException} if the parts do not fit together. */
+  public Operation {
+    if (!action.fits(subject) || target.isPresent() != (action == Action.MOVE)) {
+      throw new IllegalArgumentException(
+          "%s does not apply to a subject of the kind %s %s a target"
+              .formatted(
+                  action,
+                  subject.getClass().getSimpleName(),
+                  target.isPresent() ? "with" : "without"));
+    }
+  }
+
+  public static Operation of(Action action, Subject subject) {
+    return new Operation(action, subject, Optional.empty());
+  }
+
+  public static Operation move(Subject subject, Destination target) {
+    return new Operation(Action.MOVE, subject, Optional.of(target));
+  }
+}

@@ -1,0 +1,150 @@
+package io.levee.leveldb.edit;
+
+import io.levee.leveldb.edit.Operation.Action;
+import io.levee.store.BranchId;
+import io.levee.store.Destination;
+import io.levee.store.Destination.Kind;
+import io.levee.store.DestinationInfo;
+import io.levee.store.DestinationOptions;
+import io.levee.store.MessageStore;
+import io.levee.store.Receipt;
+import io.levee.store.StoreTransaction;
+import io.levee.store.topic.Topic;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Edits a store through its API, as its application could. */
+public final class StoreEditor implements Editor {
+
+  private static final String REASON = "moved by an operator";
+
+  private final MessageStore store;
+
+  public StoreEditor(MessageStore store) {
+    this.store = store;
+  }
+
+  /** Changes all single messages and jobs in one transaction. */
+  @Override
+  public void apply(List<Edit> edits, Client client) throws IOException {
+    StoreTransaction transaction = store.begin();
+    Map<Integer, Edit> byOutcome = new LinkedHashMap<>();
+    for (Edit edit : edits) {
+      if (edit.subject() instanceof Subject.Whole whole) {
+        client.requireWaiting();
+        edit.count(isDeclared(whole) ? store.purge(whole.destination()) : 0);
+      } else if (edit.subject() instanceof Subject.Log log) {
+        client.requireWaiting();
+        Topic topic = store.topics().get(log.topic());
+        edit.count(topic.removeBefore(topic.info().last() + 1));
+      } else if (edit.subject() instanceof Subject.Branch branch) {
+        client.requireWaiting();
+        end(edit.operation().action(), branch.id());
+        edit.count(1);
+      } else if (edit.subject() instanceof Subject.Stored stored && !isDeclared(stored)) {
+        edit.leave(Edit.GONE);
+      } else {
+        byOutcome.put(transaction.size(), edit);
+        add(edit.operation(), transaction);
+      }
+    }
+    if (!byOutcome.isEmpty()) {
+      client.requireWaiting();
+      List<Receipt.Outcome> outcomes = transaction.commit().outcomes();
+      byOutcome.forEach((index, edit) -> record(edit, outcomes.get(index)));
+    }
+  }
+
+  /** Records the outcome of the edit's first store operation. */
+  public static void record(Edit edit, Receipt.Outcome outcome) {
+    if (outcome.status() == Receipt.Status.ABSENT) {
+      edit.leave(Edit.GONE);
+    } else {
+      edit.count(1);
+    }
+  }
+
+  private boolean isDeclared(Subject.Whole whole) {
+    return store.find(whole.destination()).filter(it -> it.id() == whole.id()).isPresent();
+  }
+
+  /** A subscription acknowledges by name and sequence, which a later topic can have too. */
+  private boolean isDeclared(Subject.Stored stored) {
+    return isDeclared(new Subject.Whole(stored.source(), stored.position().destinationId()));
+  }
+
+  private void end(Action action, BranchId id) {
+    switch (action) {
+      case COMMIT -> store.dtx().forceCommit(id, receipt -> {});
+      case ROLLBACK -> store.dtx().forceRollback(id);
+      default -> store.dtx().forget(id);
+    }
+  }
+
+  /** Adds an operation on a single message or job. Declares a missing target at once. */
+  public void add(Operation operation, StoreTransaction transaction) throws IOException {
+    boolean now = operation.action() == Action.RUN_NOW;
+    Subject subject = operation.subject();
+    if (operation.target().isPresent()) {
+      move(subject, operation.target().get(), transaction);
+    } else if (subject instanceof Subject.Stored stored) {
+      stored
+          .subscription()
+          .ifPresentOrElse(
+              name -> transaction.settle(stored.source(), name, stored.position().sequence()),
+              () -> transaction.acknowledge(stored.position()));
+    } else if (subject instanceof Subject.Retry retry && now) {
+      transaction.retryNow(retry.position());
+    } else if (subject instanceof Subject.Retry retry) {
+      transaction.cancelRetry(retry.position());
+    } else if (subject instanceof Subject.Job job && now) {
+      transaction.runJobNow(job.queue(), job.key());
+    } else if (subject instanceof Subject.Job job) {
+      transaction.cancelJob(job.queue(), job.key());
+    } else if (subject instanceof Subject.Append delayed && now) {
+      transaction.appendNow(delayed.append());
+    } else if (subject instanceof Subject.Append delayed) {
+      transaction.cancel(delayed.append());
+    } else {
+      throw new IOException(
+          "Only a broker can change %s while the store runs. Stop the application, and run the command without --online."
+              .formatted(subject.place()));
+    }
+  }
+
+  private void move(Subject subject, Destination target, StoreTransaction transaction) {
+    if (subject instanceof Subject.Job job) {
+      declare(target, job.queue());
+      transaction.moveJob(job.queue(), job.key(), target);
+      return;
+    }
+    Subject.Stored stored = (Subject.Stored) subject;
+    declare(target, stored.source());
+    if (isChannel(target)) {
+      transaction.deadLetter(stored.position(), target.name(), REASON);
+    } else if (isChannel(stored.source())) {
+      transaction.restore(stored.position(), Optional.of(target));
+    } else {
+      transaction.move(stored.position(), target);
+    }
+  }
+
+  private void declare(Destination target, Destination source) {
+    if (store.find(target).isEmpty()) {
+      store.declare(
+          target,
+          store
+              .find(source)
+              .filter(any -> !isChannel(target) && !isChannel(source))
+              .map(DestinationInfo::options)
+              .orElse(DestinationOptions.DEFAULT));
+    }
+  }
+
+  private static boolean isChannel(Destination destination) {
+    return destination.kind() == Kind.DEAD_LETTER_CHANNEL;
+  }
+}

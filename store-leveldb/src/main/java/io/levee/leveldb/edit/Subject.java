@@ -1,0 +1,84 @@
+package io.levee.leveldb.edit;
+
+import io.levee.store.BranchId;
+import io.levee.store.Bytes;
+import io.levee.store.DelayedJob;
+import io.levee.store.Destination;
+import io.levee.store.Position;
+import io.levee.store.topic.DelayedAppend;
+import java.util.Optional;
+
+/**
+ * What an operation applies to. A subject holds only plain keys, so it means the same in every
+ * opening of a store.
+ */
+public sealed interface Subject {
+
+  /** Where it is, for the log. */
+  String place();
+
+  /** A stored message, for every reader or for one subscription. */
+  record Stored(Destination source, Position position, Optional<Bytes> subscription)
+      implements Subject {
+    @Override
+    public String place() {
+      return source + subscription.map(name -> " for " + name.toUtf8()).orElse("");
+    }
+  }
+
+  /** A message of a queue, for as long as it waits for a retry. */
+  record Retry(Destination queue, Position position) implements Subject {
+    @Override
+    public String place() {
+      return queue.toString();
+    }
+  }
+
+  /** A delayed job of a queue. */
+  record Job(Destination queue, DelayedJob.Key key) implements Subject {
+    @Override
+    public String place() {
+      return queue.toString();
+    }
+  }
+
+  /** A delayed message of a log topic. */
+  record Append(DelayedAppend append) implements Subject {
+    @Override
+    public String place() {
+      return "log://" + append.topic();
+    }
+  }
+
+  /** A job of a broker's scheduler. Only its ID stays the same when it repeats. */
+  record Scheduled(String scheduler, String id, long dueAtMillis, long number) implements Subject {
+    @Override
+    public String place() {
+      return "scheduler://" + scheduler;
+    }
+  }
+
+  /** All messages and delayed jobs of a destination. A later one of that name has another ID. */
+  record Whole(Destination destination, int id) implements Subject {
+    @Override
+    public String place() {
+      return destination.toString();
+    }
+  }
+
+  /** All retained messages of a log topic. */
+  record Log(String topic) implements Subject {
+    @Override
+    public String place() {
+      return "log://" + topic;
+    }
+  }
+
+  /** An XA branch. */
+  record Branch(BranchId id) implements Subject {
+    @Override
+    public String place() {
+      return "XA branch " + id;
+    }
+  }
+}
