@@ -26,6 +26,8 @@ final class InspectionPause {
   private static final Destination BACKLOG = Destination.queue("orders");
   private static final Destination TRAFFIC = Destination.queue("traffic");
 
+  private static final int STATS_ROUNDS = 7;
+
   private record Row(String name, double seconds, long commits, double longestMillis) {}
 
   private final Random random = new Random(1);
@@ -41,13 +43,33 @@ final class InspectionPause {
     Path work = Path.of(args[0]);
     try (MessageStore store =
         LevelDbMessageStore.open(work.resolve("data"), StoreOptions.DEFAULT)) {
-      new InspectionPause(store, work).run(Long.parseLong(args[1]));
+      InspectionPause benchmark = new InspectionPause(store, work);
+      benchmark.fillAndCompareStats(Long.parseLong(args[1]));
+      if (args.length == 2) {
+        benchmark.run();
+      }
     }
   }
 
-  private void run(long messages) throws Exception {
-    fill(messages);
+  private void fillAndCompareStats(long messages) throws Exception {
     Files.createDirectory(work.resolve("tmp"));
+    fill(0);
+    double empty = medianStatsSeconds();
+    fill(messages);
+    double full = medianStatsSeconds();
+    System.out.printf(
+        Locale.ROOT, "stats: %.2f s empty, %.2f s full, ratio %.2f%n", empty, full, full / empty);
+  }
+
+  private double medianStatsSeconds() throws Exception {
+    List<Double> seconds = new ArrayList<>();
+    for (int round = 0; round < STATS_ROUNDS; round++) {
+      seconds.add(measure("stats", levee("stats", "data")).seconds());
+    }
+    return seconds.stream().sorted().toList().get(STATS_ROUNDS / 2);
+  }
+
+  private void run() throws Exception {
     List<Row> rows = new ArrayList<>();
     rows.add(measure("idle", List.of("sleep", "5")));
     Row first = measure("backup", levee("backup", "data", "first"));

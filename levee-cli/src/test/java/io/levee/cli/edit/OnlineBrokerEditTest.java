@@ -180,7 +180,8 @@ final class OnlineBrokerEditTest {
             .toArray());
   }
 
-  private String edit(String command, int status) {
+  private String edit(String command, int status) throws JMSException {
+    session.createProducer(null).close(); // a round trip, because a consumer closes without one
     Levee.Result result = run(command + ",--yes");
     assertThat(result.status()).as("%s: %s", command, result).isEqualTo(status);
     return result.text();
