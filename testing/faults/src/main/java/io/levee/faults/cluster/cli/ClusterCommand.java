@@ -4,6 +4,7 @@ import io.levee.faults.CampaignCommand;
 import io.levee.faults.CommandLine;
 import io.levee.faults.Main;
 import io.levee.faults.cluster.ClusterCampaign;
+import io.levee.faults.cluster.edit.OnlineEditCampaign;
 import io.levee.faults.cluster.fault.FaultCampaign;
 import io.levee.faults.cluster.fault.FsyncCount;
 import io.levee.faults.cluster.network.NetworkCampaign;
@@ -36,6 +37,8 @@ public final class ClusterCommand implements CampaignCommand {
     all.add(new ClusterSwarm());
     all.add(NetworkCampaign.withDefaults());
     all.add(NetworkCampaign.withAudit());
+    all.add(new OnlineEditCampaign(true));
+    all.add(new OnlineEditCampaign(false));
     return all;
   }
 
