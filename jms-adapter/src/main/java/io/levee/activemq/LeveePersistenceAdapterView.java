@@ -4,11 +4,14 @@ import io.levee.activemq.jmx.BackupControl;
 import io.levee.activemq.jmx.BranchControl;
 import io.levee.activemq.jmx.StoreFigures;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;
 import io.levee.store.ScrubStatus;
 import io.levee.store.Scrubber;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 
@@ -16,15 +19,24 @@ import javax.management.openmbean.TabularData;
 final class LeveePersistenceAdapterView extends StoreFigures
     implements LeveePersistenceAdapterViewMBean, ScrubView {
 
+  private final LeveePersistenceAdapter adapter;
   private final BranchControl branches;
   private final StoreHandle handle;
 
   LeveePersistenceAdapterView(LeveePersistenceAdapter adapter, BranchControl branches) {
     super(adapter, adapter.handle());
+    this.adapter = adapter;
     this.branches = branches;
     this.handle = adapter.handle();
     setDataViewCallable(() -> adapter.getDirectory().getAbsolutePath());
     setInflightTransactionViewCallable(() -> adapter.handle().transactions().toString());
+  }
+
+  @Override
+  public String getProducersBlockedBy() {
+    return adapter.flowControlReasons().orElse(Set.of()).stream()
+        .map(FlowControlReason::label)
+        .collect(Collectors.joining(","));
   }
 
   @Override

@@ -12,6 +12,15 @@ import org.apache.activemq.broker.jmx.MBeanInfo;
 public interface LeveePersistenceAdapterViewMBean extends StoreFiguresMBean, ScrubAttributes {
 
   /**
+   * Returns why producers are blocked or refused, as the labels of {@link
+   * io.levee.store.FlowControlReason} with commas between them; empty if they are not.
+   */
+  @MBeanInfo("Why producers are blocked or refused; empty if they are not")
+  default String getProducersBlockedBy() {
+    return "";
+  }
+
+  /**
    * Returns the prepared branches, and the heuristically completed ones that are not yet forgotten,
    * in prepare order.
    *

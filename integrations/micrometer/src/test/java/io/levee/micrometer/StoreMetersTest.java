@@ -109,6 +109,7 @@ class StoreMetersTest {
   @Test
   void everyMeterIsDocumented() throws IOException {
     new StoreMeters(store).bindTo(registry);
+    new FlowControlMeters(Optional::empty, Tags.empty()).bindTo(registry);
 
     assertThat(documentedMeters())
         .isEqualTo(

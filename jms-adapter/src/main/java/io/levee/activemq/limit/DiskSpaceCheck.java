@@ -34,6 +34,13 @@ public final class DiskSpaceCheck {
     return hasSpace;
   }
 
+  /** A failed store also reports no free space, but a send must then fail instead of waiting. */
+  static boolean isAtReserve(StoreStatus store) {
+    return store.reserveBytes() > 0
+        && store.failure().isEmpty()
+        && store.usableDiskBytes() < requiredFreeBytes(store);
+  }
+
   /** Returns the free space needed to accept all sends in flight. */
   static long requiredFreeBytes(StoreStatus store) {
     return limitBytes(store.reserveBytes());

@@ -46,7 +46,7 @@ public final class ReportedSize {
   /** {@code usage} holds the broker's limits, or is null if there are none. */
   public ReportedSize(Path directory, SystemUsage usage) {
     this.directory = directory;
-    this.limitBytes = usage == null ? () -> 0 : () -> usage.getStoreUsage().getLimit();
+    this.limitBytes = usage == null ? () -> 0 : () -> usage.getStoreUsage().getLimiter().getLimit();
   }
 
   /**
@@ -150,12 +150,9 @@ public final class ReportedSize {
   }
 
   private boolean isFull(StoreStatus store) {
-    long required = DiskSpaceCheck.requiredFreeBytes(store);
-    // A failed store also reports no free space, but a send must then fail instead of waiting.
-    boolean now =
-        store.reserveBytes() > 0 && store.failure().isEmpty() && store.usableDiskBytes() < required;
+    boolean now = DiskSpaceCheck.isAtReserve(store);
     if (full.compareAndSet(!now, now)) {
-      logTransition(now, store.usableDiskBytes(), required);
+      logTransition(now, store.usableDiskBytes(), DiskSpaceCheck.requiredFreeBytes(store));
     }
     return now;
   }
