@@ -47,6 +47,12 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/integrations/monitor/src/main/haproxy</directory>
+      <outputDirectory>levee/monitor</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
     <!-- The manual, and the libraries that only the command uses. The broker does not load jars from here. -->
     <fileSet>
       <directory>${project.build.directory}/cli/levee-cli-${project.version}</directory>

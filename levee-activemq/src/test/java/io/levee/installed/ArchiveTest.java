@@ -73,6 +73,7 @@ final class ArchiveTest {
             "levee/deploy/run-broker",
             "levee/monitor/alerts.yml",
             "levee/monitor/grafana-dashboard.json",
+            "levee/monitor/haproxy.cfg",
             "lib/extra/levee-dtx.jar",
             "lib/extra/levee-jms-adapter.jar",
             "lib/extra/levee-monitor.jar",

@@ -100,6 +100,9 @@ final class HttpConnection {
     return switch (line.group(1)) {
       case "GET" -> respond(pages.apply(line.group(2)), true);
       case "HEAD" -> respond(pages.apply(line.group(2)), false);
+      // HAProxy checks with OPTIONS, and for "/" unless it is given a path.
+      case "OPTIONS" ->
+          respond(pages.apply(line.group(2).equals("/") ? "/active" : line.group(2)), true);
       default -> refuse("405 Method Not Allowed", "This endpoint is read-only. Use GET.");
     };
   }

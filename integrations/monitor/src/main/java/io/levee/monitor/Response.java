@@ -32,7 +32,7 @@ final class Response {
             "HTTP/1.1 " + status,
             "Content-Type: " + contentType,
             "Content-Length: " + body.length,
-            "Allow: GET, HEAD",
+            "Allow: GET, HEAD, OPTIONS",
             "Cache-Control: no-store",
             "X-Content-Type-Options: nosniff",
             "Connection: close\r\n\r\n");

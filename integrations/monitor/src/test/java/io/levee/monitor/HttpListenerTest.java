@@ -75,6 +75,7 @@ final class HttpListenerTest {
         Arguments.of(200, "GET /live HTTP/1.0\n\n"),
         Arguments.of(200, "GET /live?verbose HTTP/1.1\r\nHost: x\r\n\r\n"),
         Arguments.of(400, "\u0016\u0003\u0001 a TLS hello"),
+        Arguments.of(200, "OPTIONS /live HTTP/1.0\r\n\r\n"),
         Arguments.of(400, "GET\r\n"),
         Arguments.of(400, "PRI * HTTP/2.0\r\n\r\n"),
         Arguments.of(405, "POST /live HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\nbody"),
