@@ -1,8 +1,24 @@
 # Alert rules for Levee's /metrics. levee/docs/monitor.md explains the metrics.
-# Give each cluster, or each broker with its standby, a scrape job of its own.
+# Scrape all nodes of a cluster, or a broker and its standby, in one job. Several clusters can share a job.
+# The labels namespace and cluster are optional; they tell Kubernetes namespaces and clusters apart.
 groups:
   - name: levee
     rules:
+      # One series per node, with its cluster_id. Levee 1.0.0 reports none, so a job with such a node counts as one cluster.
+      - record: levee:node:members
+        expr: >-
+          levee_replica_members * ignoring (broker_name, cluster_id) group_left (cluster_id) levee_broker_info
+          unless on (job, namespace, cluster) (levee_replica_members unless levee_standby)
+          or ignoring (cluster_id) levee_replica_members > 0
+      # Counts by name, because a replaced pod has a new address. A cluster counts once, so that it can shrink.
+      - record: levee:brokers:count
+        expr: >-
+          count by (job, namespace, cluster, broker_name) (
+            levee_broker_info{cluster_id=""}
+            or group by (job, namespace, cluster, broker_name, cluster_id) (levee_broker_info{cluster_id!=""}))
+      # A broker that ran beside its replacement for a few minutes does not count.
+      - record: levee:brokers:expected
+        expr: max_over_time(min_over_time(levee:brokers:count[15m])[1d:5m])
       # Covers brokers that have answered within a day. Add up{job="..."} == 0 with your own job names.
       - alert: LeveeUnreachable
         expr: up == 0 and on (job, instance) last_over_time(levee_live[1d])
@@ -11,12 +27,33 @@ groups:
         annotations:
           summary: The broker does not answer scrapes.
           description: Check that its process runs.
+      # Ends after a day. Silence it when you retire or rename a broker.
+      - alert: LeveeBrokerGone
+        expr: levee:brokers:expected unless levee:brokers:count >= levee:brokers:expected
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A broker, a standby or a whole cluster of this name no longer reports.
+          description: Check that its processes or pods run, and that Prometheus has their targets.
+      - alert: LeveeMemberMissing
+        expr: >-
+          count by (job, namespace, cluster, cluster_id) (levee:node:members > 0 and ignoring (cluster_id) levee_live == 1)
+          < max by (job, namespace, cluster, cluster_id) (levee:node:members)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Not all members of the cluster report, so it survives fewer failures, or none.
+          description: levee cluster status names the missing node. Start or replace it.
+      # A cluster without an active node, a single broker that is neither active nor a standby, or a job without an active broker.
       - alert: LeveeNoActiveBroker
-        expr: max by (job) (levee_active) == 0
+        expr: >-
+          max by (job, namespace, cluster, cluster_id) (levee_active * ignoring (cluster_id) group_right () (levee:node:members + 1)) == 0
+          or (levee_active == 0 and levee_standby == 0 unless levee_replica_members)
+          or on (job, namespace, cluster) max by (job, namespace, cluster) (levee_active) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No broker of this job serves clients.
+          summary: No broker serves the clients of this store.
           description: Read /active and the log on each broker.
       - alert: LeveeFailed
         expr: levee_live == 0
@@ -38,8 +75,15 @@ groups:
         annotations:
           summary: The broker can neither serve clients nor take over.
           description: /ready says what it waits for.
+      - alert: LeveeProducersBlocked
+        expr: levee_producers_blocked == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The broker blocks or refuses producers: {{ $labels.reason }}."
+          description: Consume the backlog. For disk_reserve, add disk space; otherwise you can raise that limit.
       - alert: LeveeDiskFull
-        expr: levee_local_disk_free_bytes < 1.05 * levee_local_disk_limit_bytes or on (job, instance) levee_stalled{cause="disk_reserve"} == 1
+        expr: levee_local_disk_free_bytes < 1.05 * levee_local_disk_limit_bytes or ignoring (cause) levee_stalled{cause="disk_reserve"} == 1
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -78,10 +122,11 @@ groups:
         annotations:
           summary: The disk has changed data. Nothing is lost.
           description: Check the disk.
+      # A store without any pass counts once its broker has been scraped for that long.
       - alert: LeveeScrubOverdue
         expr: >-
-          time() - (levee_scrub_last_end >= 0 or levee_replica_scrub_last_end >= 0) > 14 * 86400
-          and on (job, instance) levee_live offset 14d
+          time() - (levee_scrub_last_end > 0 or levee_replica_scrub_last_end > 0) > 14 * 86400
+          or (levee_scrub_last_end == 0 or levee_replica_scrub_last_end == 0) and levee_live offset 14d
         for: 1h
         labels: {severity: warning}
         annotations:
@@ -102,14 +147,14 @@ groups:
           summary: A message has waited for over an hour.
           description: Check the consumers of the destination.
       - alert: LeveeBacklogsOmitted
-        expr: levee_backlog_messages > on (job, instance) sum by (job, instance) (levee_destination_messages)
+        expr: levee_backlog_messages > sum without (destination, kind) (levee_destination_messages)
         for: 1h
         labels: {severity: info}
         annotations:
           summary: Some destinations with messages have no series, so LeveeOldMessages does not cover them.
           description: Raise monitorMaxDestinations.
       - alert: LeveeNoLeader
-        expr: levee_replica_leader_known == 0 unless on (job, instance) levee_replica_role{role=~"installing|joining"} == 1
+        expr: levee_replica_leader_known == 0 unless ignoring (role) levee_replica_role{role=~"installing|joining"} == 1
         for: 30s
         labels: {severity: critical}
         annotations:

@@ -21,7 +21,7 @@ final class Endpoint implements MonitorServer {
   private static final Duration MAX_BACKLOG_DELAY = Duration.ofMinutes(1);
 
   private final ProblemLog problems = new ProblemLog();
-  private final MetricsPage metrics = new MetricsPage(this::failures);
+  private final MetricsPage metrics = new MetricsPage(this::failures, this::sampledBroker);
   private final Sampler<StoreSample> store;
   private final Sampler<NodeSample> node;
   private final Sampler<Backlogs> backlogs;
@@ -81,16 +81,15 @@ final class Endpoint implements MonitorServer {
     }
   }
 
+  /** Empty before a node's first sample, without which it would pass for a single broker. */
+  private Optional<MonitoredBroker> sampledBroker(NodeSample sample) {
+    return broker.filter(it -> !it.isReplicated() || sample.status().isPresent());
+  }
+
   private Health health() {
     NodeSample sample = node.latest();
-    // Before its first sample, a node would be judged by the rules for a single broker.
-    Phase phase =
-        broker
-            .filter(it -> !it.isReplicated() || sample.status().isPresent())
-            .map(MonitoredBroker::phase)
-            .orElse(Phase.STARTING);
     return new Health(
-        phase,
+        sampledBroker(sample).map(MonitoredBroker::phase).orElse(Phase.STARTING),
         broker.flatMap(MonitoredBroker::firstFailure),
         store.latest(),
         sample,

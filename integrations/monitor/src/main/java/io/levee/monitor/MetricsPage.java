@@ -2,7 +2,10 @@ package io.levee.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.levee.activemq.monitor.MonitoredBroker;
 import io.levee.activemq.monitor.MonitoredBroker.Disk;
+import io.levee.activemq.monitor.MonitoredBroker.Phase;
+import io.levee.micrometer.FlowControlMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -26,17 +29,25 @@ final class MetricsPage {
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final Function<NodeSample, Optional<MonitoredBroker>> brokerOf;
+  private Optional<MonitoredBroker> broker = Optional.empty();
   private Health health;
   private Backlogs backlogs;
   private boolean replicated;
   private Response page;
   private long renderedNanos;
 
-  MetricsPage(Supplier<Long> failures) {
+  MetricsPage(Supplier<Long> failures, Function<NodeSample, Optional<MonitoredBroker>> brokerOf) {
+    this.brokerOf = brokerOf;
     new StoreMeters(() -> health.store().metrics(), Tags.empty()).bindTo(registry);
+    new FlowControlMeters(() -> broker.flatMap(MonitoredBroker::flowControlReasons), Tags.empty())
+        .bindTo(registry);
     bindProbe("live", Health::notLive);
     bindProbe("ready", Health::notReady);
     bindProbe("active", Health::notActive);
+    Gauge.builder("levee.standby", () -> health.phase() == Phase.STANDBY ? 1 : 0)
+        .description("1 while the broker waits for the store's lock or for the leadership")
+        .register(registry);
     Gauge.builder("levee.disk.stall", () -> health.diskStall().toMillis() / 1000.0)
         .description("How long the store has waited without progress")
         .baseUnit("seconds")
@@ -47,6 +58,11 @@ final class MetricsPage {
     bindDisk("free", "Free space on this broker's own disk, also on a standby", Disk::freeBytes);
     bindDisk("limit", "The free space below which producers are blocked", Disk::limitBytes);
     registry.getPrometheusRegistry().register(new BacklogCollector(this::backlogOfOpenStore));
+    registry
+        .getPrometheusRegistry()
+        .register(
+            new IdentityCollector(
+                () -> broker.flatMap(MonitoredBroker::brokerName), () -> health.node().status()));
   }
 
   private void bindProbe(String name, Function<Health, Optional<String>> failure) {
@@ -73,6 +89,7 @@ final class MetricsPage {
       return page;
     }
     health = currentHealth;
+    broker = brokerOf.apply(health.node());
     backlogs = currentBacklogs;
     if (!replicated && health.node().status().isPresent()) {
       new ReplicaMeters(() -> health.node().status(), Tags.empty()).bindTo(registry);

@@ -104,7 +104,13 @@ final class PrometheusTest {
               }
             })
         .isInstanceOf(ResourceAllocationException.class);
-    await().until(() -> prometheus.firing("full").contains("LeveeDiskFull"));
+    await()
+        .until(
+            () ->
+                prometheus
+                    .firing("full")
+                    .containsAll(List.of("LeveeDiskFull", "LeveeProducersBlocked")));
+    assertThat(FULL.metrics()).contains("levee_producers_blocked{reason=\"disk_reserve\"} 1.0");
     assertThat(FULL.probes()).as("consumers must still get in").containsOnly(200);
 
     Files.delete(filler);
@@ -139,6 +145,12 @@ final class PrometheusTest {
         "a\"\\\nb",
         "x");
     awaitHealthy("cluster", 3);
+    await()
+        .until(
+            () ->
+                !prometheus
+                    .query("count by (cluster_id) (levee:node:members{cluster_id!=''}) == 3")
+                    .isEmpty());
 
     for (String query : dashboardQueries()) {
       await().alias(query).until(() -> !prometheus.query("(" + query + ") >= 0").isEmpty());
@@ -166,7 +178,11 @@ final class PrometheusTest {
                 prometheus
                     .firing("cluster")
                     .containsAll(
-                        List.of("LeveeNoLeader", "LeveeNoActiveBroker", "LeveeUnreachable")));
+                        List.of(
+                            "LeveeNoLeader",
+                            "LeveeNoActiveBroker",
+                            "LeveeUnreachable",
+                            "LeveeMemberMissing")));
 
     leading.close();
     assertThat(NODES).allMatch(node -> Http.isFree(node.port()));

@@ -59,7 +59,8 @@ final class SingleBrokerTest {
     await().until(standby::probes, List.of(200, 200, 503)::equals);
     assertThat(standby.get("/active").body()).isEqualTo("The broker is a standby.\n");
     assertThat(await().until(standby::metrics, lines -> lines.contains("levee_ready 1.0")))
-        .contains("levee_active 0.0")
+        .contains(
+            "levee_active 0.0", "levee_standby 1.0", "levee_broker_info{broker_name=\"single\"} 1")
         .anyMatch(line -> line.matches("levee_local_disk_free_bytes [1-9].*"))
         .noneMatch(line -> line.startsWith("levee_replica") || line.startsWith("levee_backlog"));
     await().until(http::probes, List.of(200, 200, 200)::equals);

@@ -1,0 +1,206 @@
+package io.levee.monitor;
+
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The shipped rules under {@code promtool}, with brokers that share one job. Each test names all
+ * alerts that fire. {@link PrometheusTest} checks that real brokers have these series.
+ */
+@Tag("slow")
+final class AlertRulesTest {
+
+  /** The minutes for which a target exists. The rules are read in minute 40. */
+  private static final String STAYS = "0x40";
+
+  private static final String VANISHES = "0x20 stale";
+
+  @TempDir Path directory;
+
+  private final List<String> series = new ArrayList<>();
+
+  /** A scrape target in the namespace that begins its name, such as {@code a} for {@code a/1}. */
+  private final class Target {
+    private final String labels;
+    private final String life;
+
+    Target(String name, String life) {
+      String[] parts = name.split("/", 2);
+      this.labels = "job='pods',namespace='%s',instance='%s'".formatted(parts[0], parts[1]);
+      this.life = life;
+      has("up", 1).has("levee_live", 1);
+    }
+
+    Target has(String metric, long value) {
+      String name =
+          metric.contains("{")
+              ? metric.replace("{", "{" + labels + ",")
+              : metric + "{" + labels + "}";
+      String before = life.startsWith("_") ? life.substring(0, life.indexOf(' ') + 1) : "";
+      series.add(
+          "{series: \"%s\", values: \"%s%d+%s\"}"
+              .formatted(name, before, value, life.substring(before.length())));
+      return this;
+    }
+
+    /** Levee 1.0.0 reports neither its name nor its cluster. */
+    Target oldNode(int members, boolean active) {
+      return has("levee_replica_members", members).has("levee_active", active ? 1 : 0);
+    }
+
+    Target node(String cluster, int members, boolean active) {
+      return oldNode(members, active)
+          .has("levee_standby", active ? 0 : 1)
+          .has("levee_broker_info{broker_name='mq',cluster_id='" + cluster + "'}", 1);
+    }
+
+    Target single(String name, boolean active, boolean standby) {
+      return has("levee_active", active ? 1 : 0)
+          .has("levee_standby", standby ? 1 : 0)
+          .has("levee_broker_info{broker_name='" + name + "'}", 1);
+    }
+  }
+
+  @BeforeAll
+  static void requirePromtool() {
+    assumeTrue(Prometheus.isInstalled(), "prometheus is not installed");
+  }
+
+  /** The first node leads. */
+  private void cluster(String id, String... lives) {
+    for (int index = 0; index < lives.length; index++) {
+      new Target("a/" + id + index, lives[index]).node(id, lives.length, index == 0);
+    }
+  }
+
+  @Test
+  void lostMemberIsSeenBesideAWholeCluster() throws Exception {
+    cluster("x", STAYS, STAYS, VANISHES);
+    cluster("y", STAYS, STAYS, STAYS);
+    cluster("z", STAYS, STAYS, STAYS, STAYS, VANISHES);
+
+    assertFiring(
+        "alertname='LeveeMemberMissing',namespace='a',cluster_id='x'",
+        "alertname='LeveeMemberMissing',namespace='a',cluster_id='z'");
+  }
+
+  @Test
+  void clusterWithoutALeaderIsSeenBesideOneThatHasOne() throws Exception {
+    cluster("x", VANISHES, STAYS, STAYS);
+    cluster("y", STAYS, STAYS, STAYS);
+
+    assertFiring(
+        "alertname='LeveeMemberMissing',namespace='a',cluster_id='x'",
+        "alertname='LeveeNoActiveBroker',namespace='a',cluster_id='x'");
+  }
+
+  @Test
+  void vanishedClusterStandbyAndSingleBrokerAreSeen() throws Exception {
+    cluster("x", VANISHES, VANISHES, VANISHES);
+    cluster("y", STAYS, STAYS, STAYS);
+    new Target("a/1", STAYS).single("pair", true, false);
+    new Target("a/2", VANISHES).single("pair", false, true);
+    new Target("b/1", VANISHES).single("alone", true, false);
+
+    assertFiring(
+        "alertname='LeveeBrokerGone',namespace='a',broker_name='mq'",
+        "alertname='LeveeBrokerGone',namespace='a',broker_name='pair'",
+        "alertname='LeveeBrokerGone',namespace='b',broker_name='alone'");
+  }
+
+  @Test
+  void singleBrokerThatDoesNotServeIsSeenBesideOneOfTheSameName() throws Exception {
+    new Target("a/1", STAYS).single("localhost", true, false);
+    new Target("a/2", STAYS).single("localhost", false, false);
+    new Target("b/1", STAYS).single("localhost", false, true);
+
+    assertFiring(
+        "alertname='LeveeNoActiveBroker',namespace='a',instance='2'",
+        "alertname='LeveeNoActiveBroker',namespace='b'");
+  }
+
+  @Test
+  void routineChangesFireNothing() throws Exception {
+    cluster("replaced", STAYS, STAYS, VANISHES);
+    new Target("a/new-address", "_x23 0x20").node("replaced", 3, false);
+    new Target("a/joining", STAYS).oldNode(0, false).has("levee_standby", 1);
+    new Target("upgrade/1", STAYS).oldNode(3, true);
+    new Target("upgrade/2", STAYS).node("u", 3, false);
+    new Target("upgrade/3", STAYS).node("u", 3, false);
+    new Target("names/1", STAYS).single("one", true, false);
+    new Target("names/2", STAYS).single("two", false, true);
+    new Target("surge/1", VANISHES).single("mq", true, false);
+    new Target("surge/2", "_x15 0x30").single("mq", true, false);
+
+    assertFiring();
+  }
+
+  @Test
+  void lostMemberOfRelease100IsSeen() throws Exception {
+    new Target("a/1", STAYS).oldNode(3, true);
+    new Target("a/2", STAYS).oldNode(3, false);
+
+    assertFiring("alertname='LeveeMemberMissing',namespace='a'");
+  }
+
+  @Test
+  void instancesOfOneNameInTwoNamespacesDoNotHideEachOther() throws Exception {
+    new Target("a/1", STAYS)
+        .has("levee_replica_leader_known", 0)
+        .has("levee_stalled{cause='disk_reserve'}", 1)
+        .has("levee_producers_blocked{reason='store_limit'}", 1)
+        .has("levee_producers_blocked{reason='memory_limit'}", 0)
+        .has("levee_backlog_messages", 9)
+        .has("levee_destination_messages{kind='queue',destination='q'}", 5);
+    new Target("b/1", STAYS)
+        .has("levee_replica_leader_known", 0)
+        .has("levee_replica_role{role='joining'}", 1)
+        .has("levee_local_disk_free_bytes", 1)
+        .has("levee_local_disk_limit_bytes", 9)
+        .has("levee_backlog_messages", 5)
+        .has("levee_destination_messages{kind='queue',destination='q'}", 5);
+
+    assertFiring(
+        "alertname='LeveeNoLeader',namespace='a',instance='1'",
+        "alertname='LeveeDiskFull',namespace='a',instance='1'",
+        "alertname='LeveeProducersBlocked',namespace='a',instance='1',reason='store_limit'",
+        "alertname='LeveeBacklogsOmitted',namespace='a',instance='1'",
+        "alertname='LeveeDiskFull',namespace='b',instance='1'",
+        "alertname='LeveeDiskLow',namespace='b',instance='1'");
+  }
+
+  /** Rules that wait for an hour count while they are pending. */
+  private void assertFiring(String... alerts) throws Exception {
+    String test =
+        """
+        rule_files: ['%s']
+        tests:
+          - interval: 1m
+            input_series: [%s]
+            promql_expr_test:
+              - expr: >-
+                  count by (alertname, namespace, instance, cluster_id, broker_name, reason)
+                  (ALERTS{alertstate="firing"} or ALERTS{alertname="LeveeBacklogsOmitted"})
+                eval_time: 40m
+                exp_samples: [%s]
+        """
+            .formatted(
+                Prometheus.RULES.toAbsolutePath(),
+                String.join(", ", series),
+                Stream.of(alerts)
+                    .map("{labels: \"{%s}\", value: 1}"::formatted)
+                    .collect(joining(", ")));
+    Path file = Files.writeString(directory.resolve("test.yml"), test);
+    Prometheus.promtool("", "test", "rules", file.toString());
+  }
+}
