@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The shipped rules under {@code promtool}, with brokers that share one job. Each test names all
- * alerts that fire. {@link PrometheusTest} checks that real brokers have these series.
+ * The shipped rules under {@code promtool}, with brokers that share one job. Tests name all alerts
+ * that fire. {@link PrometheusTest} checks that real brokers have these series.
  */
 @Tag("slow")
 final class AlertRulesTest {
@@ -179,6 +179,29 @@ final class AlertRulesTest {
         "alertname='LeveeDiskLow',namespace='b',instance='1'");
   }
 
+  @Test
+  void overdueScrubIsSeenOnAPodThatIsYoungerThanItsStore() throws Exception {
+    run(
+        """
+        rule_files: ['%s']
+        evaluation_interval: 1d
+        tests:
+          - interval: 1d
+            input_series:
+              - {series: 'levee_scrub_last_end{instance="moved"}', values: _x14 1x2}
+              - {series: 'levee_scrub_last_end{instance="new"}', values: _x14 0x2}
+              - {series: 'levee_scrub_last_end{instance="never"}', values: 0x16}
+              - {series: 'levee_live{instance="never"}', values: 1x16}
+            promql_expr_test:
+              - expr: count by (instance) (ALERTS{alertname="LeveeScrubOverdue",alertstate="firing"})
+                eval_time: 16d
+                exp_samples:
+                  - {labels: '{instance="moved"}', value: 1}
+                  - {labels: '{instance="never"}', value: 1}
+        """
+            .formatted(Prometheus.RULES.toAbsolutePath()));
+  }
+
   /** Rules that wait for an hour count while they are pending. */
   private void assertFiring(String... alerts) throws Exception {
     String test =
@@ -200,6 +223,10 @@ final class AlertRulesTest {
                 Stream.of(alerts)
                     .map("{labels: \"{%s}\", value: 1}"::formatted)
                     .collect(joining(", ")));
+    run(test);
+  }
+
+  private void run(String test) throws Exception {
     Path file = Files.writeString(directory.resolve("test.yml"), test);
     Prometheus.promtool("", "test", "rules", file.toString());
   }

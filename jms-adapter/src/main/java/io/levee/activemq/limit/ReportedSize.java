@@ -46,7 +46,17 @@ public final class ReportedSize {
   /** {@code usage} holds the broker's limits, or is null if there are none. */
   public ReportedSize(Path directory, SystemUsage usage) {
     this.directory = directory;
-    this.limitBytes = usage == null ? () -> 0 : () -> usage.getStoreUsage().getLimiter().getLimit();
+    SystemUsage owner = usage == null ? null : ownerOfLimit(usage);
+    this.limitBytes = owner == null ? () -> 0 : () -> owner.getStoreUsage().getLimit();
+  }
+
+  /**
+   * With {@code splitSystemUsageForProducersConsumers}, a change of the limit locks the producers'
+   * usage and then its parent. A send holds the parent's lock, so it must not ask the child.
+   */
+  private static SystemUsage ownerOfLimit(SystemUsage usage) {
+    boolean inherits = usage.getParent() != null && usage.getStoreUsage().getUsagePortion() == 1;
+    return inherits ? usage.getParent() : usage;
   }
 
   /**

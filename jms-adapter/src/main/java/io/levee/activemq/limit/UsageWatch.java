@@ -117,6 +117,11 @@ public final class UsageWatch {
   }
 
   private void check() {
+    // Asking a failed store for its size would report the failure to the broker again.
+    if (status.get().filter(open -> open.failure().isEmpty()).isEmpty()) {
+      reasons = Optional.of(Set.of());
+      return;
+    }
     List.of(store, temp, jobs).forEach(DiskLimit::followDisk);
     Set<FlowControlReason> found = EnumSet.noneOf(FlowControlReason.class);
     int storePercent = 100;

@@ -55,6 +55,24 @@ final class ReportedSizeTest {
     assertThat(told.get(1, TimeUnit.MINUTES)).isEqualTo(LIMIT);
   }
 
+  /** The child's lock, taken under the parent's, can deadlock with a change of the limit. */
+  @Test
+  void splitUsageReadsTheLimitFromItsParent() {
+    SystemUsage parent = usage();
+    SystemUsage producers = new SystemUsage(parent, "Producer");
+    producers.setStoreUsage(
+        new StoreUsage(parent.getStoreUsage(), "store") {
+          @Override
+          public long getLimit() {
+            throw new AssertionError("locked the child");
+          }
+        });
+
+    ReportedSize split = new ReportedSize(Path.of("store"), producers);
+
+    assertThat(split.of(status(7, 0, MIB), 0, 0, () -> 7)).isEqualTo(LIMIT);
+  }
+
   @Test
   void aStoreHasReachedItsLimitShortlyBeforeTheReserve() {
     assertThat(size.of(status(7, 576 * MIB, 512 * MIB), 0, 0, () -> LIMIT + 1)).isEqualTo(7);
