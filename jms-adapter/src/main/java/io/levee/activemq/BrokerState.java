@@ -3,6 +3,7 @@ package io.levee.activemq;
 import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.monitor.MonitoredBroker;
 import io.levee.activemq.registry.StoreHandle;
+import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreMetrics;
 import io.levee.store.cluster.ReplicaStatus;
@@ -11,6 +12,8 @@ import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.Locker;
 
@@ -22,6 +25,7 @@ final class BrokerState implements MonitoredBroker {
   private final BrokerNode node;
   private final int maxDestinations;
   private final File directory;
+  private final Supplier<Optional<Set<FlowControlReason>>> flowControl;
   private volatile Locker awaited;
   private volatile Optional<String> failure = Optional.empty();
 
@@ -32,13 +36,15 @@ final class BrokerState implements MonitoredBroker {
       StoreHandle handle,
       BrokerNode node,
       File directory,
-      int maxDestinations) {
+      int maxDestinations,
+      Supplier<Optional<Set<FlowControlReason>>> flowControl) {
     this.broker = broker;
     this.awaited = locker;
     this.handle = handle;
     this.node = node;
     this.directory = directory;
     this.maxDestinations = maxDestinations;
+    this.flowControl = flowControl;
   }
 
   void lockAcquired() {
@@ -112,5 +118,15 @@ final class BrokerState implements MonitoredBroker {
   @Override
   public int maxDestinations() {
     return maxDestinations;
+  }
+
+  @Override
+  public Optional<String> brokerName() {
+    return Optional.ofNullable(broker).map(BrokerService::getBrokerName);
+  }
+
+  @Override
+  public Optional<Set<FlowControlReason>> flowControlReasons() {
+    return flowControl.get();
   }
 }

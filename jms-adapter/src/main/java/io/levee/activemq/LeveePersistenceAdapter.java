@@ -10,6 +10,7 @@ import io.levee.activemq.lifecycle.StartSettings;
 import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
 import io.levee.activemq.lifecycle.TemporaryStorageSetup;
+import io.levee.activemq.limit.UsageWatch;
 import io.levee.activemq.monitor.MonitorEndpoint;
 import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.registry.BrokerStores;
@@ -21,6 +22,7 @@ import io.levee.activemq.replication.ReplicationRules;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import io.levee.activemq.temporary.TemporaryLists;
 import io.levee.store.Destination;
+import io.levee.store.FlowControlReason;
 import io.levee.store.StoreMetrics;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.File;
@@ -107,6 +109,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   private AdapterMBean mbean;
   private Locker defaultLocker;
   private BrokerState state;
+  private volatile Optional<UsageWatch> usageWatch = Optional.empty();
 
   /** Creates an adapter with the default settings. */
   public LeveePersistenceAdapter() {
@@ -176,9 +179,23 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       prepareDirectory();
     }
     Locker locker = isUseLock() ? getLocker() : null;
+    if (brokerService != null && usage != null) { // only a starting broker sets both
+      usageWatch =
+          Optional.of(
+              new UsageWatch(
+                  brokerService,
+                  getDirectory(),
+                  () -> handle.current().flatMap(open -> open.gate().status())));
+    }
     state =
         new BrokerState(
-            brokerService, locker, handle, node, getDirectory(), monitorMaxDestinations());
+            brokerService,
+            locker,
+            handle,
+            node,
+            getDirectory(),
+            monitorMaxDestinations(),
+            this::flowControlReasons);
     monitor.watch(state);
   }
 
@@ -254,6 +271,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     if (brokerService != null) {
       BrokerEditor.install(brokerService, handle, this::newJobSchedulers);
     }
+    usageWatch.ifPresent(UsageWatch::start);
     registerMBean();
     LOG.info("{}", lifecycle.startLine(place()));
   }
@@ -289,6 +307,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   @Override
   protected void doStop(ServiceStopper stopper) throws Exception {
     node.beforeStop(); // an adapter that fails to start stops before its broker does
+    usageWatch.ifPresent(UsageWatch::stop);
     try {
       lifecycle.close();
     } finally {
@@ -439,6 +458,15 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   public Optional<StoreMetrics> metrics() {
     return handle.metrics();
+  }
+
+  /**
+   * Returns why the broker blocks or refuses producers, as of the last half second. The set is
+   * empty if it does not, and absent on a standby and while the broker is stopped. {@code
+   * io.levee.micrometer.FlowControlMeters} publishes it.
+   */
+  public Optional<Set<FlowControlReason>> flowControlReasons() {
+    return usageWatch.flatMap(UsageWatch::reasons);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.levee.spring;
 
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.micrometer.FlowControlMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.micrometer.core.instrument.Tags;
@@ -52,6 +53,13 @@ final class MonitoringConfiguration {
     @ConditionalOnMissingBean
     StoreMeters leveeMeters(LeveePersistenceAdapter store) {
       return new StoreMeters(store::metrics, Tags.empty());
+    }
+
+    @Bean
+    @ConditionalOnBean(LeveePersistenceAdapter.class)
+    @ConditionalOnMissingBean
+    FlowControlMeters leveeFlowControlMeters(LeveePersistenceAdapter store) {
+      return new FlowControlMeters(store::flowControlReasons, Tags.empty());
     }
 
     @Bean

@@ -1,10 +1,12 @@
 package io.levee.activemq.monitor;
 
+import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreMetrics;
 import io.levee.store.cluster.ReplicaStatus;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * What the endpoint reads of a broker. Thread-safe; {@link #phase}, {@link #isReplicated} and
@@ -53,4 +55,14 @@ public interface MonitoredBroker {
 
   /** The most destinations that get their own series. */
   int maxDestinations();
+
+  /** Empty without a broker. Never blocks. */
+  default Optional<String> brokerName() {
+    return Optional.empty();
+  }
+
+  /** Why producers are blocked; no set while the store is closed. Never blocks. */
+  default Optional<Set<FlowControlReason>> flowControlReasons() {
+    return Optional.empty();
+  }
 }
