@@ -16,6 +16,7 @@ import io.levee.leveldb.edit.Edit;
 import io.levee.leveldb.edit.Editor;
 import io.levee.leveldb.edit.StoreEditor;
 import io.levee.leveldb.edit.Subject;
+import io.levee.store.StoreException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,8 +87,18 @@ public final class BrokerEditor implements Editor {
     } catch (IOException | RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new IOException(Objects.requireNonNullElse(e.getMessage(), e.toString()), e);
+      throw new IOException(reason(e), e);
     }
+  }
+
+  /** Prefers the store's reason, because the broker reports every failed commit as a rollback. */
+  static String reason(Throwable failure) {
+    for (Throwable each = failure; each != null; each = each.getCause()) {
+      if (each instanceof StoreException) {
+        return each.getMessage();
+      }
+    }
+    return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
   }
 
   private static List<Object> kindAndPlace(Edit edit) {

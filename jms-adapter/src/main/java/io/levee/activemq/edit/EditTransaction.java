@@ -1,17 +1,24 @@
 package io.levee.activemq.edit;
 
+import io.levee.activemq.destination.DestinationStore;
+import io.levee.activemq.limit.BrokerTransactions;
 import io.levee.activemq.registry.BrokerStores;
+import io.levee.store.CommitDurability;
+import io.levee.store.MessageStore;
+import io.levee.store.StoreException;
+import io.levee.store.StoreTransaction;
 import java.io.IOException;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Topic;
-import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ConnectionId;
 import org.apache.activemq.command.LocalTransactionId;
 import org.apache.activemq.command.Message;
@@ -35,7 +42,7 @@ final class EditTransaction implements AutoCloseable {
   private final ProducerBrokerExchange producer = new ProducerBrokerExchange();
   private final Broker broker;
   private final BrokerStores stores;
-  private int sends;
+  private final Map<io.levee.store.Destination, Destination> targets = new HashMap<>();
 
   EditTransaction(Broker broker, BrokerStores stores) throws Exception {
     this.broker = broker;
@@ -60,40 +67,71 @@ final class EditTransaction implements AutoCloseable {
   }
 
   /**
-   * Sends a copy through the broker's plug-ins and virtual destinations.
+   * Sends a copy to the target itself. As in a stopped store, no virtual destination forwards it:
+   * that could give other queues the message again, or return it to its source.
    *
-   * @return false if no destination will store it
+   * @return false if the target will not store it
    */
-  boolean resend(Message original, ActiveMQDestination target) throws Exception {
+  boolean resend(Message original, io.levee.store.Destination place) throws Exception {
+    Destination target = targets.get(place);
+    if (target == null) {
+      target = open(place);
+      targets.put(place, target);
+    }
     Message copy = original.copy();
+    copy.setDestination(target.getActiveMQDestination());
+    copy.setOriginalDestination(null);
+    forget(copy, target);
     copy.setOriginalDestination(original.getDestination());
     copy.setOriginalTransactionId(original.getTransactionId());
-    copy.setDestination(target);
     copy.setTransactionId(id);
     copy.setMemoryUsage(null);
     copy.setRedeliveryCounter(0);
+    copy.setBrokerInTime(System.currentTimeMillis());
     copy.getMessageId().setDataLocator(null);
-    broker.send(producer, copy);
-    List<io.levee.store.Destination> sent = stores.transactions().sentIn(id, sends);
-    sends += sent.size();
-    for (io.levee.store.Destination place : sent) {
-      forget(original, BrokerEditor.region(broker, place));
+    int before = stores.transactions().countSends(id);
+    context.setTransaction(BrokerTransactions.get(broker, context, id));
+    try {
+      target.send(producer, copy);
+    } finally {
+      context.setTransaction(null);
     }
-    return !sent.isEmpty();
+    return stores.transactions().countSends(id) > before;
+  }
+
+  /** A commit leaves out the copies for a target that is gone, so this one must fail instead. */
+  private Destination open(io.levee.store.Destination place) throws Exception {
+    broker.addDestination(context, BrokerEditor.name(place), false);
+    DestinationStore store = stores.find(place).orElse(null);
+    Destination target = BrokerEditor.region(broker, place);
+    if (store == null || target == null) {
+      throw new IOException("it was removed");
+    }
+    MessageStore messages = stores.gate().unguarded();
+    Consumer<StoreTransaction> check =
+        any -> {
+          if (store.isRemoved() || !store.hasReaders(messages)) {
+            throw new StoreException(
+                StoreException.Code.UNKNOWN_DESTINATION,
+                place + " or its last subscription was removed. Run the command again.");
+          }
+        };
+    stores.transactions().perform(id, CommitDurability.SYNC, collected -> collected.join(check));
+    return target;
   }
 
   /** A destination that has had the message before would drop it, now or as a dead letter. */
-  private static void forget(Message message, Destination destination) {
-    if (destination instanceof Queue queue) {
-      queue.getMessages().rollback(message.getMessageId());
-    } else if (destination instanceof Topic topic) {
+  private static void forget(Message copy, Destination target) {
+    if (target instanceof Queue queue) {
+      queue.getMessages().rollback(copy.getMessageId());
+    } else if (target instanceof Topic topic) {
       topic
           .getDurableTopicSubs()
           .values()
-          .forEach(subscription -> subscription.getPending().rollback(message.getMessageId()));
+          .forEach(subscription -> subscription.getPending().rollback(copy.getMessageId()));
     }
-    if (destination != null && destination.getDeadLetterStrategy() != null) {
-      destination.getDeadLetterStrategy().rollback(message);
+    if (target.getDeadLetterStrategy() != null) {
+      target.getDeadLetterStrategy().rollback(copy);
     }
   }
 

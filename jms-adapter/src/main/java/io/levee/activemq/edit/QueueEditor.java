@@ -1,7 +1,6 @@
 package io.levee.activemq.edit;
 
 import io.levee.activemq.cursor.LaneScan;
-import io.levee.activemq.limit.Refusals;
 import io.levee.activemq.queue.QueueStoreAdapter;
 import io.levee.activemq.registry.BrokerStores;
 import io.levee.leveldb.edit.Edit;
@@ -12,7 +11,6 @@ import io.levee.store.Destination;
 import io.levee.store.DestinationInfo;
 import io.levee.store.PageRequest;
 import io.levee.store.Position;
-import io.levee.store.StoreException;
 import io.levee.store.StoredMessage;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,7 +30,11 @@ final class QueueEditor {
   private static final long BATCH_BYTES = 4 << 20;
 
   /** A message as it was just read from the store. */
-  private record Item(Edit edit, Message message) {}
+  private record Item(Edit edit, Message message) {
+    boolean moves() {
+      return edit.operation().target().isPresent();
+    }
+  }
 
   private final Broker broker;
   private final BrokerStores stores;
@@ -144,77 +146,105 @@ final class QueueEditor {
     }
   }
 
+  /** Commits all items but those that their target refuses or a consumer has. */
   private void change(List<Item> items) throws Exception {
-    if (items.isEmpty()) {
-      return;
-    }
-    if (items.stream().anyMatch(item -> item.edit().operation().target().isPresent())) {
+    if (items.stream().anyMatch(Item::moves)) {
       requireRoom(null);
     }
-    List<Message> messages = items.stream().map(Item::message).toList();
-    QueueClaims claims = new QueueClaims(queue, store);
-    try {
-      claims.take(messages);
-      List<Item> claimed = new ArrayList<>();
-      for (Item item : items) {
-        if (claims.has(item.message())) {
-          claimed.add(item);
-        } else {
-          item.edit().leave(isStored(item) ? BrokerEditor.DISPATCHED : Edit.GONE);
-        }
-      }
-      commitAround(claimed, claims);
-    } finally {
-      claims.end(messages);
-    }
-  }
-
-  /** Commits all items but those that the broker refuses. */
-  private void commitAround(List<Item> items, QueueClaims claims) throws Exception {
     for (List<Item> rest = items; !rest.isEmpty(); ) {
-      int refused = commit(rest, claims);
+      int refused = attempt(rest);
       if (refused == rest.size()) {
         return;
       }
-      commitAround(rest.subList(0, refused), claims);
+      change(rest.subList(0, refused));
       rest = rest.subList(refused + 1, rest.size());
     }
   }
 
-  /** Commits all items and returns their number, or none and the index of a refused one. */
-  private int commit(List<Item> items, QueueClaims claims) throws Exception {
-    try (EditTransaction transaction = new EditTransaction(broker, stores)) {
-      for (int i = 0; i < items.size(); i++) {
-        if (!resend(items.get(i), transaction)) {
-          return i;
+  /**
+   * Returns the index of a refused item, and has changed nothing then; otherwise their number. It
+   * claims the messages last, because giving one back can change its place in the queue.
+   */
+  private int attempt(List<Item> items) throws Exception {
+    QueueClaims claims = new QueueClaims(queue, store);
+    try {
+      List<Item> claimed;
+      try (EditTransaction transaction = new EditTransaction(broker, stores)) {
+        int accepted = resend(items, transaction);
+        if (accepted < items.size()) {
+          return accepted;
         }
-        transaction.remove(queue, items.get(i).message());
+        client.requireWaiting();
+        claimed = claim(items, claims);
+        if (claimed.size() == items.size() || items.stream().noneMatch(Item::moves)) {
+          commit(claimed, transaction, claims);
+          return items.size();
+        }
       }
-      client.requireWaiting();
-      try {
-        transaction.commit();
-      } catch (Exception e) {
-        if (!isStored(items.get(0))) { // only a step after the commit has failed
-          items.forEach(item -> removed(item, claims));
+      try (EditTransaction transaction = new EditTransaction(broker, stores)) {
+        if (resend(claimed, transaction) < claimed.size()) {
+          throw new IOException("A target has begun to refuse messages. Run the command again.");
         }
-        throw e;
+        commit(claimed, transaction, claims);
+        return items.size();
+      }
+    } finally {
+      claims.end(items.stream().map(Item::message).toList());
+    }
+  }
+
+  private List<Item> claim(List<Item> items, QueueClaims claims) throws Exception {
+    claims.take(items.stream().map(Item::message).toList());
+    List<Item> claimed = new ArrayList<>();
+    for (Item item : items) {
+      if (claims.has(item.message())) {
+        claimed.add(item);
+      } else {
+        item.edit().leave(isStored(item) ? BrokerEditor.DISPATCHED : Edit.GONE);
       }
     }
+    return claimed;
+  }
+
+  private void commit(List<Item> items, EditTransaction transaction, QueueClaims claims)
+      throws Exception {
+    if (items.isEmpty()) {
+      return;
+    }
+    for (Item item : items) {
+      transaction.remove(queue, item.message());
+    }
+    client.requireWaiting();
+    try {
+      transaction.commit();
+    } catch (Exception e) {
+      if (!isStored(items.get(0))) { // only a step after the commit has failed
+        items.forEach(item -> removed(item, claims));
+      }
+      throw e;
+    }
     items.forEach(item -> removed(item, claims));
-    return items.size();
+  }
+
+  /** Returns how many were accepted before the first refusal. */
+  private int resend(List<Item> items, EditTransaction transaction) throws IOException {
+    int accepted = 0;
+    while (accepted < items.size() && resend(items.get(accepted), transaction)) {
+      accepted++;
+    }
+    return accepted;
   }
 
   private boolean resend(Item item, EditTransaction transaction) throws IOException {
     Optional<Destination> target = item.edit().operation().target();
     try {
-      if (target.isEmpty() || transaction.resend(item.message(), BrokerEditor.name(target.get()))) {
+      if (target.isEmpty() || transaction.resend(item.message(), target.get())) {
         return true;
       }
       item.edit().leave("the broker would not store it in " + target.get());
     } catch (Exception e) {
       requireRoom(e);
-      String why = Refusals.find(e).map(StoreException::getMessage).orElseGet(e::toString);
-      item.edit().leave(target.orElseThrow() + " has refused it: " + why);
+      item.edit().leave(target.orElseThrow() + " has refused it: " + BrokerEditor.reason(e));
     }
     return false;
   }

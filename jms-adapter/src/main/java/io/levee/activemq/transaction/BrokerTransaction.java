@@ -51,7 +51,6 @@ public final class BrokerTransaction implements BranchWork {
   private final TransactionLimits limits;
   private final WriteAheadBodies messages;
   private final List<Addition> additions = new ArrayList<>();
-  private final List<Destination> targets = new ArrayList<>(2);
   private final Set<DurableAck> durableAcks = new HashSet<>();
   private final Set<Object> names = ConcurrentHashMap.newKeySet(); // locked against removal
 
@@ -91,7 +90,6 @@ public final class BrokerTransaction implements BranchWork {
       Consumer<Receipt.Outcome> announcement) {
     int index = messages.size();
     messages.add(messageId, message);
-    targets.add(destination.place());
     names.add(destination.place());
     steps.add(
         tx -> {
@@ -133,9 +131,8 @@ public final class BrokerTransaction implements BranchWork {
         });
   }
 
-  /** The destination of each message that was added after the first {@code skipped}. */
-  synchronized List<Destination> targetsAfter(int skipped) {
-    return List.copyOf(targets.subList(skipped, targets.size()));
+  synchronized int countSends() {
+    return messages.size();
   }
 
   /** Does not wait for a running commit. */

@@ -10,7 +10,6 @@ import io.levee.store.BranchId;
 import io.levee.store.CommitDurability;
 import io.levee.store.Destination;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -127,12 +126,10 @@ public final class TransactionStoreAdapter implements TransactionStore {
     }
   }
 
-  /**
-   * Where the open transaction {@code id} will store each message after its first {@code skipped}.
-   */
-  public List<Destination> sentIn(TransactionId id, int skipped) {
+  /** How many messages the open transaction {@code id} has collected. */
+  public int countSends(TransactionId id) {
     BrokerTransaction transaction = open.get(id);
-    return transaction == null ? List.of() : transaction.targetsAfter(skipped);
+    return transaction == null ? 0 : transaction.countSends();
   }
 
   /** Whether a transaction that is not yet committed or prepared uses {@code place}. */

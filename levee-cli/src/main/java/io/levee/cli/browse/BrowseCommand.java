@@ -5,6 +5,7 @@ import io.levee.cli.admin.Ownership;
 import io.levee.cli.admin.SnapshotInfo;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.message.Bookmark;
@@ -54,7 +55,7 @@ import picocli.CommandLine.Spec;
     })
 public final class BrowseCommand implements Callable<Integer> {
 
-  /** A longer listing is read from a copy, because a pager can stall it for any time. */
+  /** A longer listing is read from a copy, so that it can wait for a pager. */
   private static final int BRIEF_LIMIT = 500;
 
   private static final long MAX_SHOWN_BYTES = 1L << 30;
@@ -120,11 +121,13 @@ public final class BrowseCommand implements Callable<Integer> {
     selection.validate(spec);
     filter.validate(spec);
     StorePlace place = StorePlace.in(directory, output::warn);
-    try (Inspection inspection =
+    try (HeldOutput held = new HeldOutput(spec.commandLine());
+        Inspection inspection =
             limit <= BRIEF_LIMIT
                 ? Inspection.openBriefly(place, output::progressBar)
                 : Inspection.open(place, output::progressBar);
         MessageStore store = inspection.openStore()) {
+      held.holdIf(inspection.isRunning() && limit <= BRIEF_LIMIT);
       MessageSource whole = Sources.resolve(store, sourceName, subscription);
       MessageSource source = filter.narrow(whole).orElse(whole);
       Bookmark start = start(source);

@@ -13,6 +13,8 @@ import io.levee.cli.console.Printable;
 import io.levee.cli.console.ProgressBar;
 import io.levee.cli.message.Bookmark;
 import io.levee.cli.message.DelayFilter;
+import io.levee.cli.message.DestinationSource;
+import io.levee.cli.message.FoundMessage;
 import io.levee.cli.message.MessageSource;
 import io.levee.cli.message.Selection;
 import io.levee.engine.Engine;
@@ -23,7 +25,9 @@ import io.levee.leveldb.edit.Subject;
 import io.levee.leveldb.edit.UnknownOutcomeException;
 import io.levee.leveldb.read.DelayedJobs;
 import io.levee.store.Destination.Kind;
+import io.levee.store.DestinationInfo;
 import io.levee.store.MessageStore;
+import io.levee.store.Position;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -81,6 +85,7 @@ abstract class EditCommand implements Callable<Integer> {
   private final Verb verb;
   private EditRun writing;
   private Edit purge;
+  private Optional<DestinationInfo> planned = Optional.empty();
   private boolean purgesQueue;
 
   EditCommand(Verb verb) {
@@ -205,6 +210,9 @@ abstract class EditCommand implements Callable<Integer> {
       throws IOException {
     boolean planning = writer.isEmpty();
     MessageSource source = source(store);
+    if (planning && running && source instanceof DestinationSource destination) {
+      planned = Optional.of(destination.info());
+    }
     Optional<MessageSource> narrowed = filter.narrow(source);
     List<MessageSource> parts =
         narrowed.isPresent() ? List.of(narrowed.get()) : parts(source, selection);
@@ -236,6 +244,16 @@ abstract class EditCommand implements Callable<Integer> {
     }
   }
 
+  /** The operator has not confirmed what a running store has received since the plan. */
+  private boolean isNewerThanThePlan(FoundMessage message) {
+    if (planned.isEmpty() || message.stored().isEmpty()) {
+      return false;
+    }
+    Position position = message.stored().get().position();
+    return position.destinationId() != planned.get().id()
+        || position.sequence() > planned.get().lastSequence();
+  }
+
   private static boolean isKind(Subject subject, Kind kind) {
     return subject instanceof Subject.Whole whole && whole.destination().kind() == kind;
   }
@@ -255,7 +273,9 @@ abstract class EditCommand implements Callable<Integer> {
             Bookmark.START,
             progress,
             message -> {
-              run.add(message);
+              if (!isNewerThanThePlan(message)) {
+                run.add(message);
+              }
               return run.changed() < limit();
             });
     if (!missing.isEmpty()) {

@@ -70,11 +70,11 @@ sealed interface EditWriter {
     /** A broker loads each message. */
     @Override
     public long bytes(Change change, FoundMessage message) {
-      long names =
+      int names =
           change.operation().subject().place().length()
               + change.operation().target().map(it -> it.name().length()).orElse(0)
               + message.id().orElse("").length();
-      return Math.max(change.bytes(), message.body().size()) + NAME_WEIGHT * names;
+      return Math.max(change.bytes(), message.body().size()) + (long) NAME_WEIGHT * names;
     }
 
     @Override

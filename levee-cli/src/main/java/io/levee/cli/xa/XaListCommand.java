@@ -9,6 +9,7 @@ import io.levee.cli.admin.BranchPages;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Plural;
 import io.levee.cli.console.Printable;
@@ -57,9 +58,10 @@ final class XaListCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter err = spec.commandLine().getErr();
     StorePlace place = StorePlace.in(directory, line -> err.println(Printable.of(line)));
-    PrintWriter out = spec.commandLine().getOut();
-    try (Inspection inspection = Inspection.openBriefly(place, () -> Output.progressBarOn(err));
+    try (HeldOutput held = new HeldOutput(spec.commandLine());
+        Inspection inspection = Inspection.openBriefly(place, () -> Output.progressBarOn(err));
         MessageStore store = inspection.openStore()) {
+      PrintWriter out = held.holdIf(inspection.isRunning());
       PartIndex index = new PartIndex(store);
       if (json) {
         printJson(store.dtx(), index, out);

@@ -6,6 +6,7 @@ import io.levee.activemq.xa.PartIndex;
 import io.levee.cli.admin.Inspection;
 import io.levee.cli.admin.StorePlace;
 import io.levee.cli.console.Exit;
+import io.levee.cli.console.HeldOutput;
 import io.levee.cli.console.Output;
 import io.levee.cli.console.Printable;
 import io.levee.store.BranchId;
@@ -25,7 +26,9 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
     name = "show",
@@ -60,12 +63,15 @@ final class XaShowCommand implements Callable<Integer> {
 
   @Mixin private Output output;
 
+  @Spec private CommandSpec spec;
+
   @Override
   public Integer call() throws IOException {
     StorePlace place = StorePlace.in(directory, output::warn);
-    PrintWriter out = output.out();
-    try (Inspection inspection = Inspection.openBriefly(place, output::progressBar);
+    try (HeldOutput held = new HeldOutput(spec.commandLine());
+        Inspection inspection = Inspection.openBriefly(place, output::progressBar);
         MessageStore store = inspection.openStore()) {
+      PrintWriter out = held.holdIf(inspection.isRunning());
       BranchInfo branch = ChosenBranches.require(store.dtx(), id, place.path());
       PartIndex index = new PartIndex(store);
       if (output.isJson()) {

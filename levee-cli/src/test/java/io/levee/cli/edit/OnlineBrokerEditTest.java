@@ -1,8 +1,10 @@
 package io.levee.cli.edit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.activemq.destination.DestinationStore;
 import io.levee.cli.Levee;
 import io.levee.cli.RunningBroker;
 import io.levee.cli.console.Exit;
@@ -12,29 +14,36 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageFormatRuntimeException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
 import org.apache.activemq.ActiveMQXAConnectionFactory;
-import org.apache.activemq.broker.BrokerPlugin;
-import org.apache.activemq.broker.BrokerPluginSupport;
 import org.apache.activemq.broker.BrokerService;
-import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.BaseDestination;
+import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.RegionBroker;
 import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.policy.IndividualDeadLetterStrategy;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
+import org.apache.activemq.broker.region.virtual.CompositeQueue;
+import org.apache.activemq.broker.region.virtual.VirtualDestination;
+import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
@@ -218,35 +227,80 @@ final class OnlineBrokerEditTest {
     assertNothingIsLeft();
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"BEYOND_THE_MEMORY_LIMIT", "IN_A_VM_CURSOR"})
-  void messagesThatTheTargetRefusesOrDropsStayDeliverable(Backlog backlog) throws Exception {
-    BrokerPlugin choosy =
-        new BrokerPluginSupport() {
-          @Override
-          public void send(
-              ProducerBrokerExchange producer, org.apache.activemq.command.Message message)
-              throws Exception {
-            int number =
-                message.getDestination().equals(PARKED) ? (int) message.getProperty("n") : 2;
-            if (number % 100 == 0) {
-              throw new SecurityException("not that one");
-            } else if (number % 100 != 1) {
-              super.send(producer, message);
-            }
+  @Test
+  void messagesThatTheTargetRefusesStayInTheirPlaces() throws Exception {
+    fill(Backlog.BEYOND_THE_MEMORY_LIMIT);
+    intercept(
+        PARKED,
+        number -> {
+          if (number % 100 == 0) {
+            throw new MessageFormatRuntimeException("not that one");
           }
-        };
-    setUp = service -> service.setPlugins(new BrokerPlugin[] {choosy});
-    fill(backlog);
+        });
 
     assertThat(edit("move,orders,--to,parked,--selector,n % 100 < 50", Exit.BAD))
-        .contains("Moved 432 ", "Left 9 messages: queue://parked has refused it", "not that one")
-        .contains("Left 9 messages: the broker would not store it");
+        .contains("Moved 441 ", "Left 9 messages: queue://parked has refused it: not that one");
 
-    assertThat(drain(PARKED)).isEqualTo(numbers(n -> n % 100 > 1 && n % 100 < 50));
-    assertThat(drain(ORDERS))
-        .containsExactlyInAnyOrderElementsOf(numbers(n -> n % 100 <= 1 || n % 100 >= 50));
+    assertThat(drain(PARKED)).isEqualTo(numbers(n -> n % 100 > 0 && n % 100 < 50));
+    assertThat(drain(ORDERS)).isEqualTo(numbers(n -> n % 100 == 0 || n % 100 >= 50));
     assertNothingIsLeft();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BEYOND_THE_MEMORY_LIMIT", "IN_A_VM_CURSOR"})
+  void aMoveFailsAndLosesNothingIfItsTargetIsRemoved(Backlog backlog) throws Exception {
+    fill(backlog);
+    DestinationStore target =
+        (DestinationStore)
+            broker.service().getDestination(new ActiveMQQueue("gone")).getMessageStore();
+    intercept(
+        new ActiveMQQueue("gone"),
+        number -> {
+          if (number == 600) {
+            assertThatCode(target::remove).doesNotThrowAnyException();
+          }
+        });
+
+    Levee.Result result = run("move,orders,--to,gone,--selector,n % 2 = 0,--yes");
+
+    assertThat(result.err()).anyMatch(line -> line.contains("was removed"));
+    assertThat(result.status()).isEqualTo(Exit.FAILED);
+    assertThat(drain(ORDERS)).containsExactlyInAnyOrderElementsOf(numbers(n -> true));
+    assertNothingIsLeft();
+  }
+
+  /** Shows {@code action} the number of each message that is sent to {@code queue}. */
+  private void intercept(ActiveMQQueue queue, IntConsumer action) throws Exception {
+    ((BaseDestination) broker.service().getDestination(queue))
+        .setMessageInterceptorStrategy(
+            (producer, message) -> {
+              try {
+                action.accept((int) message.getProperty("n"));
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
+  }
+
+  @Test
+  void aVirtualTargetForwardsNothing() throws Exception {
+    CompositeQueue composite = new CompositeQueue();
+    composite.setName(PARKED.getPhysicalName());
+    composite.setForwardOnly(false);
+    composite.setForwardTo(List.of(ORDERS, DLQ));
+    VirtualDestinationInterceptor virtual = new VirtualDestinationInterceptor();
+    virtual.setVirtualDestinations(new VirtualDestination[] {composite});
+    setUp = service -> service.setDestinationInterceptors(new DestinationInterceptor[] {virtual});
+    start();
+    send(ORDERS, 0, 2);
+    session.createDurableSubscriber(EVENTS, "audit").close();
+
+    edit("move,orders,--to,parked,--selector,n = 0", Exit.DONE);
+    edit("move,orders,--to,topic://events,--all", Exit.DONE);
+
+    assertThat(List.of(size(ORDERS), size(PARKED), size(DLQ))).containsExactly(0L, 1L, 0L);
+    assertThat(next(session.createConsumer(PARKED))).isZero();
+    assertThat(next(session.createDurableSubscriber(EVENTS, "audit"))).isOne();
   }
 
   @Test
@@ -268,16 +322,28 @@ final class OnlineBrokerEditTest {
   }
 
   @Test
-  void aRetriedDeadLetterCanFailAndBeRetriedAgain() throws Exception {
+  void aReturnedDeadLetterCanFailAgain() throws Exception {
+    PolicyEntry policy = new PolicyEntry();
+    IndividualDeadLetterStrategy strategy = new IndividualDeadLetterStrategy();
+    strategy.setQueuePrefix("dead.");
+    policy.setDeadLetterStrategy(strategy);
+    PolicyMap policies = new PolicyMap();
+    policies.put(ORDERS, policy);
+    setUp = service -> service.setDestinationPolicy(policies);
     start();
     send(ORDERS, 0, 1);
-    for (int round = 0; round < 2; round++) {
+    List<String> retry = List.of("dlq retry,dead.orders,--all");
+    List<String> detour =
+        List.of("move,dead.orders,--to,parked,--all", "move,parked,--to,orders,--all");
+    for (List<String> wayBack : List.of(retry, detour, retry)) {
       try (MessageConsumer consumer = session.createConsumer(ORDERS)) {
         assertThat(next(consumer)).isZero();
         session.rollback();
-        await().until(() -> size(DLQ) == 1 && size(ORDERS) == 0);
+        await().until(() -> size(ORDERS) == 0);
       }
-      assertThat(edit("dlq retry,--all", Exit.DONE)).contains("1 message to queue://orders");
+      for (String command : wayBack) {
+        assertThat(edit(command, Exit.DONE)).contains(" 1 message from");
+      }
     }
 
     assertThat(drain(ORDERS)).containsExactly(0);

@@ -9,11 +9,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.levee.cli.BranchStore;
 import io.levee.cli.Levee;
+import io.levee.cli.browse.BrowseCommand;
 import io.levee.cli.console.Exit;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Leadership;
 import io.levee.leveldb.cluster.Replica;
+import io.levee.leveldb.edit.StoreEditor;
 import io.levee.store.Destination;
 import io.levee.store.MessageStore;
 import io.levee.store.PageRequest;
@@ -24,7 +26,11 @@ import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaOptions;
 import io.levee.testkit.process.Ports;
+import java.io.FilterWriter;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +39,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** The edits with {@code --online} on an application's store. */
 final class OnlineEditTest {
@@ -126,6 +133,49 @@ final class OnlineEditTest {
 
       assertThat(bodies(store, ORDERS)).containsExactly("first");
       assertThat(store.dtx().find(branch(1))).isEmpty();
+    }
+  }
+
+  @Test
+  void aMessageThatArrivesAfterThePlanIsNotSelected() {
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(directory, OPTIONS)) {
+      fill(store, "planned");
+      store.acceptEdits(
+          (edits, client) -> {
+            if (edits.isEmpty()) { // the command's first request follows its plan's snapshot
+              fill(store, "later");
+            }
+            new StoreEditor(store).apply(edits, client);
+          });
+
+      succeed("move DIR orders --to parked --all --yes");
+
+      assertThat(bodies(store, ORDERS)).containsExactly("later");
+    }
+  }
+
+  /** The test plays the pager, and closes the store when it gets the first output. */
+  @Test
+  @SuppressWarnings("try") // closed early on purpose
+  void aListingIsPrintedOnlyAfterItsLastRead() {
+    StringWriter shown = new StringWriter();
+    try (MessageStore store = open("a", "b".repeat(600_000), "c".repeat(600_000))) {
+      Writer pager =
+          new FilterWriter(shown) {
+            @Override
+            public void write(String text, int offset, int length) throws IOException {
+              store.close();
+              super.write(text, offset, length);
+            }
+          };
+      int status =
+          new CommandLine(new BrowseCommand())
+              .setOut(new PrintWriter(pager))
+              .setErr(new PrintWriter(new StringWriter()))
+              .execute(directory.toString(), "orders");
+
+      assertThat(status).isEqualTo(Exit.DONE);
+      assertThat(shown.toString()).contains("ccc");
     }
   }
 
