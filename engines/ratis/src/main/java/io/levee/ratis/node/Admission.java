@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides from the peers' reports which cluster a node belongs to, and refuses settings that do not
@@ -27,16 +28,33 @@ import java.util.stream.Collectors;
  */
 record Admission(Identity self, List<Peer> listed, Survey others) {
 
-  /** Refuses what a majority of the listed peers contradicts. One odd peer is its own problem. */
-  void requireFit() {
+  /**
+   * Refuses TLS settings with which a majority of the listed peers cannot be reached. Only for the
+   * start: later, it means that certificates are being replaced, and the node waits for that.
+   */
+  void requireMatchingTls() {
     List<String> tls =
-        others.errors().values().stream()
-            .filter(error -> TransportSecurity.handshakeProblem(error).isPresent())
+        handshakeErrors()
+            .filter(error -> !TransportSecurity.isPeerCertificateOutOfDate(error))
             .map(ControlException::getMessage)
             .toList();
     if (isMajority(tls.size())) {
       throw refusal("Node %s cannot connect to its peers. %s".formatted(id(), tls.get(0)));
     }
+  }
+
+  private Stream<ControlException> handshakeErrors() {
+    return others.errors().values().stream()
+        .filter(error -> TransportSecurity.handshakeProblem(error).isPresent());
+  }
+
+  /** Whether the node waits for something that only an operator can fix. */
+  boolean hasTlsProblem() {
+    return handshakeErrors().findAny().isPresent();
+  }
+
+  /** Refuses what a majority of the listed peers contradicts. One odd peer is its own problem. */
+  void requireFit() {
     self.clusterId().ifPresent(this::requireSameCluster);
     others.leader().ifPresent(this::requireSameAddresses);
   }

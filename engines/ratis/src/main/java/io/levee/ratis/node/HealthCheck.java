@@ -73,14 +73,15 @@ final class HealthCheck {
             case LEADER -> "leads term " + raft.term() + ".";
             case JOINING -> "waits for 'levee cluster add " + node.self() + "'.";
             default -> "follows node " + raft.leaderId().orElse("?") + ".";
-          });
+          },
+          false);
     } else if (System.nanoTime() - healthyNanos > GRACE_NANOS) {
       if (unusedLeader) {
         Handover.run(node, raft, true);
       } else {
         Admission admission = joining.ask();
         admission.requireFit();
-        report("has no leader. " + admission.waitingFor());
+        report("has no leader. " + admission.waitingFor(), admission.hasTlsProblem());
         offerMembers(member);
       }
       healthyNanos = System.nanoTime();
@@ -224,10 +225,14 @@ final class HealthCheck {
     }
   }
 
-  private void report(String state) {
+  private void report(String state, boolean warn) {
     if (!state.equals(reported)) {
       reported = state;
-      log.info("Node {} {}", node.self().id(), state);
+      if (warn) {
+        log.warn("Node {} {}", node.self().id(), state);
+      } else {
+        log.info("Node {} {}", node.self().id(), state);
+      }
     }
   }
 }

@@ -18,6 +18,7 @@ import io.levee.ratis.log.ReplicaStore;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
@@ -65,6 +66,7 @@ final class Joining {
     hasSingleStore = identity.founding().isEmpty() && checkUnclaimed();
     requireOwnAddress();
     Admission admission = ask();
+    admission.requireMatchingTls();
     admission.requireFit();
     firstSurvey = admission.others();
     if (identity.founding().isEmpty()) {
@@ -105,6 +107,7 @@ final class Joining {
                       .formatted(peer, report.identity().node().id()));
             });
     RaftServers.requireBindable(node.options());
+    LoopbackCheck.problem(node.options(), InetAddress::getByName).ifPresent(log::warn);
   }
 
   /** The answers of the listed peers at the start. */
@@ -137,7 +140,7 @@ final class Joining {
       Optional<InitialMembership> cluster =
           admission.findCluster(hasSingleStore, node.options().rejoinEmpty());
       if (cluster.isEmpty()) {
-        waitFor(admission.waitingFor());
+        waitFor(admission);
         return;
       }
       record(identity.in(cluster.get()));
@@ -184,7 +187,7 @@ final class Joining {
             .filter(report -> report.identity().clusterId().equals(identity.clusterId()))
             .map(NodeReport::status);
     if (!founder && leader.isEmpty() && !node.options().rejoinEmpty()) {
-      waitFor(admission.waitingFor());
+      waitFor(admission);
       return Optional.empty();
     }
     Optional<Replacement> copy;
@@ -222,10 +225,15 @@ final class Joining {
     identity = next;
   }
 
-  private void waitFor(String what) {
+  private void waitFor(Admission admission) {
+    String what = admission.waitingFor();
     if (!what.equals(waitingFor)) {
       waitingFor = what;
-      log.info("Node {}: {}", node.self().id(), what);
+      if (admission.hasTlsProblem()) {
+        log.warn("Node {}: {}", node.self().id(), what);
+      } else {
+        log.info("Node {}: {}", node.self().id(), what);
+      }
     }
   }
 

@@ -36,8 +36,7 @@ final class HandshakeProblems {
       return "The node does not use TLS, but this side does. Use TLS on all nodes and admin"
           + " commands, or on none.";
     }
-    if (has(failure, CertificateExpiredException.class)
-        || has(failure, CertificateNotYetValidException.class)) {
+    if (isOutOfDate(failure)) {
       return "The node's certificate has expired or is not valid yet (%s). Renew it, or correct the clocks."
           .formatted(detail);
     }
@@ -60,6 +59,11 @@ final class HandshakeProblems {
           .formatted(detail);
     }
     return null;
+  }
+
+  static boolean isOutOfDate(Throwable failure) {
+    return has(failure, CertificateExpiredException.class)
+        || has(failure, CertificateNotYetValidException.class);
   }
 
   static boolean isHostMismatch(Throwable failure) {

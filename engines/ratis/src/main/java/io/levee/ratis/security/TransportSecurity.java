@@ -123,6 +123,11 @@ public final class TransportSecurity {
     return HandshakeProblems.explain(failure);
   }
 
+  /** Whether a call failed because the other side's certificate has expired or is not valid yet. */
+  public static boolean isPeerCertificateOutOfDate(Throwable failure) {
+    return HandshakeProblems.isOutOfDate(failure);
+  }
+
   static GrpcTlsConfig ratisConfig(Credentials credentials) {
     // Ratis defaults to a native library, which exists for five platforms only.
     return GrpcTlsConfig.newBuilder()
