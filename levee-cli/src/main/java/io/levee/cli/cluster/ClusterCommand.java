@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       StatusCommand.class,
       TransferCommand.class,
+      PrepareStopCommand.class,
       AddCommand.class,
       RemoveCommand.class,
       VerifyCommand.class,

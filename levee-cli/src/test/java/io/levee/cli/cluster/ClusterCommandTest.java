@@ -150,12 +150,20 @@ final class ClusterCommandTest {
         .isEqualTo("Node a is the leader.");
     running.remove("b").close();
 
+    Levee.Result stop = cluster("prepare-stop", "a", "--json");
+    assertThat(stop.status()).isEqualTo(Exit.BAD);
+    assertThat(stop.text()).contains("\"safe\" : false", "\"majority\" : 2", "Node b is down");
+    assertThat(cluster("prepare-stop", "b", "--dry-run", "--wait", "--timeout", 1).lastLine())
+        .startsWith("Not safe to stop node b");
+    assertRefused(cluster("prepare-stop", "x"), "no member 'x'");
+
     Levee.Result status = cluster("status");
 
     assertThat(status.status()).isEqualTo(Exit.BAD);
     assertThat(status.lastLine()).contains("node b is down");
     running.remove("a").close();
     assertRefused(cluster("status"), "No node answered");
+    assertRefused(cluster("prepare-stop", "a"), "No node answered");
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaHealth;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.store.cluster.ReplicaStatus;
+import io.levee.store.cluster.StopCheck;
 import io.levee.store.cluster.Verification;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -44,6 +45,21 @@ final class ReportsTest {
         .containsExactly("node b is installing a snapshot", "node c has failed");
     assertThat(problems(member("a", CANDIDATE, 7), down("b")))
         .containsExactly("there is no leader", "node b is down");
+  }
+
+  @Test
+  void aPreparedStopNamesTheNewLeaderAndWhatRemains() {
+    StopCheck check =
+        new StopCheck("a", 3, List.of("b", "c", "d"), List.of(HOSTILE), Optional.of("b"), true);
+    StringWriter text = new StringWriter();
+
+    StopReport.of(check).print(new PrintWriter(text));
+
+    assertThat(text.toString().lines())
+        .containsExactly(
+            ESCAPED,
+            "Node a has handed the leadership to b.",
+            "Safe to stop node a: that leaves 3 healthy members (b, c, d), and the majority is 3.");
   }
 
   @Test

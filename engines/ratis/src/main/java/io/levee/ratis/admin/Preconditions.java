@@ -25,7 +25,7 @@ import java.util.Optional;
 record Preconditions(ClusterView view) {
 
   /** The leader accepts no writes while its successor catches up. */
-  private static final long MAX_SUCCESSOR_LAG = 1000;
+  static final long MAX_SUCCESSOR_LAG = 1000;
 
   Peer requireLeader() {
     if (view.isEmpty()) {

@@ -14,6 +14,7 @@ import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.store.cluster.StopCheck;
 import io.levee.store.cluster.Verification;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,8 @@ public final class RatisClusterAdmin implements ClusterAdmin {
 
   private record StartedVerification(ClusterView view, long index) {}
 
+  private record CheckedView(ClusterView view, StopCheck check) {}
+
   private final List<Peer> listed;
   private final TransportSecurity security;
 
@@ -47,11 +50,15 @@ public final class RatisClusterAdmin implements ClusterAdmin {
 
   @Override
   public ClusterStatus status() {
+    return askRunning().toStatus();
+  }
+
+  private ClusterView askRunning() {
     ClusterView view = ask();
     if (view.isEmpty()) {
       throw new StoreException(Code.CLUSTER_UNAVAILABLE, new Preconditions(view).noAnswer());
     }
-    return view.toStatus();
+    return view;
   }
 
   @Override
@@ -69,6 +76,55 @@ public final class RatisClusterAdmin implements ClusterAdmin {
             transfer(view, successor, retries);
           }
         });
+  }
+
+  @Override
+  public StopCheck checkStop(String nodeId, Duration timeout) {
+    requireNonNull(nodeId, "nodeId");
+    return awaitMajority(nodeId, new Retries("check the stop", timeout)).check();
+  }
+
+  @Override
+  public StopCheck prepareStop(String nodeId, Duration timeout) {
+    requireNonNull(nodeId, "nodeId");
+    Retries retries = new Retries("hand the leadership over", timeout);
+    return retries.call(
+        () -> {
+          CheckedView checked = awaitMajority(nodeId, retries);
+          StopCheck check = checked.check();
+          if (!check.safe() || !check.leaderId().equals(Optional.of(nodeId))) {
+            return check;
+          }
+          ClusterView view = checked.view();
+          Preconditions checks = new Preconditions(view);
+          checks.requireLeader();
+          Peer successor =
+              checks.successorAmong(check.remaining().stream().map(checks::requireMember).toList());
+          transfer(view, successor, retries);
+          return new StopCheck(
+              nodeId,
+              check.majority(),
+              check.remaining(),
+              check.problems(),
+              Optional.of(successor.id()),
+              true);
+        });
+  }
+
+  /** Does not wait for members that are down, because the whole cluster may be shutting down. */
+  private CheckedView awaitMajority(String nodeId, Retries retries) {
+    while (true) {
+      ClusterView view = askRunning();
+      if (!view.lists(nodeId) && !view.members().isEmpty()) {
+        new Preconditions(view).requireMember(nodeId);
+      }
+      RemainingMembers rest = new RemainingMembers(view.toStatus(), nodeId);
+      StopCheck check = rest.check();
+      if (check.safe() || !rest.enoughAreRunning() || retries.isOver()) {
+        return new CheckedView(view, check);
+      }
+      retries.pause();
+    }
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.levee.store.cluster.ClusterOptions;
 import io.levee.store.cluster.ClusterStatus;
 import io.levee.store.cluster.Peer;
 import io.levee.store.cluster.ReplicaRole;
+import io.levee.store.cluster.StopCheck;
 import io.levee.store.cluster.Verification;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -81,6 +82,32 @@ final class OperationsTest {
       assertThat(cluster.awaitLeader().id()).isEqualTo(follower);
       assertThat(cluster.awaitLeader().leadership().term()).isEqualTo(term);
     }
+  }
+
+  @Test
+  void aStopIsPreparedOnlyIfTheMajorityCanSpareTheNode() {
+    assertThat(admin.checkStop(leader, LIMIT).leaderId()).contains(leader);
+    assertThat(admin.prepareStop(follower, LIMIT))
+        .matches(check -> check.safe() && !check.handedOver());
+    assertFails(Code.CLUSTER_CONFIGURATION, () -> admin.prepareStop("x", LIMIT), "no member 'x'");
+
+    StopCheck prepared = admin.prepareStop(leader, LIMIT);
+    assertThat(prepared.handedOver()).isTrue();
+    assertThat(prepared.remaining()).isEqualTo(cluster.others(leader));
+    String next = prepared.leaderId().orElseThrow();
+    assertThat(cluster.node(next).status().role()).isEqualTo(ReplicaRole.LEADER);
+
+    cluster.stop(leader);
+    try {
+      StopCheck refused = admin.prepareStop(next, Duration.ofDays(1));
+      assertThat(refused.safe()).isFalse();
+      assertThat(refused.handedOver()).isFalse();
+      assertThat(refused.problems())
+          .anyMatch(text -> text.startsWith("Node " + leader + " is down"));
+    } finally {
+      cluster.start(leader);
+    }
+    assertThat(admin.checkStop(next, LIMIT).safe()).isTrue();
   }
 
   @Test
