@@ -1,6 +1,6 @@
 apiVersion: v2
 name: levee
-description: Three ActiveMQ brokers that replicate their Levee store
+description: Three or five ActiveMQ brokers that replicate their Levee store
 type: application
 version: 1.1.0-SNAPSHOT
 kubeVersion: ">=1.25.0-0"

@@ -5,10 +5,13 @@ image: ""
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
+# 3 pods tolerate one failure, and 5 tolerate two. To change it later, follow deploy.md: it does not change the members.
+replicas: 3
+
 tls:
   # Required: the secret with the key stores and the trust store.
   secretName: ""
-  # Its keys. Name one key store for all pods if its certificate has the three host names.
+  # Its keys. Name one key store for all pods if its certificate has all their host names.
   keyStore: $(POD_NAME).p12
   trustStore: levee-trust.p12
   # The secret with the password of both stores, if it is another one, and the password's key.
@@ -47,7 +50,7 @@ resources:
 # The heap of the "levee" command in the broker's container. It counts towards the same limit.
 commandHeap: 256m
 
-# Requires three Kubernetes nodes. Use topology.kubernetes.io/zone for three zones, or "" on a test cluster.
+# Requires a Kubernetes node per pod. Use topology.kubernetes.io/zone for a zone per pod, or "" on a test cluster.
 spreadOver: kubernetes.io/hostname
 nodeSelector: {}
 tolerations: []

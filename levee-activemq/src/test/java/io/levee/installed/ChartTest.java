@@ -67,6 +67,26 @@ final class ChartTest {
   }
 
   @Test
+  void fivePodsKnowEachOtherAndSpareTwo() throws Exception {
+    Manifest release = Manifest.render(home, "--set replicas=5,maintenance=mq-4");
+
+    assertThat(release.object("StatefulSet", "mq").number("spec", "replicas")).isEqualTo(5);
+    assertThat(container(release).at("env").named("LEVEE_PEERS").text("value").split(",", -1))
+        .hasSize(5)
+        .endsWith("mq-4=mq-4.mq-peers.messaging.svc.cluster.local:61700");
+    assertThat(release.object("Service", "mq-4").at("spec", "selector").value()).isNotNull();
+    assertThat(release.object("PodDisruptionBudget", "mq").number("spec", "maxUnavailable"))
+        .isEqualTo(2);
+    assertThat(release.object("ConfigMap", "mq-maintenance").text("data", "pods"))
+        .isEqualTo("mq-4");
+  }
+
+  @Test
+  void theValuesOfAnOlderReleaseMeanThreePods() throws Exception {
+    assertThat(Manifest.render(home, "--set replicas=null")).isEqualTo(Manifest.render(home, ""));
+  }
+
+  @Test
   void anOwnConfigurationArrivesUnchangedAndReplacesThePods() throws Exception {
     String own = "  <beans a=\"{{ b }}\">\n\t<!-- \\ ü: ${c} -->\n</beans>\n";
     Files.writeString(home.resolve("own.xml"), own);
@@ -177,9 +197,10 @@ final class ChartTest {
       value = {
         "mq --set image=i | Set tls.secretName",
         "mq --set tls.secretName=s | Set image",
-        "mq --set image=i,tls.secretName=s,replicas=5 | replicas",
+        "mq --set image=i,tls.secretName=s,replicas=4 | replicas",
         "mq --set image=i,tls.secretName=s,electionTimeoutMillis=5 | electionTimeoutMillis",
         "mq --set image=i,tls.secretName=s,maintenance=mq-3 | maintenance names mq-3",
+        "mq --set image=i,tls.secretName=s,replicas=5,maintenance=mq-5 | are mq-0 to mq-4",
         "mq.east --set image=i,tls.secretName=s | The release name mq.east"
       })
   void badValuesAreRefusedByName(String arguments, String message) throws Exception {

@@ -93,7 +93,9 @@ record Container(Path directory, String pod, Manifest spec) {
     for (String line : Files.readAllLines(containerfile)) {
       if (line.startsWith("ENV ")) {
         String[] entry = line.substring("ENV ".length()).split("=", 2);
-        variables.put(entry[0], entry[1].replace("${PATH}", "/usr/sbin:/usr/bin:/sbin:/bin"));
+        variables.put(
+            entry[0],
+            entry[1].replace("\"", "").replace("${PATH}", "/usr/sbin:/usr/bin:/sbin:/bin"));
       }
     }
     for (Manifest variable : broker().list("env")) {

@@ -46,6 +46,31 @@ final class ImageTest {
   }
 
   @Test
+  void theInstallationOfActiveMqsImageGoesBeneathTheZip(@TempDir Path base) throws Exception {
+    String prepare = "ACTIVEMQ_HOME='" + base + "' " + PREPARE;
+    new Terminal(base, base)
+        .output(
+            "mkdir bin conf lib; touch bin/activemq.jar; echo theirs > conf/users.properties;"
+                + " echo '<kahaDB/>' > conf/activemq.xml");
+    terminal.output("rm bin/activemq.jar conf/activemq.xml; echo own > conf/users.properties");
+    assertThat(terminal.run(PREPARE).err()).contains("bin/activemq.jar is missing");
+
+    terminal.output(prepare);
+
+    assertThat(home.resolve("bin/activemq.jar")).exists();
+    assertThat(home.resolve("conf/users.properties")).hasContent("own");
+    assertThat(home.resolve("conf/activemq.xml")).content().contains("LeveePersistenceAdapter");
+    assertThat(home.resolve("levee/deploy/Containerfile"))
+        .content()
+        .contains("ENV ACTIVEMQ_HOME=\"\"", "ENV ACTIVEMQ_CONF=\"\"", "ENV ACTIVEMQ_OPTS=\"\"");
+
+    Files.createFile(home.resolve("lib/activemq-broker-5.18.7.jar"));
+    Terminal.Result old = terminal.run(prepare);
+    assertThat(old.status()).isOne();
+    assertThat(old.err()).contains("needs ActiveMQ 6");
+  }
+
+  @Test
   void anOwnLeveeConfigurationStays() throws Exception {
     terminal.output("cp conf/activemq-replicated.xml conf/activemq.xml && " + PREPARE);
 

@@ -30,6 +30,7 @@ final class InstalledCluster implements AutoCloseable {
   private final List<String> ids;
   private final Map<String, InstalledBroker> brokers = new TreeMap<>();
   private final Map<String, Path> dataOf = new TreeMap<>();
+  private final Map<String, Path> homeOf = new TreeMap<>();
   private final List<String> sent = new ArrayList<>();
   private final Instant began = Instant.now();
   private final Archive zip;
@@ -68,6 +69,7 @@ final class InstalledCluster implements AutoCloseable {
           zip.text("conf/log4j2-replication.properties"),
           APPEND);
       brokers.put(id, InstalledBroker.launch(installation, "activemq.xml"));
+      homeOf.put(id, installation.home());
       dataOf.put(id, installation.data());
       terminal = new Terminal(directory, installation.home().resolve("bin/levee"));
     }
@@ -117,6 +119,13 @@ final class InstalledCluster implements AutoCloseable {
     assertThat(result.err()).isEmpty();
     assertThat(result.status()).as(result.out()).isZero();
     return result.out();
+  }
+
+  /** Runs the stop command of the systemd unit, with no setting but the data directory. */
+  Terminal.Result prepareStop(String id) throws Exception {
+    Path data = dataOf.get(id);
+    return terminal.run(
+        "ACTIVEMQ_DATA='%s' sh '%s/levee/deploy/prepare-stop'".formatted(data, homeOf.get(id)));
   }
 
   /** Kills a node and detaches its directory with {@code bin/levee}. Returns the output. */

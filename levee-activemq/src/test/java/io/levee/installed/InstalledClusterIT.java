@@ -33,6 +33,8 @@ final class InstalledClusterIT {
         cluster.transfer(first);
       }
 
+      assertThat(cluster.prepareStop(first).out()).contains("Not safe", second + " is down");
+
       cluster.assertReceivesAll(client);
       client.close();
       cluster.assertQuietLogs();

@@ -23,6 +23,9 @@ final class InstalledNodeTest {
       client.close();
 
       assertThat(cluster.levee("status --json")).contains("\"leader\" : \"a\"");
+      Terminal.Result stop = cluster.prepareStop("a");
+      assertThat(stop.out()).as("%s", stop).contains("Not safe to stop node a", "fewer than three");
+      assertThat(stop.status()).isOne();
       cluster.assertQuietLogs();
       assertThat(cluster.killAndDetach("a")).contains("is now the directory of a single store");
     }

@@ -104,18 +104,29 @@ final class Pod {
     return Files.readString(Path.of("/proc/" + firstProcess().pid() + "/cmdline"));
   }
 
-  /** Sends SIGTERM, and returns the exit status, which must come within the grace period. */
-  int terminate() throws InterruptedException {
+  /**
+   * Runs the preStop hook, sends SIGTERM whatever its result, and returns the hook's output. The
+   * broker must exit as after that signal, within the grace period.
+   */
+  String terminate() throws IOException, InterruptedException {
     probes.shutdownNow();
-    firstProcess().destroy();
     int grace = container.spec().number("terminationGracePeriodSeconds");
-    assertThat(process.waitFor(grace, TimeUnit.SECONDS)).as("%s stops", container.pod()).isTrue();
-    return process.exitValue();
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(grace);
+    Path said = Path.of(output + ".hook");
+    List<Manifest> hook = container.broker().list("lifecycle", "preStop", "exec", "command");
+    int status = container.start(hook.stream().map(Manifest::text).toList(), said).waitFor();
+    assertThat(status).as("the hook's status: %s", Files.readString(said)).isIn(0, 1, 3);
+    firstProcess().destroy();
+    assertThat(process.waitFor(end - System.nanoTime(), TimeUnit.NANOSECONDS))
+        .as("%s stops", container.pod())
+        .isTrue();
+    assertThat(process.exitValue()).isEqualTo(143);
+    return Files.readString(said);
   }
 
   void kill() throws InterruptedException {
     probes.shutdownNow();
-    firstProcess().destroyForcibly();
+    process.children().forEach(ProcessHandle::destroyForcibly);
     process.waitFor();
   }
 

@@ -7,13 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 
 /**
- * Installs the chart as the manual says, and does what Kubernetes does in an update and after a
- * lost volume, while a client sends. {@link ChartClusterIT} starts it in new namespaces.
+ * Installs the chart as the manual says, and does what Kubernetes does in an update, after a lost
+ * volume and when the number of pods changes, while a client sends. {@link ChartClusterIT} starts
+ * it in new namespaces.
  */
 final class RollingRestart {
 
@@ -25,8 +28,8 @@ final class RollingRestart {
   private final Path home;
   private final Map<Integer, Pod> pods = new TreeMap<>();
   private final PodNetwork network;
-  private final Manifest release;
-  private final Manifest set;
+  private Manifest release;
+  private Manifest set;
 
   private RollingRestart(Path directory) throws Exception {
     this.directory = directory;
@@ -40,8 +43,7 @@ final class RollingRestart {
         extraEnv: [{name: ACTIVEMQ_OPTS_MEMORY, value: "%s"}]
         """
             .formatted(JVM));
-    release = Manifest.render(home, "-f " + directory.resolve("values.yaml"));
-    set = release.object("StatefulSet", "mq").at("spec");
+    render(3);
     Files.writeString(
         Files.createDirectory(directory.resolve("config")).resolve("activemq.xml"),
         release.object("ConfigMap", "mq-config").text("data", "activemq.xml"));
@@ -58,6 +60,13 @@ final class RollingRestart {
       System.exit(1);
     }
     System.exit(0);
+  }
+
+  private void render(int replicas) throws Exception {
+    release =
+        Manifest.render(
+            home, "-f %s --set replicas=%d".formatted(directory.resolve("values.yaml"), replicas));
+    set = release.object("StatefulSet", "mq").at("spec");
   }
 
   private void buildImage() throws Exception {
@@ -77,7 +86,7 @@ final class RollingRestart {
                 "\n",
                 "set -e; export PATH=\"$JAVA_HOME/bin:$PATH\" JAVA_TOOL_OPTIONS='" + JVM + "'",
                 "export CA_PASSWORD=another PASSWORD='" + PASSWORD + "'",
-                deploy.example("hosts="),
+                deploy.example("pods=").replace("mq-2", "mq-2 mq-3 mq-4"),
                 keytool.substring(keytool.indexOf('\n')),
                 deploy.example("mkdir"),
                 "chmod 440 secret/* && chmod 755 secret"));
@@ -85,24 +94,118 @@ final class RollingRestart {
 
   private void run() throws Exception {
     install();
-    SteadySender sender = new SteadySender(ManualPage.in(home, "deploy.md").example("failover:"));
+    String url = ManualPage.in(home, "deploy.md").example("failover:");
+    SteadySender sender =
+        new SteadySender(
+            url.replace(")", ",tcp://mq-3.messaging:61616,tcp://mq-4.messaging:61616)"));
     sender.start();
     sender.awaitProgress();
 
-    int handovers = 0;
-    for (int ordinal = pods.size() - 1; ordinal >= 0; ordinal--) {
-      handovers += replace(ordinal) ? 1 : 0;
-      sender.awaitProgress();
-    }
-    assertThat(handovers).isPositive();
-
     loseVolumeOf(leader());
     sender.awaitProgress();
+    backUp();
+
+    grow();
+    update(sender);
+    stopTwoOfFive(sender);
+    shrink();
+    update(sender);
 
     System.out.println(sender.stopAndReceiveAll());
     System.out.print(exec("levee", "cluster", "status", "--timeout", "300"));
     System.out.print(exec("levee", "cluster", "verify"));
     assertThat(exec("levee", "stats", "data/levee")).contains("snapshot of the running store");
+    uninstall();
+  }
+
+  /** Replaces the three pods that have the previous peer list. */
+  private void update(SteadySender sender) throws Exception {
+    exec("levee", "cluster", "transfer", name(2), "--timeout", "300");
+    await().atMost(LIMIT).until(() -> leader() == 2);
+    int handovers = 0;
+    for (int ordinal = 2; ordinal >= 0; ordinal--) {
+      handovers += replace(ordinal) ? 1 : 0;
+      sender.awaitProgress();
+    }
+    assertThat(handovers).isPositive();
+  }
+
+  private void backUp() throws Exception {
+    String example = ManualPage.in(home, "deploy.md").example("kubectl -n messaging exec mq-0 --");
+    exec(words(example.lines().findFirst().orElseThrow()));
+    System.out.print(exec("levee", "backup", "--verify", "data/backup"));
+  }
+
+  private void grow() throws Exception {
+    render(5);
+    create(3);
+    create(4);
+    String example =
+        ManualPage.in(home, "deploy.md")
+            .example(
+                "helm upgrade mq levee/deploy/chart -n messaging --reuse-values --set replicas=5");
+    for (int ordinal : List.of(3, 4)) {
+      await()
+          .atMost(LIMIT)
+          .until(() -> pods.get(ordinal).log().contains("The broker is a standby"));
+    }
+    for (String line : example.lines().skip(1).toList()) {
+      System.out.print(exec(words(line)));
+    }
+    awaitAvailable();
+  }
+
+  /** The command of a line with {@code kubectl exec}. */
+  private static String[] words(String line) {
+    return line.substring(line.indexOf(" -- ") + " -- ".length()).split(" ", -1);
+  }
+
+  /** As many as the disruption budget allows. */
+  private void stopTwoOfFive(SteadySender sender) throws Exception {
+    exec("levee", "cluster", "transfer", name(4), "--timeout", "300");
+    assertThat(delete(4)).contains("has handed the leadership", "Safe to stop");
+    assertThat(delete(3)).contains("Safe to stop");
+    sender.awaitProgress();
+    assertThat(exec("sh", "-c", "levee cluster prepare-stop mq-1; [ $? = 1 ]"))
+        .contains("Not safe", "mq-3 is down", "mq-4 is down");
+    create(3);
+    create(4);
+    System.out.print(
+        exec("levee", "cluster", "prepare-stop", "mq-1", "--wait", "--timeout", "300"));
+    awaitAvailable();
+  }
+
+  private void shrink() throws Exception {
+    for (int ordinal : List.of(4, 3)) {
+      System.out.print(exec("levee", "cluster", "remove", name(ordinal), "--timeout", "300"));
+      pods.remove(ordinal).kill();
+      network.detach(name(ordinal));
+    }
+    render(3);
+  }
+
+  /** No hook may wait for the other pods, whether they go before it or at the same time. */
+  private void uninstall() throws Exception {
+    List<FutureTask<String>> stops = new ArrayList<>();
+    int last = leader();
+    for (int ordinal : pods.keySet()) {
+      if (ordinal != last) {
+        stops.add(new FutureTask<>(pods.get(ordinal)::terminate));
+      }
+    }
+    stops.forEach(stop -> new Thread(stop, "kubelet").start());
+    for (FutureTask<String> stop : stops) {
+      System.out.print(stop.get());
+    }
+    assertThat(delete(last)).contains("Not safe");
+    System.out.println("All pods have stopped.");
+  }
+
+  /** Returns the output of the pod's hook. */
+  private String delete(int ordinal) throws Exception {
+    String hook = pods.remove(ordinal).terminate();
+    network.detach(name(ordinal));
+    return hook;
   }
 
   /** The last pod is late, as when its image is still being pulled. */
@@ -110,6 +213,8 @@ final class RollingRestart {
     for (int ordinal = 0; ordinal < set.number("replicas"); ordinal++) {
       Manifest selector = release.object("Service", name(ordinal)).at("spec", "selector");
       assertThat(selector.text("statefulset.kubernetes.io/pod-name")).isEqualTo(name(ordinal));
+    }
+    for (int ordinal = 0; ordinal < 5; ordinal++) {
       network.addService(name(ordinal) + ".messaging", ordinal);
     }
     create(0);
@@ -136,12 +241,11 @@ final class RollingRestart {
   /** Returns whether the pod was the leader. */
   private boolean replace(int ordinal) throws Exception {
     boolean led = leader() == ordinal;
-    Pod old = pods.get(ordinal);
-    assertThat(old.terminate()).isEqualTo(143);
+    String hook = delete(ordinal);
+    assertThat(hook).contains("Safe to stop");
     if (led) {
-      assertThat(old.log()).contains("hands leadership to");
+      assertThat(hook).contains("has handed the leadership");
     }
-    network.detach(name(ordinal));
     create(ordinal);
     awaitAvailable();
     System.out.printf("Replaced %s, %s.%n", name(ordinal), led ? "the leader" : "a standby");
@@ -167,7 +271,10 @@ final class RollingRestart {
     int seconds = set.number("minReadySeconds");
     await()
         .atMost(LIMIT)
-        .until(() -> pods.values().stream().filter(pod -> pod.isReadyFor(seconds)).count() == 3);
+        .until(
+            () ->
+                pods.values().stream().filter(pod -> pod.isReadyFor(seconds)).count()
+                    == pods.size());
   }
 
   private int leader() {

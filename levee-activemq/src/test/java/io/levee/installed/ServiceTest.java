@@ -51,6 +51,32 @@ final class ServiceTest {
   }
 
   @Test
+  void theStopCommandAsksOnlyForARunningNodeAndFindsItsSettings() throws Exception {
+    Zip.BROKER.unpackInto(directory);
+    String line = setting(directory, "ExecStop");
+    assertThat(line).as("a failure does not fail the unit").startsWith("-");
+    String stop = line.substring(1).replace("/opt/activemq/", "");
+    Files.writeString(
+        directory.resolve("bin/levee"),
+        "#!/bin/sh\nprintf '%s\\n' \"$*\" \"$LEVEE_KEY_STORE_PASSWORD\" \"$LEVEE_TRUST_STORE\"");
+    Terminal terminal = new Terminal(directory, directory);
+    assertThat(terminal.output(stop)).as("a single broker").isEmpty();
+
+    terminal.output(
+        "mkdir -p data/levee; echo node=b=mq2:61700 > data/levee/replica.properties;"
+            + " touch conf/levee-node.p12");
+    Files.writeString(
+        directory.resolve("conf/credentials.properties"),
+        "levee.keyStorePassword = a\\\\b $(c) *\r\n#levee.keyStorePassword=old\n");
+
+    assertThat(terminal.output(stop))
+        .contains("prepare-stop --peers b=mq2:61700 ", " -- b\na\\b $(c) *\n", "/conf/levee-trust");
+    assertThat(terminal.output("LEVEE_NODE_ID=c LEVEE_PEERS=c=h:1 LEVEE_TRUST_STORE=/t " + stop))
+        .contains("--peers c=h:1 ", " -- c\n", "\n/t\n");
+    assertThat(terminal.output("EXIT_CODE=exited " + stop)).as("it has exited").isEmpty();
+  }
+
+  @Test
   void aFailedStartEndsTheProcess() throws Exception {
     Installation installation = installed();
     installation.configure(
@@ -85,8 +111,12 @@ final class ServiceTest {
   }
 
   private static String setting(Installation installation, String name) throws Exception {
+    return setting(installation.home(), name);
+  }
+
+  private static String setting(Path home, String name) throws Exception {
     Properties unit = new Properties();
-    try (var text = Files.newBufferedReader(installation.home().resolve(UNIT))) {
+    try (var text = Files.newBufferedReader(home.resolve(UNIT))) {
       unit.load(text);
     }
     return unit.getProperty(name);

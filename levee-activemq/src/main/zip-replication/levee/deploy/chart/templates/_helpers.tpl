@@ -11,9 +11,14 @@ app.kubernetes.io/name: levee
 app.kubernetes.io/instance: {{ include "levee.name" . | quote }}
 {{- end -}}
 
+{{/* With --reuse-values, a release from an older chart lacks the value. */}}
+{{- define "levee.replicas" -}}
+{{- .Values.replicas | default 3 -}}
+{{- end -}}
+
 {{- define "levee.peers" -}}
 {{- $name := include "levee.name" . -}}
-{{- range $i := until 3 -}}
+{{- range $i := until (include "levee.replicas" . | int) -}}
 {{ if $i }},{{ end }}{{ $name }}-{{ $i }}={{ $name }}-{{ $i }}.{{ $name }}-peers.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}:61700
 {{- end -}}
 {{- end -}}

@@ -4,6 +4,6 @@ metadata:
   name: {{ include "levee.name" . | quote }}
   labels: {{- include "levee.labels" . | nindent 4 }}
 spec:
-  maxUnavailable: 1
+  maxUnavailable: {{ div (include "levee.replicas" .) 2 }}
   selector:
     matchLabels: {{- include "levee.labels" . | nindent 6 }}

@@ -1,8 +1,9 @@
 {{- $name := include "levee.name" . -}}
 {{- $pods := splitList " " .Values.maintenance | compact -}}
+{{- $last := sub (include "levee.replicas" .) 1 -}}
 {{- range $pods -}}
-{{- if not (regexMatch (printf "^%s-[012]$" $name) .) -}}
-{{- fail (printf "maintenance names %s, but the pods are %s-0, %s-1 and %s-2. Separate them by spaces." . $name $name $name) -}}
+{{- if not (regexMatch (printf "^%s-[0-%d]$" $name $last) .) -}}
+{{- fail (printf "maintenance names %s, but the pods are %s-0 to %s-%d. Separate them by spaces." . $name $name $last) -}}
 {{- end -}}
 {{- end -}}
 # Not part of the pod template, so a change replaces no pod.

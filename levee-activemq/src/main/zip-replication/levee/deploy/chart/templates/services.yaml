@@ -12,7 +12,7 @@ spec:
   ports:
     - name: replication
       port: 61700
-{{- range $i := until 3 }}
+{{- range $i := until (include "levee.replicas" . | int) }}
 ---
 # One stable address per pod, for a failover: URL. A service over all pods would send most clients to a standby.
 apiVersion: v1

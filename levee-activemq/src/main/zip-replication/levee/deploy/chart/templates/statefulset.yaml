@@ -6,10 +6,10 @@ metadata:
   name: {{ $name | quote }}
   labels: {{- include "levee.labels" . | nindent 4 }}
 spec:
-  # Not a value: scaling would not change the members of the cluster.
-  replicas: 3
+  # Scaling does not change the members of the cluster.
+  replicas: {{ include "levee.replicas" . }}
   serviceName: {{ $name }}-peers
-  # The first start waits for all three. Updates still replace one pod at a time.
+  # The first start waits for all pods. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   minReadySeconds: 10
   updateStrategy:
@@ -28,7 +28,8 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 120
+      # Up to a minute of it is for the preStop hook.
+      terminationGracePeriodSeconds: 180
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -122,6 +123,11 @@ spec:
             - name: {{ $protocol | quote }}
               containerPort: {{ $port }}
             {{- end }}
+          # A leader hands over first. If the majority cannot spare the pod, Kubernetes records an event and stops it anyway.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sh, /opt/activemq/levee/deploy/prepare-stop]
           # /live answers before the store opens, so no probe limits a recovery or a copy of the store.
           startupProbe:
             httpGet: {path: /live, port: monitor}
