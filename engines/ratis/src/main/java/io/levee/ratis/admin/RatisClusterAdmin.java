@@ -50,11 +50,10 @@ public final class RatisClusterAdmin implements ClusterAdmin {
 
   @Override
   public ClusterStatus status() {
-    return askRunning().toStatus();
+    return requireAnswer(ask()).toStatus();
   }
 
-  private ClusterView askRunning() {
-    ClusterView view = ask();
+  private static ClusterView requireAnswer(ClusterView view) {
     if (view.isEmpty()) {
       throw new StoreException(Code.CLUSTER_UNAVAILABLE, new Preconditions(view).noAnswer());
     }
@@ -111,17 +110,20 @@ public final class RatisClusterAdmin implements ClusterAdmin {
         });
   }
 
-  /** Does not wait for members that are down, because the whole cluster may be shutting down. */
+  /**
+   * Does not wait for members that are down, because the whole cluster may be shutting down. It
+   * asks them twice, because a new JVM on a busy machine can miss the first answers.
+   */
   private CheckedView awaitMajority(String nodeId, Retries retries) {
-    while (true) {
-      ClusterView view = askRunning();
+    for (boolean first = true; ; first = false) {
+      ClusterView view = ask();
       if (!view.lists(nodeId) && !view.members().isEmpty()) {
         new Preconditions(view).requireMember(nodeId);
       }
       RemainingMembers rest = new RemainingMembers(view.toStatus(), nodeId);
       StopCheck check = rest.check();
-      if (check.safe() || !rest.enoughAreRunning() || retries.isOver()) {
-        return new CheckedView(view, check);
+      if (check.safe() || retries.isOver() || !(first || rest.enoughAreRunning())) {
+        return new CheckedView(requireAnswer(view), check);
       }
       retries.pause();
     }
