@@ -1,6 +1,7 @@
 package io.levee.activemq;
 
 import io.levee.activemq.failover.Clients;
+import io.levee.activemq.failover.InactivityTimeouts;
 import io.levee.activemq.failover.ReconnectFilter;
 import io.levee.activemq.fanout.FanOutFilter;
 import io.levee.activemq.limit.DeadLetterSends;
@@ -12,10 +13,13 @@ import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.replication.LeaderFence;
 import io.levee.activemq.scheduler.JobsAfterStart;
 import io.levee.activemq.xa.InDoubtRemovalGuard;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
@@ -37,7 +41,8 @@ final class AdapterFilters {
       BrokerService broker,
       StoreHandle handle,
       LeaderFence.Leader leader,
-      BooleanSupplier strictXaSends) {
+      BooleanSupplier strictXaSends,
+      Supplier<Optional<Duration>> electionTimeout) {
     Clients clients = new Clients(handle);
     List<BrokerPlugin> all = new ArrayList<>();
     all.add((Own) next -> belowPlugins(next, handle, clients, strictXaSends));
@@ -47,7 +52,9 @@ final class AdapterFilters {
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
               Broker chain = abovePlugins(next, clients);
-              return mayReplicate(handle) ? new LeaderFence(chain, leader, handle) : chain;
+              return mayReplicate(handle)
+                  ? new LeaderFence(new InactivityTimeouts(chain, electionTimeout), leader, handle)
+                  : chain;
             });
     broker.setPlugins(all.toArray(BrokerPlugin[]::new));
   }

@@ -29,6 +29,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.broker.BrokerService;
@@ -217,6 +218,12 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     setLocker(node.start(settings, brokerService, brokerName, otherBroker()));
   }
 
+  private Optional<Duration> electionTimeout() {
+    return replication().isSet()
+        ? Optional.of(replication().options().electionTimeout())
+        : Optional.empty();
+  }
+
   @Override
   public Locker createDefaultLocker() throws IOException {
     SharedFileLocker locker = new LeveeFileLocker();
@@ -357,7 +364,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
   public TransactionStore createTransactionStore() throws IOException {
     if (brokerService != null) {
       // The broker calls this just before it installs its plug-ins, whether it has started or not.
-      AdapterFilters.install(brokerService, handle, node, this::hasStrictXaSends);
+      AdapterFilters.install(
+          brokerService, handle, node, this::hasStrictXaSends, this::electionTimeout);
     }
     Optional<BrokerStores> open = handle.current();
     return open.isPresent() ? open.get().transactions() : new LazyTransactionStore(handle);
