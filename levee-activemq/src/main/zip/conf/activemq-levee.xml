@@ -170,7 +170,9 @@
     </managementContext>
 
     <!-- 0.0.0.0 listens on every network interface, and these connectors do not encrypt. If others can reach
-         the broker, use the ssl variants and an authentication plug-in. -->
+         the broker, use the ssl variants and an authentication plug-in.
+         With a standby, wireFormat.maxInactivityDuration=5000 in the URI makes clients leave a silent host after 10 to 15 s
+         instead of 60 to 90 s. The broker then also drops a client that pauses for that long. -->
     <transportConnectors>
       <transportConnector name="openwire"
           uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/>

@@ -30,14 +30,15 @@ import org.apache.activemq.util.URISupport;
  * Makes OpenWire clients leave a leader whose machine is silent, without a change to their URL.
  *
  * <p>Both ends of a connection use the lower of their two inactivity timeouts, and fail it after
- * one to two timeouts of silence. So the leader announces a short one: three election timeouts,
- * after which it has been replaced anyway. That would also drop a client that pauses, so the
- * broker's own check gets ActiveMQ's default back. A connection thread that waits for flow control
- * or an fsync is safe, because another thread sends the keep-alives.
+ * two to three timeouts of silence. So the leader announces a short one, with which a client waits
+ * at least the three election timeouts after which a silent leader is replaced anyway. That would
+ * also drop a client that pauses, so the broker's own check gets ActiveMQ's default back. A
+ * connection thread that waits for flow control or an fsync is safe, because another thread sends
+ * the keep-alives.
  */
 public final class InactivityTimeouts extends BrokerFilter {
 
-  private static final long MIN_MILLIS = 3_000;
+  private static final long MIN_MILLIS = 2_000;
   private static final OpenWireFormatFactory STOCK = new OpenWireFormatFactory();
   private static final String TIMEOUT = "maxInactivityDuration";
   private static final String INITIAL_DELAY = "maxInactivityDurationInitalDelay"; // sic
@@ -64,7 +65,10 @@ public final class InactivityTimeouts extends BrokerFilter {
     next.start();
     long stock = STOCK.getMaxInactivityDuration();
     long millis =
-        electionTimeout.get().map(time -> Math.max(MIN_MILLIS, 3 * time.toMillis())).orElse(stock);
+        electionTimeout
+            .get()
+            .map(time -> Math.max(MIN_MILLIS, time.toMillis() * 3 / 2))
+            .orElse(stock);
     if (millis >= stock) {
       return;
     }

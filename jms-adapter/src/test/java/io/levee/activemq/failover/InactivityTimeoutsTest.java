@@ -55,18 +55,18 @@ final class InactivityTimeoutsTest {
   @CsvSource({
     // scheme, election timeout, connector's and client's options, client's timeout and delay,
     // broker's timeout
-    "tcp,  1000,  '', '', 3000, 3000, 30000",
-    "nio,  400,   '', '', 3000, 3000, 30000",
-    "auto, 1000,  '', '', 3000, 3000, 30000",
-    "tcp,  5000,  '', '', 15000, 10000, 30000",
+    "tcp,  1000,  '', '', 2000, 2000, 30000",
+    "nio,  400,   '', '', 2000, 2000, 30000",
+    "auto, 1000,  '', '', 2000, 2000, 30000",
+    "tcp,  8000,  '', '', 12000, 10000, 30000",
     "tcp,  60000, '', '', 30000, 10000, 30000",
     "tcp,  1000,  ?wireFormat.maxInactivityDuration=30000, '', 30000, 10000, 30000",
     "tcp,  1000,  ?wireFormat.maxInactivityDuration=8000, '', 8000, 10000, 8000",
     "auto, 1000,  ?wireFormat.default.maxInactivityDuration=8000, '', 8000, 10000, 8000",
-    "tcp,  1000,  ?wireFormat.maxInactivityDurationInitalDelay=10000, '', 3000, 10000, 30000",
+    "tcp,  1000,  ?wireFormat.maxInactivityDurationInitalDelay=10000, '', 2000, 10000, 30000",
     "tcp,  1000,  ?transport.useKeepAlive=false, '', 30000, 10000, 30000",
-    "tcp,  1000,  '', ?wireFormat.maxInactivityDuration=9000, 3000, 3000, 9000",
-    "tcp,  1000,  '', ?wireFormat.maxInactivityDuration=0, 0, 3000, 0"
+    "tcp,  1000,  '', ?wireFormat.maxInactivityDuration=9000, 2000, 2000, 9000",
+    "tcp,  1000,  '', ?wireFormat.maxInactivityDuration=0, 0, 2000, 0"
   })
   void onlyTheClientsCheckIsShortenedAndSetValuesStay(
       String scheme,
@@ -92,7 +92,7 @@ final class InactivityTimeoutsTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"true, 3000", "false, 30000"})
+  @CsvSource({"true, 2000", "false, 30000"})
   void theAdapterShortensItOnlyWithReplication(boolean replicated, long timeout) throws Exception {
     LeveePersistenceAdapter adapter = new LeveePersistenceAdapter();
     adapter.setDirectory(directory.resolve("store").toFile());
@@ -115,7 +115,7 @@ final class InactivityTimeoutsTest {
     start("tcp", "", timeouts(1000), next -> blockSends(next, unblock));
     ActiveMQConnection silent = connect("?useInactivityMonitor=false");
     ActiveMQConnection blocked = connect("?useInactivityMonitor=false");
-    CountDownLatch keepAlives = new CountDownLatch(4); // from 4 s on, so past two checks of 3 s
+    CountDownLatch keepAlives = new CountDownLatch(8); // 7 s, so past three checks of 2 s
     blocked.addTransportListener(
         new DefaultTransportListener() {
           @Override

@@ -63,7 +63,8 @@
       <managementContext createConnector="false"/>
     </managementContext>
 
-    <!-- Neither encrypted nor authenticated. List other ports in the chart's clientPorts too. -->
+    <!-- Neither encrypted nor authenticated. List other ports in the chart's clientPorts too.
+         Levee gives OpenWire clients an inactivity timeout of 2 s, unless the URI sets wireFormat.maxInactivityDuration. -->
     <transportConnectors>
       <transportConnector name="openwire"
           uri="tcp://0.0.0.0:61616?maximumConnections=1000&amp;wireFormat.maxFrameSize=10485760"/>
