@@ -16,6 +16,13 @@ class BrokerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerConnection.class);
   private static final Pattern VM_HOST = Pattern.compile("(?<=vm://)[^?,)/]+");
 
+  /** A client otherwise waits 30 s each time that it tries a machine that is down. */
+  private static final String CONNECT_TIMEOUT = "nested.connectionTimeout=1000";
+
+  /** Other transports, such as {@code http}, would refuse the option. */
+  private static final Pattern SOCKETS_ONLY =
+      Pattern.compile("failover:(//)?\\(((tcp|ssl|nio|auto)[+\\w]*://[^,()]+,?)+\\)(\\?.+)?");
+
   private final String url;
   private final Environment environment;
 
@@ -51,7 +58,10 @@ class BrokerConnection {
     return host;
   }
 
-  /** Returns the configured URL. The leader may be in another process, so there is no default. */
+  /**
+   * Returns the configured URL, with a connect timeout unless it has one. The leader may be in
+   * another process, so there is no default.
+   */
   static String clusterUrl(Environment environment) {
     String url = environment.getProperty(BROKER_URL, "");
     if (url.isBlank() || url.contains("vm:")) {
@@ -62,7 +72,10 @@ class BrokerConnection {
               + " connectors of all nodes, such as"
               + " failover:(tcp://mq1:61616,tcp://mq2:61616,tcp://mq3:61616)?maxReconnectDelay=100.");
     }
-    return url;
+    if (!SOCKETS_ONLY.matcher(url).matches() || url.contains("connectionTimeout=")) {
+      return url;
+    }
+    return url + (url.endsWith(")") ? "?" : "&") + CONNECT_TIMEOUT;
   }
 
   public String getBrokerUrl() {

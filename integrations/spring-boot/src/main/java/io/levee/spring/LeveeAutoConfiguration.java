@@ -38,6 +38,7 @@ import org.springframework.context.annotation.Import;
   PropertyWarnings.class,
   BrokerConfiguration.class,
   ConnectionConfiguration.class,
+  ClusterClientConfiguration.class,
   MonitoringConfiguration.class
 })
 public final class LeveeAutoConfiguration {

@@ -1,6 +1,7 @@
 package io.levee.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.BrokerSupervisor;
@@ -15,17 +16,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerService;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.jms.JmsException;
+import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
+import org.springframework.mock.env.MockEnvironment;
 
 @Timeout(300)
 @Tag("slow")
@@ -120,6 +133,109 @@ final class ReplicatedApplicationTest {
         .isEqualTo("3 apples");
     leader.getBean(BrokerSupervisor.class).close();
     assertThat(health(leader).getStatus()).isEqualTo(Status.DOWN);
+  }
+
+  /** Collects the orders. */
+  static final class Orders {
+    final BlockingQueue<String> received = new LinkedBlockingQueue<>();
+
+    @JmsListener(destination = "orders")
+    void receive(String order) {
+      received.add(order);
+    }
+  }
+
+  private ApplicationContextRunner listening(String id, String peers, String... connectors) {
+    return node(id, peers)
+        .withBean(Orders.class)
+        .withPropertyValues(
+            "levee.election-timeout-millis=1000",
+            "levee.broker.connectors=" + connectors[0],
+            "spring.lifecycle.timeout-per-shutdown-phase=1h", // would hide a listener that hangs
+            "spring.activemq.broker-url=failover:(%s)?maxReconnectDelay=50&jms.auditDepth=12345"
+                .formatted(String.join(",", connectors)));
+  }
+
+  /** A call that hangs fails this test by its timeout. */
+  @Test
+  @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void withoutALeaderAnInstanceStartsReportsItsHealthAndStops() {
+    listening("alone", "alone=" + freeAddress() + ",x=" + freeAddress(), "tcp://" + freeAddress())
+        .withPropertyValues("spring.jms.cache.enabled=false", "spring.jms.client-id=orders")
+        .run(
+            alone -> {
+              assertReportsNoLeader(alone);
+              assertThat(alone.getBean(ActiveMQConnectionFactory.class).getAuditDepth())
+                  .isEqualTo(12345);
+              gainAndLoseALeader();
+            });
+  }
+
+  private void gainAndLoseALeader() {
+    String peers = "a=" + freeAddress() + ",b=" + freeAddress();
+    String connectorA = "tcp://" + freeAddress();
+    String connectorB = "tcp://" + freeAddress();
+    AtomicReference<Future<?>> lateSend = new AtomicReference<>();
+    listening("a", peers, connectorA, connectorB)
+        .run(
+            a -> {
+              Future<?> earlySend = send(a, "3 apples");
+              assertReportsNoLeader(a);
+              listening("b", peers, connectorB, connectorA)
+                  .withPropertyValues("spring.jms.listener.auto-startup=false")
+                  .run(
+                      b -> {
+                        earlySend.get();
+                        assertThat(a.getBean(Orders.class).received.take()).isEqualTo("3 apples");
+                      });
+              await().atMost(PATIENCE).until(() -> !isActive(a));
+              lateSend.set(send(a, "2 pears"));
+              assertReportsNoLeader(a);
+            });
+    assertThatThrownBy(lateSend.get()::get).hasCauseInstanceOf(JmsException.class);
+  }
+
+  /** Returns once the send has got its connection, which it then blocks. */
+  private static Future<?> send(ApplicationContext context, String order) {
+    JmsTemplate jms = context.getBean(JmsTemplate.class);
+    FutureTask<Void> send = new FutureTask<>(() -> jms.convertAndSend("orders", order), null);
+    Thread thread = new Thread(send);
+    thread.setDaemon(true);
+    thread.start();
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                Stream.of(thread.getStackTrace())
+                    .anyMatch(frame -> frame.getMethodName().equals("syncSendPacket")));
+    return send;
+  }
+
+  private static void assertReportsNoLeader(ApplicationContext context) {
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> assertThat(health(context).getStatus()).isEqualTo(Status.OUT_OF_SERVICE));
+    Health jms = context.getBean("jmsHealthContributor", HealthIndicator.class).health();
+    assertThat(jms.getDetails()).isNotEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "failover:(tcp://a:1,nio+ssl://b:1)|?nested.connectionTimeout=1000",
+        "failover:(tcp://a:1?soTimeout=9,tcp://b:1)?randomize=false|&nested.connectionTimeout=1000",
+        "failover:(tcp://a:1,tcp://b:1)?nested.connectionTimeout=9000|''",
+        "failover:(tcp://a:1?connectionTimeout=9000,tcp://b:1)|''",
+        "failover:(tcp://a:1,http://b:1)|''",
+        "tcp://balancer:1|''"
+      })
+  void theUrlGetsAConnectTimeoutUnlessItHasOne(String url, String added) {
+    MockEnvironment environment =
+        new MockEnvironment().withProperty(BrokerConnection.BROKER_URL, url);
+
+    assertThat(BrokerConnection.clusterUrl(environment)).isEqualTo(url + added);
   }
 
   @Test
