@@ -1,7 +1,10 @@
 package io.levee.perf;
 
+import io.levee.faults.Prerequisites;
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.ClusterBuilder;
+import io.levee.faults.cluster.fault.Network;
 import io.levee.perf.TakeoverLog.Phases;
 import io.levee.perf.process.PeakHeap;
 import io.levee.perf.process.Processes;
@@ -9,6 +12,8 @@ import io.levee.perf.result.Spread;
 import io.levee.perf.sample.SampleStore;
 import io.levee.perf.work.GapProbe;
 import io.levee.perf.work.StoredFiles;
+import io.levee.testkit.process.ChildProcess;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -20,13 +25,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Kills the leader of three brokers, and measures how long a client's sends go unconfirmed. */
-@Command(name = "failover", description = "Measures a client's gap when the leader is killed.")
+/** Ends the leader of three brokers, and measures how long a client's sends go unconfirmed. */
+@Command(
+    name = "failover",
+    description = "Measures a client's gap when the leader is killed or cut off.")
 final class FailoverScenario extends Scenario {
 
   private static final double LIMIT_SECONDS = 6;
+  private static final String IN_NAMESPACE = "--in-namespace";
   private static final String QUEUE = "orders.0";
-  private static final String TUNED = "?maxReconnectDelay=100";
+  private static final double CUT_OFF_LIMIT_SECONDS = 15;
+
+  /** The options of the URL in replication.md. */
+  static final String TUNED = "?maxReconnectDelay=100&nested.connectionTimeout=1000";
+
+  /** The period of a client's inactivity check. The cuts are spread over it. */
+  private static final long CHECK_MILLIS = 2_000;
 
   /** Lets a restarted node's JIT compiler finish, as it has long before a real failure. */
   private static final long SETTLE_MILLIS = 2_000;
@@ -45,18 +59,52 @@ final class FailoverScenario extends Scenario {
   @Option(names = "--bytes", description = "Body size in bytes.", defaultValue = "1024")
   private int bodyBytes;
 
+  @Option(
+      names = "--cut-off",
+      description =
+          "Takes the leader's machine off the network before the kill, so that no reset reaches"
+              + " the clients. Needs root, for network namespaces.")
+  private boolean cutOff;
+
+  @Option(names = IN_NAMESPACE, hidden = true)
+  private boolean inNamespace;
+
   @Mixin private BrokerOptions brokers;
 
+  private final Network network = new Network();
+
+  /** The machines' network is built in a new namespace, so this machine's own is never changed. */
   @Override
-  void measure(Workplace workplace) throws Exception {
+  public Integer call() throws Exception {
     require(
         rounds >= 1 && bodyBytes >= 0 && backlogs.stream().allMatch(backlog -> backlog >= 0),
         "--rounds must be at least 1, and --backlog and --bytes at least 0.");
+    if (cutOff && !inNamespace) {
+      Prerequisites.requireRoot("ip", "unshare", "nsenter");
+      Launcher java = Launcher.java(List.of(), Main.class).wrapper(List.of("unshare", "--net"));
+      try (ChildProcess child =
+          java.arguments(commandLine()).arguments(IN_NAMESPACE).inheritIo().start()) {
+        return child.waitFor();
+      }
+    }
+    try (network) {
+      if (cutOff) {
+        network.create(ClusterBuilder.NODE_IDS);
+      }
+      return super.call();
+    }
+  }
+
+  @Override
+  void measure(Workplace workplace) throws Exception {
     for (long backlog : backlogs) {
       Path directory = workplace.fresh("cluster").toAbsolutePath();
+      ClusterBuilder nodes = brokers.replicated(directory);
+      if (cutOff) {
+        nodes.hosts(network::host).wrappers(network::enter).adapter("allowPlaintext", true);
+      }
       try (BrokerCluster cluster =
-          brokers
-              .replicated(directory)
+          nodes
               .jvmOptions(TakeoverLog.JVM_OPTIONS.toArray(String[]::new))
               .jvmOptions("-Xlog:gc:file=\"" + directory.resolve("gc-%p.log") + "\"::filecount=0")
               .build()) {
@@ -73,7 +121,9 @@ final class FailoverScenario extends Scenario {
   }
 
   private void measure(BrokerCluster cluster, long backlog) throws Exception {
-    print("Killing the leader of three brokers with %,d messages waiting:", backlog);
+    print(
+        "%s the leader of three brokers with %,d messages waiting:",
+        cutOff ? "Cutting off" : "Killing", backlog);
     if (backlog > 0) {
       SampleStore.Shape shape = new SampleStore.Shape(backlog, bodyBytes, 4, 0, 1_000);
       SampleStore.write(cluster.nodes().get(0).directory(), shape, written -> {});
@@ -86,11 +136,12 @@ final class FailoverScenario extends Scenario {
         GapProbe tuned = new GapProbe(url + TUNED, QUEUE, bodyBytes)) {
       for (int round = 1; round <= rounds; round++) {
         cluster.awaitCaughtUp();
-        Thread.sleep(SETTLE_MILLIS);
+        Thread.sleep(SETTLE_MILLIS + (cutOff ? CHECK_MILLIS * round / rounds : 0));
         awaitSends(cluster, stock, tuned);
         BrokerProcess leader = cluster.awaitActive();
         peakResidentBytes = Math.max(peakResidentBytes, peakResidentBytes(List.of(leader)));
 
+        setLink(leader, "down");
         Instant killed = Instant.now();
         leader.kill();
         awaitSends(cluster, stock, tuned);
@@ -101,13 +152,24 @@ final class FailoverScenario extends Scenario {
         kills.add(kill);
 
         peakResidentBytes = Math.max(peakResidentBytes, peakResidentBytes(cluster.others(leader)));
+        setLink(leader, "up");
         if (round < rounds) {
           leader.start();
         }
       }
     }
-    report(prefix(backlog), kills);
+    if (cutOff) {
+      reportCutOff(prefix(backlog), kills);
+    } else {
+      report(prefix(backlog), kills);
+    }
     metric(prefix(backlog) + "peak_rss", peakResidentBytes / 0x1p20, "MiB");
+  }
+
+  private void setLink(BrokerProcess node, String state) throws IOException {
+    if (cutOff) {
+      Launcher.of("ip", "link", "set", "eth0", state).wrapper(network.enter(node.id())).run();
+    }
   }
 
   private static void awaitSends(BrokerCluster cluster, GapProbe stock, GapProbe tuned)
@@ -132,8 +194,8 @@ final class FailoverScenario extends Scenario {
     metric(prefix + "peak_heap_after_gc", (double) heap.afterCollection(), "MiB");
   }
 
-  private static String prefix(long backlog) {
-    return "backlog_" + backlog + "_";
+  private String prefix(long backlog) {
+    return (cutOff ? "cut_off_" : "") + "backlog_" + backlog + "_";
   }
 
   /** Reports the rounds of one cluster. */
@@ -149,6 +211,16 @@ final class FailoverScenario extends Scenario {
     Spread tuned = Spread.over(rounds, Round::tuned);
     metric(prefix + "tuned_gap", tuned.median(), "s");
     metric(prefix + "tuned_gap_max", tuned.max(), "s");
+  }
+
+  /** The limit is for the manual's URL: a stock client may wait 30 s for the silent address. */
+  void reportCutOff(String prefix, List<Round> rounds) {
+    Spread tuned = Spread.over(rounds, Round::tuned);
+    metric(prefix + "tuned_gap", tuned.median(), "s");
+    atMost(prefix + "tuned_gap_max", tuned.max(), CUT_OFF_LIMIT_SECONDS, "s");
+    Spread stock = Spread.over(rounds, Round::stock);
+    metric(prefix + "gap", stock.median(), "s");
+    metric(prefix + "gap_max", stock.max(), "s");
   }
 
   /** One kill: each client's gap in seconds, and the phases of the stock client's. */

@@ -31,6 +31,7 @@ import picocli.CommandLine.ParseResult;
       DelayedJobsScenario.class,
       WorkerRateScenario.class,
       FailoverScenario.class,
+      DisconnectScenario.class,
       ReplicationScenario.class,
       XaCrashes.class,
       Bench.class

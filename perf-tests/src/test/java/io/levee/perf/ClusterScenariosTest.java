@@ -7,6 +7,8 @@ import io.levee.perf.FailoverScenario.Round;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.GapProbe.Gap;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -57,6 +59,19 @@ class ClusterScenariosTest {
   }
 
   @Test
+  void theLimitOfACutOffAppliesToTheLongestGapWithTheManualsUrl() throws IOException {
+    TakeoverLog.Phases phases = new TakeoverLog.Phases(0, 0, 0, 0);
+    scenario.reportCutOff("a_", List.of(new Round(40, 15, phases)));
+    assertThat(scenario.allHeld()).isTrue();
+
+    Round quick = new Round(4, 4, phases);
+    scenario.reportCutOff("b_", List.of(quick, quick, new Round(4, 16, phases)));
+    assertThat(scenario.allHeld()).isFalse();
+    assertThat(Files.readString(Path.of("../docs/operate/replication.md")))
+        .contains(")" + FailoverScenario.TUNED + "\n");
+  }
+
+  @Test
   void costsAreMeansPerMessageAndNode() {
     MessageCosts costs = new MessageCosts(2);
     costs.add(Done.of(100, 1, 0), counters(1), counters(2));
@@ -76,6 +91,8 @@ class ClusterScenariosTest {
         "failover --rounds=0",
         "failover --backlog=0,-1",
         "failover --bytes=-1",
+        "failover --cut-off --rounds=0",
+        "disconnects --seconds=0",
         "replication --producers=0",
         "replication --seconds=NaN",
         "replication --warm-up=0",

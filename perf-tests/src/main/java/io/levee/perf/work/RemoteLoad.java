@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.transport.DefaultTransportListener;
 
 /** Producers and consumers of one queue in another process, each with its own connection. */
 public final class RemoteLoad implements AutoCloseable {
@@ -26,6 +27,7 @@ public final class RemoteLoad implements AutoCloseable {
   private final List<Connection> connections = new ArrayList<>();
   private final List<Sender> producers = new ArrayList<>();
   private final LongAdder received = new LongAdder();
+  private final LongAdder disconnects = new LongAdder();
   private long sent;
 
   /** Connects to the broker at {@code url} at the first {@link #run}. */
@@ -33,6 +35,18 @@ public final class RemoteLoad implements AutoCloseable {
     this.factory = new ActiveMQConnectionFactory(url);
     this.shape = shape;
     factory.setWatchTopicAdvisories(false);
+    factory.setTransportListener(
+        new DefaultTransportListener() {
+          @Override
+          public void transportInterupted() {
+            disconnects.increment();
+          }
+        });
+  }
+
+  /** Returns how often a {@code failover:} client has lost its connection. */
+  public long disconnects() {
+    return disconnects.sum();
   }
 
   /** Sends for {@code seconds}, and then waits until the consumers have received everything. */
