@@ -207,7 +207,9 @@ final class ReplicatedApplicationTest {
         .until(
             () ->
                 Stream.of(thread.getStackTrace())
-                    .anyMatch(frame -> frame.getMethodName().equals("syncSendPacket")));
+                    .anyMatch(
+                        frame ->
+                            frame.getClassName().startsWith("org.apache.activemq.transport.")));
     return send;
   }
 

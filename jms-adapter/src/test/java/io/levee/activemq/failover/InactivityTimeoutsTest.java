@@ -1,6 +1,7 @@
 package io.levee.activemq.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.testkit.process.Ports;
@@ -20,6 +21,7 @@ import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.TransportConnection;
 import org.apache.activemq.command.KeepAliveInfo;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.transport.DefaultTransportListener;
@@ -84,8 +86,9 @@ final class InactivityTimeoutsTest {
 
     assertThat(client.getReadCheckTime()).isEqualTo(clientTimeout);
     assertThat(client.getInitialDelayTime()).isEqualTo(clientDelay);
-    Transport accepted =
-        broker.getTransportConnectors().get(0).getConnections().get(0).getTransport();
+    List<TransportConnection> listed = broker.getTransportConnectors().get(0).getConnections();
+    await().forever().until(() -> !listed.isEmpty()); // another thread lists it
+    Transport accepted = listed.get(0).getTransport();
     assertThat(monitor(accepted).getReadCheckTime()).isEqualTo(brokerTimeout);
     assertThat(accepted.narrow(WireFormatNegotiator.class).getNegotiateTimeout()).isEqualTo(10_000);
   }
