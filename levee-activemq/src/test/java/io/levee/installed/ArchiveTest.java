@@ -70,6 +70,7 @@ final class ArchiveTest {
             "levee/deploy/activemq.service",
             "levee/deploy/jolokia.sed",
             "levee/deploy/prepare-image",
+            "levee/deploy/prepare-stop",
             "levee/deploy/run-broker",
             "levee/monitor/alerts.yml",
             "levee/monitor/grafana-dashboard.json",
