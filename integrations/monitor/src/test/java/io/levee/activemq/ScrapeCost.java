@@ -157,7 +157,13 @@ final class ScrapeCost {
         .monitor()
         .watch(
             new BrokerState(
-                broker, null, adapter.handle(), adapter.node(), adapter.getDirectory(), SHOWN));
+                broker,
+                null,
+                adapter.handle(),
+                adapter.node(),
+                adapter.getDirectory(),
+                SHOWN,
+                adapter::flowControlReasons));
     try {
       return rate(port);
     } finally {
