@@ -121,7 +121,7 @@
     </managementContext>
 
     <!-- Only the leader opens these ports. Clients use
-         failover:(tcp://mq1.example.com:61616,tcp://mq2.example.com:61616,tcp://mq3.example.com:61616)?maxReconnectDelay=100&nested.connectionTimeout=1000
+         failover:(tcp://mq1.example.com:61616?connectionTimeout=1000,tcp://mq2.example.com:61616?connectionTimeout=1000,tcp://mq3.example.com:61616?connectionTimeout=1000)?maxReconnectDelay=100
          Levee gives OpenWire clients an inactivity timeout of 2 s, unless the URI sets wireFormat.maxInactivityDuration.
          0.0.0.0 listens on every network interface, and these connectors do not encrypt. If others can reach
          the broker, use the ssl variants and an authentication plug-in. -->

@@ -36,9 +36,6 @@ final class FailoverScenario extends Scenario {
   private static final String QUEUE = "orders.0";
   private static final double CUT_OFF_LIMIT_SECONDS = 15;
 
-  /** The options of the URL in replication.md. */
-  static final String TUNED = "?maxReconnectDelay=100&nested.connectionTimeout=1000";
-
   /** The period of a client's inactivity check. The cuts are spread over it. */
   private static final long CHECK_MILLIS = 2_000;
 
@@ -133,7 +130,7 @@ final class FailoverScenario extends Scenario {
     long peakResidentBytes = 0;
     String url = "failover:(" + cluster.urls() + ")";
     try (GapProbe stock = new GapProbe(url, QUEUE, bodyBytes);
-        GapProbe tuned = new GapProbe(url + TUNED, QUEUE, bodyBytes)) {
+        GapProbe tuned = new GapProbe(tunedUrl(cluster.urls()), QUEUE, bodyBytes)) {
       for (int round = 1; round <= rounds; round++) {
         cluster.awaitCaughtUp();
         Thread.sleep(SETTLE_MILLIS + (cutOff ? CHECK_MILLIS * round / rounds : 0));
@@ -164,6 +161,12 @@ final class FailoverScenario extends Scenario {
       report(prefix(backlog), kills);
     }
     metric(prefix(backlog) + "peak_rss", peakResidentBytes / 0x1p20, "MiB");
+  }
+
+  /** Gives addresses that are separated by commas the options of the URL in replication.md. */
+  static String tunedUrl(String addresses) {
+    return "failover:(%s)?maxReconnectDelay=100"
+        .formatted(addresses.replaceAll("[^,]+", "$0?connectionTimeout=1000"));
   }
 
   private void setLink(BrokerProcess node, String state) throws IOException {
@@ -239,7 +242,7 @@ final class FailoverScenario extends Scenario {
           phases.brokerStart(),
           phases.reconnect(),
           tuned,
-          TUNED);
+          "the recommended URL");
     }
   }
 }

@@ -68,7 +68,10 @@ class ClusterScenariosTest {
     scenario.reportCutOff("b_", List.of(quick, quick, new Round(4, 16, phases)));
     assertThat(scenario.allHeld()).isFalse();
     assertThat(Files.readString(Path.of("../docs/operate/replication.md")))
-        .contains(")" + FailoverScenario.TUNED + "\n");
+        .contains(
+            FailoverScenario.tunedUrl(
+                    "tcp://mq1.example.com:61616,tcp://mq2.example.com:61616,tcp://mq3.example.com:61616")
+                + "\n");
   }
 
   @Test

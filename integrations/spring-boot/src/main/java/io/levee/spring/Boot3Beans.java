@@ -96,7 +96,8 @@ final class Boot3Beans {
       HealthCheck check =
           new HealthCheck(
               beans.getBean(LeveePersistenceAdapter.class),
-              beans.getBeanProvider(BrokerSupervisor.class));
+              beans.getBeanProvider(BrokerSupervisor.class),
+              beans.getBeanProvider(ClusterConnections.class));
       return Map.of("health", () -> health(check.report()));
     }
 

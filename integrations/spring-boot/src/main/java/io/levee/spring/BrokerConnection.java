@@ -16,8 +16,13 @@ class BrokerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerConnection.class);
   private static final Pattern VM_HOST = Pattern.compile("(?<=vm://)[^?,)/]+");
 
-  /** A client otherwise waits 30 s each time that it tries a machine that is down. */
-  private static final String CONNECT_TIMEOUT = "nested.connectionTimeout=1000";
+  /**
+   * A client otherwise waits 30 s each time that it tries a machine that is down. With a {@code
+   * nested.} option instead, it would no longer try the address that has failed last.
+   */
+  private static final String CONNECT_TIMEOUT = "connectionTimeout=1000";
+
+  private static final Pattern ADDRESS = Pattern.compile("(?<=[(,])[+\\w]+://[^,()]+(?=.*\\))");
 
   /** Other transports, such as {@code http}, would refuse the option. */
   private static final Pattern SOCKETS_ONLY =
@@ -75,7 +80,10 @@ class BrokerConnection {
     if (!SOCKETS_ONLY.matcher(url).matches() || url.contains("connectionTimeout=")) {
       return url;
     }
-    return url + (url.endsWith(")") ? "?" : "&") + CONNECT_TIMEOUT;
+    return ADDRESS
+        .matcher(url)
+        .replaceAll(
+            address -> "$0" + (address.group().contains("?") ? "&" : "?") + CONNECT_TIMEOUT);
   }
 
   public String getBrokerUrl() {

@@ -106,6 +106,9 @@ final class ClusterConnection extends ActiveMQConnection {
   private void awaitReachableBroker() throws JMSException {
     CompletableFuture<Void> answer = beginHandshake();
     FailoverTransport failover = getTransport().narrow(FailoverTransport.class);
+    // A client that limits its attempts expects their failure here.
+    boolean givesUp =
+        failover.getMaxReconnectAttempts() >= 0 || failover.getStartupMaxReconnectAttempts() >= 0;
     long begin = System.nanoTime();
     do {
       try {
@@ -121,8 +124,9 @@ final class ClusterConnection extends ActiveMQConnection {
         Thread.currentThread().interrupt();
         throw JMSExceptionSupport.create(e);
       }
-    } while (failover.getConnectFailures() == 0 // it counts rounds over all addresses
-        && System.nanoTime() - begin < HANDSHAKE_WAIT.toNanos());
+    } while (givesUp
+        || (failover.getConnectFailures() == 0 // it counts rounds over all addresses
+            && System.nanoTime() - begin < HANDSHAKE_WAIT.toNanos()));
   }
 
   private CompletableFuture<Void> beginHandshake() {

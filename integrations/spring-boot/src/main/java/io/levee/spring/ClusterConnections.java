@@ -40,6 +40,14 @@ final class ClusterConnections
     open.remove(connection);
   }
 
+  /** Whether a connection has had no broker for longer than an ordinary failover. */
+  boolean hasStranded() {
+    return open.stream()
+        .filter(connection -> !connection.isTransportFailed())
+        .flatMap(connection -> connection.timeWithoutBroker().stream())
+        .anyMatch(time -> time.compareTo(GRACE) >= 0);
+  }
+
   /** During a stop, fails {@code connection} unless it finds a broker within the grace period. */
   void check(ClusterConnection connection) {
     if (stopping) {

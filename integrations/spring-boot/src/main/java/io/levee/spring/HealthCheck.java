@@ -14,10 +14,15 @@ final class HealthCheck {
 
   private final LeveePersistenceAdapter adapter;
   private final ObjectProvider<BrokerSupervisor> supervisor;
+  private final ObjectProvider<ClusterConnections> connections;
 
-  HealthCheck(LeveePersistenceAdapter adapter, ObjectProvider<BrokerSupervisor> supervisor) {
+  HealthCheck(
+      LeveePersistenceAdapter adapter,
+      ObjectProvider<BrokerSupervisor> supervisor,
+      ObjectProvider<ClusterConnections> connections) {
     this.adapter = adapter;
     this.supervisor = supervisor;
+    this.connections = connections;
   }
 
   HealthReport report() {
@@ -68,6 +73,10 @@ final class HealthCheck {
     }
     if (node.leaderId().isEmpty()) {
       return HealthReport.outOfService(reason("No leader is known.", node));
+    }
+    if (connections.stream().anyMatch(ClusterConnections::hasStranded)) {
+      return HealthReport.outOfService(
+          "A JMS connection cannot reach the leader. Check " + BrokerConnection.BROKER_URL + ".");
     }
     return node.role() == ReplicaRole.LEADER
         ? openStore().orElseGet(HealthReport::up)

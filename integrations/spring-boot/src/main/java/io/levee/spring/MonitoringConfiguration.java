@@ -29,8 +29,10 @@ final class MonitoringConfiguration {
     @ConditionalOnEnabledHealthIndicator("levee")
     @ConditionalOnMissingBean(name = "leveeHealthIndicator")
     HealthIndicator leveeHealthIndicator(
-        LeveePersistenceAdapter store, ObjectProvider<BrokerSupervisor> supervisor) {
-      HealthCheck check = new HealthCheck(store, supervisor);
+        LeveePersistenceAdapter store,
+        ObjectProvider<BrokerSupervisor> supervisor,
+        ObjectProvider<ClusterConnections> connections) {
+      HealthCheck check = new HealthCheck(store, supervisor, connections);
       return () -> {
         HealthReport report = check.report();
         return Health.status(report.status()).withDetails(report.details()).build();

@@ -10,6 +10,8 @@ import io.levee.store.cluster.ClusterAdmin;
 import io.levee.store.cluster.ClusterOptions;
 import io.levee.testkit.process.Ports;
 import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -226,18 +228,42 @@ final class ReplicatedApplicationTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "failover:(tcp://a:1,nio+ssl://b:1)|?nested.connectionTimeout=1000",
-        "failover:(tcp://a:1?soTimeout=9,tcp://b:1)?randomize=false|&nested.connectionTimeout=1000",
+        "failover:(tcp://a:1,nio+ssl://b:1)|failover:(tcp://a:1?connectionTimeout=1000,nio+ssl://b:1?connectionTimeout=1000)",
+        "failover:(tcp://a:1?soTimeout=9,tcp://b:1)?randomize=false|failover:(tcp://a:1?soTimeout=9&connectionTimeout=1000,tcp://b:1?connectionTimeout=1000)?randomize=false",
         "failover:(tcp://a:1,tcp://b:1)?nested.connectionTimeout=9000|''",
         "failover:(tcp://a:1?connectionTimeout=9000,tcp://b:1)|''",
         "failover:(tcp://a:1,http://b:1)|''",
         "tcp://balancer:1|''"
       })
-  void theUrlGetsAConnectTimeoutUnlessItHasOne(String url, String added) {
+  void theUrlGetsAConnectTimeoutUnlessItHasOne(String url, String changed) {
     MockEnvironment environment =
         new MockEnvironment().withProperty(BrokerConnection.BROKER_URL, url);
 
-    assertThat(BrokerConnection.clusterUrl(environment)).isEqualTo(url + added);
+    assertThat(BrokerConnection.clusterUrl(environment))
+        .isEqualTo(changed.isEmpty() ? url : changed);
+  }
+
+  @Test
+  void aClientThatCannotReachTheLeaderIsReported() {
+    String nowhere = "failover:(tcp://" + freeAddress() + ")";
+    node("a", "a=" + freeAddress())
+        .withBean(Orders.class)
+        .withPropertyValues("spring.activemq.broker-url=" + nowhere)
+        .run(
+            a -> {
+              await()
+                  .atMost(PATIENCE)
+                  .until(
+                      () -> health(a).getDetails().toString().contains("cannot reach the leader"));
+
+              ActiveMQConnectionFactory limited =
+                  ClusterConnectionFactory.copyOf(
+                      new ActiveMQConnectionFactory(nowhere + "?startupMaxReconnectAttempts=6"),
+                      a.getBean(ClusterConnections.class));
+              try (Connection connection = limited.createConnection()) {
+                assertThatThrownBy(connection::start).isInstanceOf(JMSException.class);
+              }
+            });
   }
 
   @Test
