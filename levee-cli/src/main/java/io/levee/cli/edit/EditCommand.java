@@ -86,6 +86,7 @@ abstract class EditCommand implements Callable<Integer> {
   private EditRun writing;
   private Edit purge;
   private Optional<DestinationInfo> planned = Optional.empty();
+  private boolean inOneStep;
   private boolean purgesQueue;
 
   EditCommand(Verb verb) {
@@ -142,7 +143,7 @@ abstract class EditCommand implements Callable<Integer> {
     if (dryRun || (plan.changed() == 0 && !(running && purgesQueue))) {
       return print(dryRun ? plan : plan.asDone());
     }
-    if (!yes && !confirm(plan)) {
+    if (!yes && !confirm(plan, running)) {
       output.warn("Cancelled. No message was changed.");
       return Exit.FAILED;
     }
@@ -160,9 +161,13 @@ abstract class EditCommand implements Callable<Integer> {
     return OnlineOption.whileStopped(() -> Inspection.ofStopped(place));
   }
 
-  private boolean confirm(EditReport plan) throws IOException {
+  private boolean confirm(EditReport plan, boolean running) throws IOException {
     PrintWriter err = spec.commandLine().getErr();
     plan.print(verb, err);
+    if (running && inOneStep) {
+      err.println(
+          "The store is running. Messages that arrive until the purge ends are deleted too.");
+    }
     return Confirmation.given("This cannot be undone.", System.in, err);
   }
 
@@ -219,6 +224,7 @@ abstract class EditCommand implements Callable<Integer> {
     // A broker has to take a topic's messages from each subscription.
     Optional<Subject> shortcut =
         shortcut(source).filter(all -> narrowed.isEmpty() && !(running && isKind(all, Kind.TOPIC)));
+    inOneStep = shortcut.isPresent();
     purgesQueue = shortcut.filter(all -> isKind(all, Kind.QUEUE)).isPresent();
     Optional<MessageSource> unselected =
         source

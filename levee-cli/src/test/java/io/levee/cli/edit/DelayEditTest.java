@@ -171,6 +171,14 @@ final class DelayEditTest {
   }
 
   @Test
+  void moveCanSelectOnlyTheWaitingRetries() throws IOException {
+    succeed("move DIR work --to parked --retries --all --yes");
+
+    assertThat(bodies("parked")).containsExactly("retry");
+    assertThat(bodies("work")).containsExactly("ready");
+  }
+
+  @Test
   void runNowMakesJobsAndRetriesAvailable() throws IOException {
     assertRefused("run-now DIR work --id 2 --yes", Exit.FAILED, "No message 2 in retry schedule");
     assertRefused("run-now DIR work --yes", Exit.USAGE, "Specify one of");

@@ -52,7 +52,12 @@ public record Operation(Action action, Subject subject, Optional<Destination> ta
     return new Operation(action, subject, Optional.empty());
   }
 
+  /** A waiting retry is moved like any other message of its queue. */
   public static Operation move(Subject subject, Destination target) {
-    return new Operation(Action.MOVE, subject, Optional.of(target));
+    Subject moved =
+        subject instanceof Subject.Retry retry
+            ? new Subject.Stored(retry.queue(), retry.position(), Optional.empty())
+            : subject;
+    return new Operation(Action.MOVE, moved, Optional.of(target));
   }
 }
