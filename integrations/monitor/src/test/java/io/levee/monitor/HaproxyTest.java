@@ -12,6 +12,7 @@ import io.levee.store.cluster.ReplicaStatus;
 import io.levee.testkit.process.Ports;
 import java.io.File;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -183,7 +184,9 @@ final class HaproxyTest {
             .redirectOutput(directory.resolve("log").toFile())
             .start();
     open.push(() -> process.destroyForcibly().waitFor());
-    await().until(() -> !process.isAlive() || states().size() == 3);
+    await()
+        .ignoreException(ConnectException.class)
+        .until(() -> !process.isAlive() || states().size() == 3);
     assertThat(process.isAlive()).as(Files.readString(directory.resolve("log"))).isTrue();
   }
 

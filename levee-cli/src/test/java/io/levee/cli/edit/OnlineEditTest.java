@@ -190,6 +190,12 @@ final class OnlineEditTest {
     }
   }
 
+  /** The election timeout outlasts a pause of a loaded machine. */
+  private static Replica start(Path root, String id, ClusterOptions peers) {
+    ReplicaOptions node = ReplicaOptions.of(id, peers).withElectionTimeout(Duration.ofSeconds(3));
+    return Replica.start(root.resolve(id), node, OPTIONS);
+  }
+
   @Test
   @Tag("slow")
   void theLeaderAppliesAnEditAndAStandbyNamesIt() throws Exception {
@@ -199,8 +205,8 @@ final class OnlineEditTest {
             List.of(
                 new Peer("a", "127.0.0.1", Ports.free()),
                 new Peer("b", "127.0.0.1", Ports.free())));
-    try (Replica a = Replica.start(root.resolve("a"), ReplicaOptions.of("a", peers), OPTIONS);
-        Replica b = Replica.start(root.resolve("b"), ReplicaOptions.of("b", peers), OPTIONS);
+    try (Replica a = start(root, "a", peers);
+        Replica b = start(root, "b", peers);
         Leadership leader = a.awaitLeadership(Duration.ofMinutes(2)).orElseThrow()) {
       fill(leader.store(), "a", "b");
       await().until(() -> b.status().appliedIndex() >= a.status().commitIndex());
