@@ -35,11 +35,14 @@ public final class FullHeap {
   private static void runCleaners() {
     ReferenceQueue<Object> collected = new ReferenceQueue<>();
     Reference<Object> marker = new PhantomReference<>(new Object(), collected);
-    System.gc();
-    while (collected.poll() == null) {
-      LockSupport.parkNanos(1_000_000);
+    try {
+      System.gc();
+      while (collected.poll() == null) {
+        LockSupport.parkNanos(1_000_000);
+      }
+    } finally {
+      Reference.reachabilityFence(marker);
     }
-    Reference.reachabilityFence(marker);
   }
 
   private static void fill(int length) {
