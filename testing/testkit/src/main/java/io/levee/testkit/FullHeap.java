@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /** Fills the heap of a forked JVM. */
 public final class FullHeap {
 
+  private static final int LARGEST_LINK = 1 << 12;
   private static final AtomicReference<Object[]> leaked = new AtomicReference<>();
 
   private FullHeap() {}
@@ -27,12 +28,16 @@ public final class FullHeap {
   /** Throws {@link OutOfMemoryError}, and keeps the heap full until {@link #free}. */
   public static void fill() {
     runCleaners();
-    runCleaners(); // the first round's may still have been running
-    fill(1 << 12);
+    fill(LARGEST_LINK);
   }
 
   /** The JDK ends the process if a buffer's cleaner, such as that of a memory map, lacks heap. */
   private static void runCleaners() {
+    collect();
+    collect(); // the first round's cleaners may still have been running
+  }
+
+  private static void collect() {
     ReferenceQueue<Object> collected = new ReferenceQueue<>();
     Reference<Object> marker = new PhantomReference<>(new Object(), collected);
     try {
@@ -70,12 +75,13 @@ public final class FullHeap {
    */
   public static void fail(CompletableFuture<?> commit, Throwable failure)
       throws InterruptedException {
+    runCleaners(); // not in the stage, where its pause would look like a wait for memory
     // The JDK fires the newest stage first.
     CompletableFuture<Throwable> unused =
         commit.handle(
             (result, ignored) -> {
               try {
-                fill();
+                fill(LARGEST_LINK);
                 return null;
               } catch (OutOfMemoryError full) {
                 return full;
