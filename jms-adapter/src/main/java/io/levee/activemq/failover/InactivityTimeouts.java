@@ -73,11 +73,10 @@ public final class InactivityTimeouts extends BrokerFilter {
       return;
     }
     for (TransportConnector connector : getBrokerService().getTransportConnectors()) {
-      if (OPENWIRE.matcher(String.valueOf(connector.getUri())).matches()) {
-        connector.setBrokerService(getBrokerService());
-        if (connector.getServer() instanceof TcpTransportServer server) {
-          shorten(server, millis);
-        }
+      // The election has bound the port. Binding it here could outlast a stop during the start.
+      if (OPENWIRE.matcher(String.valueOf(connector.getUri())).matches()
+          && PrivateMembers.boundServer(connector) instanceof TcpTransportServer server) {
+        shorten(server, millis);
       }
     }
   }
