@@ -147,7 +147,8 @@ final class BrokerTest {
           .singleElement()
           .asString()
           .isEqualTo(
-              "levee purge: %s is open in another process, process %d; stop it first",
+              "levee purge: %s is open in another process, process %d; stop it first. Or pass"
+                  + " --online, to make the change through that process.",
               directory.resolve("store"), broker.pid());
       assertThat(purge.status()).isEqualTo(Exit.FAILED);
     }
