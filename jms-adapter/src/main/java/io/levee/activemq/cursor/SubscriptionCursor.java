@@ -1,6 +1,7 @@
 package io.levee.activemq.cursor;
 
 import io.levee.activemq.codec.JmsMessages;
+import io.levee.activemq.memory.TopicMemory;
 import io.levee.store.StoredMessage;
 import java.util.List;
 import org.apache.activemq.store.MessageRecoveryListener;
@@ -47,7 +48,7 @@ public final class SubscriptionCursor {
           }
           pagedIn.advance(band.lane(), stored.position().sequence());
           // Checked after the delivery: the broker might not ask again after an empty page.
-          if (inBand && !listener.hasSpace()) {
+          if (inBand && !TopicMemory.hasSpace(listener)) {
             return;
           }
         }

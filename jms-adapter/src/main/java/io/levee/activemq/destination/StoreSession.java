@@ -5,6 +5,7 @@ import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.cursor.QueueCursors;
 import io.levee.activemq.limit.DiskSpaceCheck;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.memory.MemoryBudget;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.activemq.xa.PreparedBranches;
@@ -16,6 +17,7 @@ import io.levee.activemq.xa.PreparedBranches;
  * @param messages converts between the broker's messages and stored ones
  * @param transactions the open and the prepared transactions
  * @param cursors the queues' read positions
+ * @param memory the broker's memory for copies of stored messages
  * @param sends the queues' pending sends
  * @param sequence the broker's sequence numbers
  * @param room whether the disk has space for new messages
@@ -29,6 +31,7 @@ public record StoreSession(
     JmsMessages messages,
     TransactionStoreAdapter transactions,
     QueueCursors cursors,
+    MemoryBudget memory,
     SendsInFlight sends,
     BrokerSequence sequence,
     DiskSpaceCheck room,
@@ -51,6 +54,7 @@ public record StoreSession(
         new JmsMessages(gate),
         transactions,
         cursors,
+        new MemoryBudget(),
         new SendsInFlight(),
         new BrokerSequence(gate),
         new DiskSpaceCheck(gate),

@@ -37,7 +37,7 @@ final class QueueClaims {
   QueueClaims(Queue queue, QueueStoreAdapter store) {
     this.queue = queue;
     this.store = store;
-    this.cursor = CursorMembers.persistent(queue);
+    this.cursor = PrivateMembers.persistent(queue.getMessages());
   }
 
   /** Claims those of {@code messages}, just read from the store, that no consumer has. */

@@ -90,7 +90,7 @@ final class TopicEditor {
               .map(TopicEditor::identity)
               .collect(Collectors.toSet());
       Set<MessageIdentity> gone = Set.copyOf(settle(name, edits, dispatched));
-      CursorMembers.persistent(subscription, topic).ifPresent(cursor -> drop(cursor, gone));
+      PrivateMembers.persistent(subscription, topic).ifPresent(cursor -> drop(cursor, gone));
       subscription.getSubscriptionStatistics().getDequeues().add(gone.size());
       topic.getDestinationStatistics().getDequeues().add(gone.size());
     }

@@ -8,6 +8,7 @@ import io.levee.activemq.destination.DestinationStore;
 import io.levee.activemq.destination.PendingSend;
 import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
+import io.levee.activemq.memory.QueueMemory;
 import io.levee.store.DestinationInfo;
 import io.levee.store.DestinationOptions;
 import io.levee.store.PageRequest;
@@ -24,6 +25,7 @@ import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageId;
 import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
+import org.apache.activemq.usage.MemoryUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,11 +45,22 @@ public final class QueueStoreAdapter extends DestinationStore {
 
   private final QueueCursor cursor;
   private final DeliveredWatermark delivered = feed().delivered();
+  private final ExpiredAhead expiredAhead;
+  private volatile Optional<QueueMemory> memory = Optional.empty();
   private boolean otherBandsUsed = true;
 
   public QueueStoreAdapter(ActiveMQQueue queue, DestinationInfo declared, StoreSession session) {
     super(queue, declared, session);
     cursor = session.cursors().of(declared.id());
+    expiredAhead = new ExpiredAhead(this::page, cursor);
+  }
+
+  /** The queue calls this after it has chosen its cursor, and before it configures it. */
+  @Override
+  public void setMemoryUsage(MemoryUsage usage) {
+    if (indexListener instanceof Queue queue) {
+      memory = QueueMemory.install(queue, session().memory());
+    }
   }
 
   @Override
@@ -124,13 +137,39 @@ public final class QueueStoreAdapter extends DestinationStore {
         handOutEach(cursor.appeared(), wanted, listener);
         return;
       }
+      boolean wasShort = isMemoryShort();
+      wanted = withinBudget(wanted);
       for (PriorityBand band : PriorityBand.SERVED) {
         if (wanted > 0 && (otherBandsUsed || band == PriorityBand.DEFAULT)) {
           wanted = handOutEach(cursor.missed(band.lane()), wanted, listener);
-          wanted = pageIn(band.lane(), wanted, listener);
+          wanted = pageIn(band.lane(), wanted, wasShort, listener);
         }
       }
     }
+  }
+
+  /** Returns how many of {@code wanted} messages are worth reading, by the broker's memory. */
+  private int withinBudget(int wanted) throws IOException {
+    long room = room();
+    if (wanted == 0 || room <= 0) {
+      return 0;
+    }
+    int fitting = (int) Math.min(wanted, room / Message.DEFAULT_MINIMUM_MESSAGE_SIZE + 1);
+    if (memory.filter(QueueMemory::wantsOnlyExpired).isPresent()
+        && !cursor.appeared().hasNext()
+        && indexListener instanceof Queue queue) {
+      long dequeues = queue.getDestinationStatistics().getDequeues().getCount();
+      return Math.min(fitting, expiredAhead.count(wanted, dequeues));
+    }
+    return fitting;
+  }
+
+  private boolean isMemoryShort() {
+    return memory.isPresent() && memory.get().isShort();
+  }
+
+  private long room() {
+    return memory.isPresent() ? memory.get().room() : Long.MAX_VALUE;
   }
 
   /** A failure here must not become the result of the branch that paused the queue. */
@@ -190,8 +229,10 @@ public final class QueueStoreAdapter extends DestinationStore {
 
   /**
    * Pages in up to {@code wanted} messages of a lane, and returns how many more the queue wants.
+   * The page ends when memory becomes short, so that the next one is sized for that.
    */
-  private int pageIn(int lane, int wanted, MessageRecoveryListener listener) throws Exception {
+  private int pageIn(int lane, int wanted, boolean wasShort, MessageRecoveryListener listener)
+      throws Exception {
     LaneScan scan = new LaneScan(this::page, lane, cursor.after(lane));
     int left = wanted;
     while (left > 0 && scan.advance(left)) {
@@ -208,7 +249,8 @@ public final class QueueStoreAdapter extends DestinationStore {
               && handOut(stored, listener);
       delivered.raise(stored.position());
       cursor.advance(stored.position());
-      if (!listener.canRecoveryNextMessage()) {
+      if (!listener.canRecoveryNextMessage()
+          || (taken && (wasShort ? room() <= 0 : isMemoryShort()))) {
         return 0;
       }
       left = taken ? left - 1 : left;

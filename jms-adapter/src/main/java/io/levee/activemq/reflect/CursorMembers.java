@@ -2,18 +2,12 @@ package io.levee.activemq.reflect;
 
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.Queue;
-import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.broker.region.cursors.PendingList;
-import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
-import org.apache.activemq.broker.region.cursors.StoreDurableSubscriberCursor;
-import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 
 /**
  * The private members of queues and cursors that online edits use. ActiveMQ's own operations reach
@@ -31,9 +25,6 @@ public final class CursorMembers {
       LOOKUP.field(Queue.class, "pagedInMessagesLock", ReentrantReadWriteLock.class);
   private static final VarHandle PAGED_IN = LOOKUP.field(Queue.class, "pagedInMessages");
   private static final VarHandle UNDISPATCHED = LOOKUP.field(Queue.class, "dispatchPendingList");
-  private static final VarHandle PERSISTENT = LOOKUP.field(StoreQueueCursor.class, "persistent");
-  private static final VarHandle TOPICS =
-      LOOKUP.field(StoreDurableSubscriberCursor.class, "topics", Map.class);
   private static final VarHandle SIZE = LOOKUP.field(AbstractStoreCursor.class, "size", int.class);
   private static final VarHandle PENDING_LOCK =
       LOOKUP.field(PrefetchSubscription.class, "pendingLock", Object.class);
@@ -68,24 +59,6 @@ public final class CursorMembers {
   /** Those of {@link #pagedIn} that wait for a consumer. */
   public static PendingList undispatched(Queue queue) {
     return (PendingList) UNDISPATCHED.get(queue);
-  }
-
-  /** The cursor that has the queue's persistent messages. */
-  public static PendingMessageCursor persistent(Queue queue) {
-    return queue.getMessages() instanceof StoreQueueCursor both
-        ? (PendingMessageCursor) PERSISTENT.get(both)
-        : queue.getMessages();
-  }
-
-  /** The subscription's cursor for persistent messages of {@code topic}, if it has one now. */
-  public static Optional<PendingMessageCursor> persistent(
-      PrefetchSubscription subscription, Topic topic) {
-    if (subscription.getPending() instanceof StoreDurableSubscriberCursor all) {
-      synchronized (all) {
-        return Optional.ofNullable((PendingMessageCursor) ((Map<?, ?>) TOPICS.get(all)).get(topic));
-      }
-    }
-    return Optional.of(subscription.getPending());
   }
 
   /** Tells a cursor that {@code count} messages which it has not paged in yet are gone. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
@@ -14,7 +15,11 @@ import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.PrefetchSubscription;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.TopicRegion;
+import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
+import org.apache.activemq.broker.region.cursors.StoreDurableSubscriberCursor;
+import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.store.IndexListener.MessageContext;
 import org.apache.activemq.transaction.Synchronization;
@@ -39,6 +44,9 @@ public final class PrivateMembers {
       LOOKUP.field(PrefetchSubscription.class, "dispatched", List.class);
   private static final VarHandle DISPATCH_LOCK =
       LOOKUP.field(PrefetchSubscription.class, "dispatchLock", Object.class);
+  private static final VarHandle PERSISTENT = LOOKUP.field(StoreQueueCursor.class, "persistent");
+  private static final VarHandle TOPICS =
+      LOOKUP.field(StoreDurableSubscriberCursor.class, "topics", Map.class);
   private static final VarHandle DESTINATION_FACTORY =
       LOOKUP.field(RegionBroker.class, "destinationFactory", DestinationFactory.class);
   private static final VarHandle SEQUENCE_GENERATOR =
@@ -91,6 +99,24 @@ public final class PrivateMembers {
       return ((List<?>) DISPATCHED.get(subscription))
           .stream().map(MessageReference.class::cast).toList();
     }
+  }
+
+  /** The part of a queue's cursor that has the persistent messages. */
+  public static PendingMessageCursor persistent(PendingMessageCursor messages) {
+    return messages instanceof StoreQueueCursor both
+        ? (PendingMessageCursor) PERSISTENT.get(both)
+        : messages;
+  }
+
+  /** The subscription's cursor for persistent messages of {@code topic}, if it has one now. */
+  public static Optional<PendingMessageCursor> persistent(
+      PrefetchSubscription subscription, Topic topic) {
+    if (subscription.getPending() instanceof StoreDurableSubscriberCursor all) {
+      synchronized (all) {
+        return Optional.ofNullable((PendingMessageCursor) ((Map<?, ?>) TOPICS.get(all)).get(topic));
+      }
+    }
+    return Optional.of(subscription.getPending());
   }
 
   public static DestinationFactory destinationFactory(RegionBroker broker) {

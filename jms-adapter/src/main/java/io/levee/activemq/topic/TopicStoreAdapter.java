@@ -8,6 +8,7 @@ import io.levee.activemq.destination.PendingSend;
 import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.limit.DeadLetterSends;
+import io.levee.activemq.memory.TopicMemory;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;
@@ -53,6 +54,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private final SubscriptionStatistics statistics = new SubscriptionStatistics(this::listIfAny);
   private final UndispatchedMessages undispatched = new UndispatchedMessages();
   private final CursorAudits audits = new CursorAudits();
+  private final TopicMemory memory = new TopicMemory(session().memory());
   private final DispatchOrder order = new DispatchOrder(gate());
   private final Supplier<Optional<DestinationStore>> current;
 
@@ -64,6 +66,12 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       Supplier<Optional<DestinationStore>> current) {
     super(topic, declared, session);
     this.current = current;
+  }
+
+  @Override
+  public void stop() throws Exception {
+    memory.stop();
+    super.stop();
   }
 
   @Override
@@ -106,6 +114,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       return addForDispatch(context, message, tx -> {});
     }
     audits.beforeSend(context, message);
+    memory.beforeSend(message);
     ListenableFuture<Object> dispatched = undispatched.add(context, message);
     Optional<PendingSend> pending =
         sends().send(context, message, SendPath.Dispatch.AFTER_WAIT, tx -> {});
@@ -120,6 +129,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       ConnectionContext context, Message message, Consumer<BrokerTransaction> also)
       throws IOException {
     audits.beforeSend(context, message);
+    memory.beforeSend(message);
     ListenableFuture<Object> send = undispatched.add(context, message);
     sends().send(context, message, SendPath.Dispatch.AFTER_STORE, also);
     return send;
@@ -254,7 +264,8 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     SubscriptionCursor cursor =
         cursors.computeIfAbsent(name, fresh -> new SubscriptionCursor(isPrioritizedMessages()));
     // After a reset on an empty store, the broker's page size stays 0. KahaDB returns one message.
-    cursor.pageIn(after -> pending(name, after), Math.max(1, maxReturned), listener, this::handOut);
+    int wanted = Math.max(1, TopicMemory.pageSize(listener, maxReturned));
+    cursor.pageIn(after -> pending(name, after), wanted, listener, this::handOut);
   }
 
   /** What a subscription waits for behind the message of the sequence {@code after}. */

@@ -1,0 +1,56 @@
+package io.levee.activemq.queue;
+
+import io.levee.activemq.cursor.LaneScan;
+import io.levee.activemq.cursor.PriorityBand;
+import io.levee.activemq.cursor.QueueCursor;
+import java.io.IOException;
+
+/**
+ * Finds out how much of a queue's next page the expiry scan needs. The scan asks many times in a
+ * row, so a page without expired messages is read only once. Guarded by the cursor's monitor.
+ */
+final class ExpiredAhead {
+
+  /** Changes when the page would have other messages. */
+  private record Window(long after, int size, long dequeues) {}
+
+  private final LaneScan.Source source;
+  private final QueueCursor cursor;
+  private Window known = new Window(0, 0, 0);
+  private long firstExpiryMillis;
+
+  ExpiredAhead(LaneScan.Source source, QueueCursor cursor) {
+    this.source = source;
+    this.cursor = cursor;
+  }
+
+  /** Returns the number of messages up to the last expired one among the next {@code size}. */
+  int count(int size, long dequeues) throws IOException {
+    long after = 0;
+    for (PriorityBand band : PriorityBand.SERVED) {
+      after += cursor.after(band.lane());
+    }
+    Window window = new Window(after, size, dequeues);
+    long now = System.currentTimeMillis();
+    if (window.equals(known) && now <= firstExpiryMillis) {
+      return 0;
+    }
+    long first = Long.MAX_VALUE;
+    int seen = 0;
+    int needed = 0;
+    for (PriorityBand band : PriorityBand.SERVED) {
+      LaneScan scan = new LaneScan(source, band.lane(), cursor.after(band.lane()));
+      while (seen < size && scan.advance(size - seen)) {
+        seen++;
+        long expiry = scan.current().expiresAtMillis();
+        if (expiry > 0) {
+          first = Math.min(first, expiry);
+          needed = expiry < now ? seen : needed;
+        }
+      }
+    }
+    known = window;
+    firstExpiryMillis = first;
+    return needed;
+  }
+}
