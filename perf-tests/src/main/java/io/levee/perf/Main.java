@@ -24,6 +24,7 @@ import picocli.CommandLine.ParseResult;
       LargeTransaction.class,
       DurableSubscriptions.class,
       ManyQueues.class,
+      DeepBacklog.class,
       BrokerRestarts.class,
       Branches.class,
       TopicLogs.class,

@@ -62,6 +62,10 @@ abstract class Scenario implements Callable<Integer> {
     return allHeld() ? 0 : NOT_HELD;
   }
 
+  final List<Verdict> verdicts() {
+    return List.copyOf(verdicts);
+  }
+
   final boolean allHeld() {
     return verdicts.stream().allMatch(Verdict::held);
   }

@@ -1,6 +1,7 @@
 package io.levee.perf.contest;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.levee.perf.peer.BrokerStatus;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 
@@ -19,6 +20,8 @@ final class Order {
     PREPARE,
     /** Instead of PREPARE: starts a stock broker for clients in another process. */
     SERVE,
+    /** Reads the counters of the stock broker. */
+    STATUS,
     JIT_TIME,
     /** Repeats unmeasured rounds for its seconds. */
     WARM_UP,
@@ -39,10 +42,10 @@ final class Order {
   /** A kind of work in a setting, and the directory of its store. */
   record Task(String work, String directory, Setting setting) {}
 
-  /** At most one component is set: the result of TURN, SERVE or JIT_TIME, or the failure. */
+  /** At most one component is set: the result of the request, or the failure. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Answer(Turn turn, String address, JitTime jitTime, String failure) {
+  record Answer(Turn turn, String address, JitTime jitTime, BrokerStatus status, String failure) {
 
-    static final Answer DONE = new Answer(null, null, null, null);
+    static final Answer DONE = new Answer(null, null, null, null, null);
   }
 }

@@ -65,7 +65,7 @@ public final class PeerJvms {
   }
 
   /** Returns the entries for the run's environment. */
-  Map<String, String> facts() {
+  public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
     baseline.ifPresent(build -> facts.put(Trial.BASELINE, build.commit()));
     facts.put("java options", String.join(" ", options));

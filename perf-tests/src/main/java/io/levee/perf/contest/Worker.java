@@ -8,6 +8,7 @@ import io.levee.perf.peer.BrokerMode;
 import io.levee.perf.peer.BrokerPeer;
 import io.levee.perf.peer.BrokerPeers;
 import io.levee.perf.peer.Participation;
+import io.levee.perf.peer.QueuePolicy;
 import io.levee.perf.peer.Transport;
 import io.levee.perf.result.Setting;
 import io.levee.perf.work.Work;
@@ -37,6 +38,7 @@ final class Worker {
   private final String contestant;
   private Work work;
   private Path directory;
+  private QueuePolicy policy;
   private RoundRunner runner;
   private BrokerPeer stockBroker;
 
@@ -46,6 +48,7 @@ final class Worker {
 
   private void open(Task task) {
     directory = Path.of(task.directory());
+    policy = QueuePolicy.of(task.setting());
     work = Works.open(task.work(), contestant, directory, task.setting());
     runner =
         new RoundRunner(
@@ -90,21 +93,25 @@ final class Worker {
         case WORK_ON -> workOn(request.seconds());
         case CLOSE -> closeWork();
         case TURN -> {
-          return new Answer(runner.round(request.seconds()), null, null, null);
+          return new Answer(runner.round(request.seconds()), null, null, null, null);
         }
         case SERVE -> {
-          stockBroker = BrokerPeers.open(contestant, directory, Transport.TCP, BrokerMode.STOCK);
-          return new Answer(null, stockBroker.address(), null, null);
+          stockBroker =
+              BrokerPeers.open(contestant, directory, Transport.TCP, BrokerMode.STOCK, policy);
+          return new Answer(null, stockBroker.address(), null, null, null);
+        }
+        case STATUS -> {
+          return new Answer(null, null, null, stockBroker.status(), null);
         }
         case JIT_TIME -> {
-          return new Answer(null, null, JitTime.now(), null);
+          return new Answer(null, null, JitTime.now(), null, null);
         }
       }
       return Answer.DONE;
     } catch (Exception | LinkageError e) {
       StringWriter trace = new StringWriter();
       e.printStackTrace(new PrintWriter(trace, true));
-      return new Answer(null, null, null, trace.toString());
+      return new Answer(null, null, null, null, trace.toString());
     }
   }
 

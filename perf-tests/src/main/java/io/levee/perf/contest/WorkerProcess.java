@@ -5,6 +5,7 @@ import io.levee.perf.contest.Order.Answer;
 import io.levee.perf.contest.Order.Kind;
 import io.levee.perf.contest.Order.Request;
 import io.levee.perf.contest.Order.Task;
+import io.levee.perf.peer.BrokerStatus;
 import io.levee.perf.result.Setting;
 import io.levee.perf.result.Turn;
 import io.levee.testkit.process.ChildProcess;
@@ -62,6 +63,11 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
   /** Starts a stock broker, and returns its address. */
   String serve() throws IOException {
     return ask(new Request(Kind.SERVE, 0)).address();
+  }
+
+  /** Returns the counters of the broker that {@link #serve} started. */
+  BrokerStatus status() throws IOException {
+    return ask(new Request(Kind.STATUS, 0)).status();
   }
 
   @Override

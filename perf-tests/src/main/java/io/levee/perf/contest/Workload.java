@@ -54,7 +54,7 @@ public record Workload(
     List<SyncDelay> syncDelays) {
 
   /** The heap options of ActiveMQ's start script. */
-  private static final List<String> STOCK_JVM = List.of("-Xms64M", "-Xmx1G");
+  public static final List<String> STOCK_JVM = List.of("-Xms64M", "-Xmx1G");
 
   /** With two cores, the JVM has one C2 thread, which starves beside a busy broker's threads. */
   private static final List<String> TUNED_JVM =

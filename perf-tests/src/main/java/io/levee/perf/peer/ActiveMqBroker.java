@@ -4,14 +4,19 @@ import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import javax.management.ObjectName;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
 import org.apache.activemq.broker.jmx.QueueViewMBean;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationStatistics;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.store.PersistenceAdapter;
+import org.apache.activemq.usage.SystemUsage;
 
 /** ActiveMQ with one of its stores. */
 final class ActiveMqBroker implements BrokerPeer {
@@ -20,7 +25,12 @@ final class ActiveMqBroker implements BrokerPeer {
   private final RemoteBroker clientSide;
 
   ActiveMqBroker(
-      String name, PersistenceAdapter store, Path directory, Transport transport, BrokerMode mode)
+      String name,
+      PersistenceAdapter store,
+      Path directory,
+      Transport transport,
+      BrokerMode mode,
+      QueuePolicy policy)
       throws Exception {
     store.setDirectory(directory.resolve("data").toFile());
     broker.setBrokerName(name);
@@ -30,8 +40,8 @@ final class ActiveMqBroker implements BrokerPeer {
     if (broker.isUseJmx()) {
       broker.getManagementContext().setCreateConnector(false);
     }
-    if (mode == BrokerMode.NO_EXPIRY_SCAN) {
-      broker.setDestinationPolicy(withoutExpiryScan());
+    if (mode == BrokerMode.NO_EXPIRY_SCAN || !policy.equals(QueuePolicy.DEFAULT)) {
+      broker.setDestinationPolicy(policies(mode, policy));
     }
     broker.setUseShutdownHook(false);
     broker.setAdvisorySupport(mode == BrokerMode.STOCK);
@@ -50,12 +60,35 @@ final class ActiveMqBroker implements BrokerPeer {
     clientSide = RemoteBroker.activeMq(address);
   }
 
-  private static PolicyMap withoutExpiryScan() {
-    PolicyEntry policy = new PolicyEntry();
-    policy.setExpireMessagesPeriod(0);
+  private static PolicyMap policies(BrokerMode mode, QueuePolicy policy) {
+    PolicyEntry entry = new PolicyEntry();
+    if (mode == BrokerMode.NO_EXPIRY_SCAN || policy.uncached()) {
+      entry.setExpireMessagesPeriod(0);
+    }
+    entry.setUseCache(!policy.uncached());
+    entry.setMemoryLimit(policy.memoryLimitBytes());
     PolicyMap policies = new PolicyMap();
-    policies.setDefaultEntry(policy);
+    policies.setDefaultEntry(entry);
     return policies;
+  }
+
+  @Override
+  public BrokerStatus status() {
+    long blockedSends = 0;
+    Map<String, Long> sizes = new HashMap<>();
+    for (Destination each : broker.getRegionBroker().getDestinationMap().values()) {
+      DestinationStatistics counters = each.getDestinationStatistics();
+      blockedSends += counters.getBlockedSends().getCount();
+      if (each.getActiveMQDestination().isQueue() && counters.getMessages().getCount() != 0) {
+        sizes.put(each.getName(), counters.getMessages().getCount());
+      }
+    }
+    SystemUsage usage = broker.getSystemUsage();
+    return new BrokerStatus(
+        blockedSends,
+        usage.getMemoryUsage().getPercentUsage(),
+        usage.getStoreUsage().getPercentUsage(),
+        sizes);
   }
 
   @Override

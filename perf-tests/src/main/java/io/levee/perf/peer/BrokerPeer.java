@@ -37,6 +37,15 @@ public interface BrokerPeer extends AutoCloseable {
     throw new UnsupportedOperationException("only ActiveMQ Classic has a QueueView");
   }
 
+  /**
+   * Reads its counters, in the broker's own process.
+   *
+   * @throws UnsupportedOperationException when the broker is not ActiveMQ Classic
+   */
+  default BrokerStatus status() throws Exception {
+    throw new UnsupportedOperationException("only ActiveMQ Classic reports its status");
+  }
+
   /** Stops it; what it stored can be opened again. */
   @Override
   void close() throws IOException;

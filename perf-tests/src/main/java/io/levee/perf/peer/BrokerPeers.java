@@ -42,11 +42,22 @@ public enum BrokerPeers {
   /** The same in the given mode. Artemis knows only {@link BrokerMode#STOCK}, and Qpid none. */
   public static BrokerPeer open(String name, Path directory, Transport transport, BrokerMode mode)
       throws Exception {
+    return open(name, directory, transport, mode, QueuePolicy.DEFAULT);
+  }
+
+  /** The same with a policy, which needs ActiveMQ Classic unless it is the default. */
+  public static BrokerPeer open(
+      String name, Path directory, Transport transport, BrokerMode mode, QueuePolicy policy)
+      throws Exception {
+    if (!policy.equals(QueuePolicy.DEFAULT)) {
+      requireActiveMq(name, "a queue policy");
+    }
     BrokerPeers peer = Named.find(List.of(values()), name, "broker");
     return switch (peer) {
       case ARTEMIS -> new ArtemisBroker(directory, transport, mode);
       case QPID -> new QpidBroker(directory, transport);
-      default -> new ActiveMqBroker(name, peer.store(directory), directory, transport, mode);
+      default ->
+          new ActiveMqBroker(name, peer.store(directory), directory, transport, mode, policy);
     };
   }
 

@@ -4,6 +4,7 @@ import io.levee.perf.peer.BrokerMode;
 import io.levee.perf.peer.BrokerPeer;
 import io.levee.perf.peer.BrokerPeers;
 import io.levee.perf.peer.Payload;
+import io.levee.perf.peer.QueuePolicy;
 import io.levee.perf.peer.Transport;
 import io.levee.perf.result.Setting;
 import jakarta.jms.Connection;
@@ -55,7 +56,7 @@ abstract class BrokerWork implements Work {
     broker =
         remoteAddress.isPresent()
             ? BrokerPeers.connect(contestant, remoteAddress.get())
-            : BrokerPeers.open(contestant, directory, transport, mode());
+            : BrokerPeers.open(contestant, directory, transport, mode(), QueuePolicy.of(setting));
   }
 
   BrokerMode mode() {

@@ -60,7 +60,7 @@ public final class StoredFiles {
   }
 
   /** Evicts the files of a closed store, and no others, from the page cache. */
-  static void evict(Path directory) throws IOException {
+  public static void evict(Path directory) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.walk(directory)) {
       files = all.filter(Files::isRegularFile).toList();

@@ -15,8 +15,11 @@ public final class Works {
   public static final List<String> REOPENING =
       List.of("restarts", "store-backlogs", "embedded-opens");
 
+  /** The kind that drains an {@link InterleavedBacklog}. */
+  public static final String INTERLEAVED = "interleaved-drains";
+
   /** The kinds whose clients can use a broker in another process. */
-  public static final List<String> REMOTE = List.of("sends", "xa-transactions");
+  public static final List<String> REMOTE = List.of("sends", "xa-transactions", INTERLEAVED);
 
   /** The peer that has no broker in {@code sends}, and shows the disk's limit. */
   public static final String DISK_LIMIT = "raw-log";
@@ -45,6 +48,7 @@ public final class Works {
               Map.entry("moves", Moves::new),
               Map.entry("disk-use", DiskUse::new),
               Map.entry("drains", Drains::new),
+              Map.entry(INTERLEAVED, InterleavedDrains::new),
               Map.entry("catch-ups", CatchUps::new),
               Map.entry("expiries", Expiries::new),
               Map.entry("restarts", Restarts::new),

@@ -1,0 +1,15 @@
+package io.levee.perf.peer;
+
+import java.util.Map;
+
+/**
+ * A broker's own counters.
+ *
+ * @param blockedSends sends that flow control has stopped. ActiveMQ counts a synchronous send only
+ *     while it waits for memory, and any other send for good
+ * @param memoryPercent of {@code memoryUsage}
+ * @param storePercent of {@code storeUsage}
+ * @param queueSizes the messages in each queue that is not empty
+ */
+public record BrokerStatus(
+    long blockedSends, int memoryPercent, int storePercent, Map<String, Long> queueSizes) {}
