@@ -14,18 +14,35 @@ final class ExpiredAhead {
   /** Changes when the page would have other messages. */
   private record Window(long after, int size, long dequeues) {}
 
+  /** All queues are scanned at once, and the broker does not count what they read here. */
+  private static final int READ_MESSAGES = 32;
+
   private final LaneScan.Source source;
   private final QueueCursor cursor;
   private Window known = new Window(0, 0, 0);
   private long firstExpiryMillis;
+  private volatile boolean possible = true;
 
   ExpiredAhead(LaneScan.Source source, QueueCursor cursor) {
     this.source = source;
     this.cursor = cursor;
   }
 
+  /** Call at the start if the queue is empty. No page is then read until {@link #expect}. */
+  void expectNone() {
+    possible = false;
+  }
+
+  /** Call before a message with an expiry time is stored. Takes no lock. */
+  void expect() {
+    possible = true;
+  }
+
   /** Returns the number of messages up to the last expired one among the next {@code size}. */
   int count(int size, long dequeues) throws IOException {
+    if (!possible) {
+      return 0;
+    }
     long after = 0;
     for (PriorityBand band : PriorityBand.SERVED) {
       after += cursor.after(band.lane());
@@ -40,7 +57,7 @@ final class ExpiredAhead {
     int needed = 0;
     for (PriorityBand band : PriorityBand.SERVED) {
       LaneScan scan = new LaneScan(source, band.lane(), cursor.after(band.lane()));
-      while (seen < size && scan.advance(size - seen)) {
+      while (seen < size && scan.advance(Math.min(size - seen, READ_MESSAGES))) {
         seen++;
         long expiry = scan.current().expiresAtMillis();
         if (expiry > 0) {

@@ -71,6 +71,9 @@ public final class QueueStoreAdapter extends DestinationStore {
             || holdsAny(PriorityBand.HIGH)
             || holdsAny(PriorityBand.LOW)
             || !session().transactions().prepared().isEmpty(); // their messages are not visible yet
+    if (getMessageCount() == 0 && session().transactions().prepared().isEmpty()) {
+      expiredAhead.expectNone();
+    }
   }
 
   private boolean holdsAny(PriorityBand band) throws IOException {
@@ -108,6 +111,9 @@ public final class QueueStoreAdapter extends DestinationStore {
   @Override
   public void mark(Message message) {
     message.setRecievedByDFBridge(session().earlyBodyBytes() >= 0); // overrides any earlier value
+    if (message.getExpiration() > 0) {
+      expiredAhead.expect();
+    }
   }
 
   /**

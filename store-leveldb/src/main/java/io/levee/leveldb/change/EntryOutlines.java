@@ -90,8 +90,13 @@ public final class EntryOutlines {
     }
     Position position = Keys.positionOf(key);
     EntryOutline outline = deleted ? null : stored.get(position);
-    places.set(
-        place(position), new Known(outline == null ? null : position, outline, writtenBatches + 1));
+    int place = place(position);
+    Known kept = outline == null ? places.get(place) : null;
+    if (kept != null && !position.equals(kept.position())) { // another queue's is still valid
+      places.set(place, new Known(kept.position(), kept.outline(), writtenBatches + 1));
+    } else {
+      places.set(place, new Known(outline == null ? null : position, outline, writtenBatches + 1));
+    }
   }
 
   /** Call after the last {@link #written} key of a batch. */

@@ -49,6 +49,8 @@ final class SegmentCollector {
   private final Map<Long, Long> inheritedFileLengths;
 
   private final Set<Long> unmovable = new HashSet<>();
+  private final DrainWatch drain;
+  private boolean caughtUp;
 
   SegmentCollector(
       StoreLocation location,
@@ -65,6 +67,7 @@ final class SegmentCollector {
     this.segments = segments;
     this.segmentBytes = segmentBytes;
     this.inheritedFileLengths = inheritedFileLengths;
+    this.drain = new DrainWatch(segmentBytes, SETTLE_NANOS);
   }
 
   /**
@@ -76,13 +79,17 @@ final class SegmentCollector {
    *     one third garbage
    */
   boolean collectOne(long nowNanos, boolean urgent, boolean quiet) {
-    OptionalLong victim = choose(nowNanos, urgent, quiet);
+    long liveBytes = checkpoint.segments().values().stream().mapToLong(Usage::liveBytes).sum();
+    long first =
+        drain.firstToCollect(liveBytes, checkpoint.position().segment(), nowNanos, caughtUp);
+    OptionalLong victim = choose(urgent ? 0 : first, nowNanos, urgent, quiet);
+    caughtUp = victim.isEmpty() && first == 0;
     victim.ifPresent(this::collect);
     return victim.isPresent();
   }
 
-  private OptionalLong choose(long nowNanos, boolean urgent, boolean quiet) {
-    Map<Long, Usage> sealed = checkpoint.segments().headMap(checkpoint.position().segment());
+  private OptionalLong choose(long first, long nowNanos, boolean urgent, boolean quiet) {
+    Map<Long, Usage> sealed = checkpoint.segments().subMap(first, checkpoint.position().segment());
     double maxLiveShare = urgent ? 0.75 : quiet && isOneThirdGarbage(sealed) ? 2.0 / 3 : 0.5;
     Candidates settled = new Candidates();
     Candidates sparse = new Candidates();
@@ -186,6 +193,7 @@ final class SegmentCollector {
         return;
       }
       checkpoint.release(key, pointer);
+      drain.moved(Checkpoint.entryBytes(key, pointer));
       if (batch.sizeBytes() >= BATCH_BYTES) {
         commit();
       }

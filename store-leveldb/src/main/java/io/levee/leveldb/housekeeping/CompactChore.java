@@ -32,6 +32,9 @@ public final class CompactChore implements Housekeeper.Chore {
   /** How long one request to {@link #hurry} lasts. */
   private static final long URGENT_NANOS = 3_000_000_000L;
 
+  /** While a backlog shrinks by this much per round, what is left of it is not worth rewriting. */
+  private static final long DRAINED_BYTES = 1 << 20;
+
   private static final long MIN_EXCESS_BYTES = 4 << 20;
   private static final long MIN_URGENT_EXCESS_BYTES = 64 << 10;
 
@@ -50,6 +53,7 @@ public final class CompactChore implements Housekeeper.Chore {
   private long workedNanos;
   private long workedUntil = System.nanoTime();
   private long lastRoundCommit = -1;
+  private long lastRoundLiveBytes;
   private long flushedCommit = -1;
 
   /** The running full compaction, or null. */
@@ -97,7 +101,10 @@ public final class CompactChore implements Housekeeper.Chore {
     boolean busy = commit != lastRoundCommit;
     lastRoundCommit = commit;
     long restNanos = Math.min(MAX_REST_NANOS, REST_TIMES_WORK * workedNanos);
-    if (busy && !urgent && begin - workedUntil < restNanos) {
+    long liveBytes = live.bytes();
+    boolean draining = lastRoundLiveBytes - liveBytes >= DRAINED_BYTES;
+    lastRoundLiveBytes = liveBytes;
+    if (busy && !urgent && (draining || begin - workedUntil < restNanos)) {
       return;
     }
     try {

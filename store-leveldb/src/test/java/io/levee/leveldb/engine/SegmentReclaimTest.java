@@ -161,6 +161,27 @@ final class SegmentReclaimTest {
     assertThat(TestStore.numbers(store)).isEqualTo(survivors);
   }
 
+  /** Each round consumes one of ten interleaved queues. */
+  @Test
+  void aBacklogIsNotCopiedWhileItIsDrained() throws IOException {
+    try (SteppedEngine engine = SteppedEngine.open(store)) {
+      TestStore.fill(engine, 1, KEYS);
+      engine.advance(CHECKPOINT);
+      List<Path> filled = StoreFiles.segments(store);
+      for (int round = 0; round < 9; round++) {
+        int queue = round;
+        TestStore.delete(engine, KEYS, number -> number % 10 == queue);
+        engine.advance(CHECKPOINT);
+      }
+      assertThat(StoreFiles.segments(store)).containsAll(filled.subList(0, filled.size() - 1));
+
+      engine.advance(SETTLE); // the last queue's consumer stays away
+
+      assertThat(StoreFiles.segments(store)).hasSize(1);
+      assertThat(TestStore.numbers(engine)).hasSize(KEYS / 10).allMatch(n -> n % 10 == 9);
+    }
+  }
+
   @Test
   void onALowDiskDeletingAThirdOfEachSegmentMakesRoom() throws IOException {
     long floorBytes = Files.getFileStore(temporary).getUsableSpace() / 3;

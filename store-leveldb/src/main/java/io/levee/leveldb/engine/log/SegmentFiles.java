@@ -30,6 +30,7 @@ public final class SegmentFiles implements AutoCloseable {
 
   private final Path directory;
   private final long storeId;
+  private final ScatteredReads scattered = new ScatteredReads();
   private final Map<Long, Handle> handles = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Opens no file until one is read. */
@@ -45,7 +46,7 @@ public final class SegmentFiles implements AutoCloseable {
 
   /** A reader for one get or one scan. */
   public ValueReader newReader() {
-    return new ValueReader(this, new RecordFormat(storeId));
+    return new ValueReader(this, new RecordFormat(storeId), scattered);
   }
 
   /**
@@ -122,6 +123,7 @@ public final class SegmentFiles implements AutoCloseable {
 
   /** Closes the file of a segment that no reader needs any more. */
   public synchronized void forget(long segment) throws IOException {
+    scattered.forget(segment);
     Handle handle = handles.remove(segment);
     if (handle != null) {
       handle.file.close();

@@ -2,14 +2,19 @@ package io.levee.leveldb.engine.log;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and verifies logged values for one get or scan. When values follow each other in a segment,
- * it reads ahead, so a page of one queue takes a few system calls.
+ * it reads ahead, so a page of one queue takes a few system calls. When scans keep jumping within a
+ * segment, one of them loads it into the page cache.
  *
  * <p>It caches bytes, so it may only read values that were written before it was created.
  */
 public final class ValueReader {
+
+  private static final Logger log = LoggerFactory.getLogger(ValueReader.class);
 
   private static final int MAX_WINDOW_BYTES = 64 << 10;
 
@@ -18,12 +23,15 @@ public final class ValueReader {
 
   private final SegmentFiles files;
   private final RecordFormat format;
+  private final ScatteredReads scattered;
   private ByteBuffer window = ByteBuffer.allocate(0);
   private long windowSegment;
   private long windowOffset;
   private long previousEnd;
+  private boolean loadedSegment;
 
-  ValueReader(SegmentFiles files, RecordFormat format) {
+  ValueReader(SegmentFiles files, RecordFormat format, ScatteredReads scattered) {
+    this.scattered = scattered;
     this.files = files;
     this.format = format;
   }
@@ -58,6 +66,14 @@ public final class ValueReader {
     boolean ahead = pointer.segment() == windowSegment && offset >= windowOffset;
     if (!ahead || offset + needed > windowOffset + window.limit()) {
       boolean sequential = ahead && offset - previousEnd <= MAX_GAP_BYTES;
+      // One segment per scan at most, so that no page waits long.
+      if (ahead
+          && !sequential
+          && !loadedSegment
+          && scattered.add(pointer.segment(), System.nanoTime())) {
+        loadedSegment = true;
+        loadSegment(pointer.segment());
+      }
       int wanted = sequential ? Math.min(MAX_WINDOW_BYTES, 4 * window.limit()) : 0;
       if (wanted <= needed || !readAhead(pointer, wanted, needed)) {
         readFully(pointer, resetWindow(needed), offset);
@@ -67,6 +83,18 @@ public final class ValueReader {
     }
     previousEnd = offset + needed;
     return (int) (offset - windowOffset);
+  }
+
+  private void loadSegment(long segment) throws IOException {
+    try {
+      long offset = 0;
+      while (files.read(segment, resetWindow(MAX_WINDOW_BYTES), offset)) {
+        offset += MAX_WINDOW_BYTES;
+      }
+    } catch (DamagedSegmentException e) {
+      // The exact read of a value reports the damage if it is affected.
+      log.debug("Cannot read segment {} ahead", segment, e);
+    }
   }
 
   private boolean readAhead(ValuePointer pointer, int wanted, int needed) throws IOException {
