@@ -101,6 +101,18 @@ class EntryOutlinesTest {
   }
 
   @Test
+  void aDeletionKeepsAnotherMessageInItsPlace() {
+    store(FIRST, message("abc"));
+    store(NEIGHBOUR, message("abcdef"));
+    long seen = outlines.batches();
+    delete(FIRST);
+    outlines.read(FIRST, message("abc"), seen);
+
+    assertThat(outlines.find(FIRST)).isEmpty();
+    assertThat(bytes(NEIGHBOUR)).contains(7L);
+  }
+
+  @Test
   void twoMessagesOfOnePlaceAreNotTakenForEachOther() {
     store(FIRST, message("abc"));
     store(NEIGHBOUR, message("abcdef"));

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Encodes batches as records through one buffer, so a large batch is never copied whole. */
+/**
+ * Encodes batches as records through one buffer, so a large batch is never copied whole. The
+ * operations go to an array first: the JIT needs seconds to inline a direct buffer's methods.
+ */
 final class RecordWriter {
 
   /** Where the bytes go. */
@@ -19,10 +22,12 @@ final class RecordWriter {
   private final RecordFormat format;
   private final KeyRange loggedKeys;
   private final int loggedBytes;
-  private final ByteBuffer buffer;
+  private final byte[] buffer;
+  private final ByteBuffer direct;
   private final CRC32C operations = new CRC32C();
   private Sink sink;
   private long bufferOffset;
+  private int position;
   private int checksummedTo;
 
   /** Values of at least {@code loggedBytes} under {@code loggedKeys} stay in the log. */
@@ -30,7 +35,8 @@ final class RecordWriter {
     this.format = new RecordFormat(storeId);
     this.loggedKeys = loggedKeys;
     this.loggedBytes = loggedBytes;
-    this.buffer = ByteBuffer.allocateDirect(bufferBytes);
+    this.buffer = new byte[bufferBytes];
+    this.direct = ByteBuffer.allocateDirect(bufferBytes);
   }
 
   /** The length of the record for {@code batch}. */
@@ -59,20 +65,23 @@ final class RecordWriter {
     sink = target;
     bufferOffset = at.offset();
     int length = recordBytes - RecordFormat.OVERHEAD_BYTES;
-    buffer.clear().putLong(at.nextRecord()).putInt(length).putInt(unsyncedBytes);
-    buffer.putInt(
+    ByteBuffer frame = ByteBuffer.wrap(buffer);
+    frame.putLong(at.nextRecord()).putInt(length).putInt(unsyncedBytes);
+    frame.putInt(
         format.headerChecksum(at.segment(), at.offset(), at.nextRecord(), length, unsyncedBytes));
     format.beginOperations(operations, at.segment(), at.offset());
-    checksummedTo = buffer.position();
+    position = frame.position();
+    checksummedTo = position;
     for (Batch.Cursor operation = batch.cursor(); operation.next(); ) {
       write(operation, at.segment(), visitor);
     }
     reserve(RecordFormat.CHECKSUM_BYTES + RecordFormat.END_MARK_BYTES);
     updateChecksum();
-    buffer.putInt((int) operations.getValue());
+    putInt((int) operations.getValue());
     LogPosition end = new LogPosition(at.segment(), at.offset() + recordBytes, at.nextRecord() + 1);
-    format.putEndMark(buffer, end);
-    sink.write(buffer.flip(), bufferOffset);
+    format.putEndMark(frame.position(position), end);
+    position = frame.position();
+    flush();
     return end;
   }
 
@@ -80,65 +89,71 @@ final class RecordWriter {
       throws IOException {
     byte[] key = operation.key();
     int length = operation.valueLength();
-    if (!operation.isPut()) {
-      begin(RecordFormat.DELETE, key);
-      visitor.delete(key);
-    } else if (length >= loggedBytes && loggedKeys.contains(key)) {
-      begin(RecordFormat.PUT_LOGGED, key);
-      putVarint(length);
-      long offset = bufferOffset + buffer.position();
-      ByteBuffer value = operation.valueView();
-      put(value.array(), value.arrayOffset() + value.position(), length);
-      reserve(RecordFormat.CHECKSUM_BYTES);
-      buffer.putInt(format.valueChecksum(segment, offset, key, value));
-      visitor.putLogged(key, new ValuePointer(segment, offset, length));
-    } else {
-      byte[] value = operation.value();
-      begin(RecordFormat.PUT, key);
-      putVarint(length);
-      put(value, 0, length);
-      visitor.put(key, value);
-    }
-  }
-
-  private void begin(byte kind, byte[] key) throws IOException {
-    reserve(1);
-    buffer.put(kind);
+    boolean isPut = operation.isPut();
+    boolean logged = isPut && length >= loggedBytes && loggedKeys.contains(key);
+    reserve(1 + MAX_VARINT_BYTES);
+    buffer[position++] =
+        logged ? RecordFormat.PUT_LOGGED : isPut ? RecordFormat.PUT : RecordFormat.DELETE;
     putVarint(key.length);
     put(key, 0, key.length);
+    if (!isPut) {
+      visitor.delete(key);
+      return;
+    }
+    reserve(MAX_VARINT_BYTES);
+    putVarint(length);
+    long offset = bufferOffset + position;
+    ByteBuffer value = operation.valueView();
+    put(value.array(), value.arrayOffset() + value.position(), length);
+    if (logged) {
+      reserve(RecordFormat.CHECKSUM_BYTES);
+      putInt(format.valueChecksum(segment, offset, key, value));
+      visitor.putLogged(key, new ValuePointer(segment, offset, length));
+    } else {
+      visitor.put(key, operation.value());
+    }
   }
 
-  private void putVarint(int number) throws IOException {
-    reserve(MAX_VARINT_BYTES);
+  private void putVarint(int number) {
     int rest = number;
     for (; rest > 0x7F; rest >>>= 7) {
-      buffer.put((byte) (rest | 0x80));
+      buffer[position++] = (byte) (rest | 0x80);
     }
-    buffer.put((byte) rest);
+    buffer[position++] = (byte) rest;
+  }
+
+  private void putInt(int number) {
+    for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
+      buffer[position++] = (byte) (number >>> shift);
+    }
   }
 
   private void put(byte[] bytes, int offset, int length) throws IOException {
     for (int done = 0; done < length; ) {
       reserve(1);
-      int piece = Math.min(buffer.remaining(), length - done);
-      buffer.put(bytes, offset + done, piece);
+      int piece = Math.min(buffer.length - position, length - done);
+      System.arraycopy(bytes, offset + done, buffer, position, piece);
+      position += piece;
       done += piece;
     }
   }
 
   private void reserve(int bytes) throws IOException {
-    if (buffer.remaining() < bytes) {
+    if (buffer.length - position < bytes) {
       updateChecksum();
-      int full = buffer.position();
-      sink.write(buffer.flip(), bufferOffset);
-      bufferOffset += full;
-      buffer.clear();
-      checksummedTo = 0;
+      flush();
     }
   }
 
+  private void flush() throws IOException {
+    sink.write(direct.clear().put(buffer, 0, position).flip(), bufferOffset);
+    bufferOffset += position;
+    position = 0;
+    checksummedTo = 0;
+  }
+
   private void updateChecksum() {
-    operations.update(buffer.slice(checksummedTo, buffer.position() - checksummedTo));
-    checksummedTo = buffer.position();
+    operations.update(buffer, checksummedTo, position - checksummedTo);
+    checksummedTo = position;
   }
 }
