@@ -95,6 +95,22 @@ final class ScatteredDeadSpaceTest {
   }
 
   @Test
+  void theIndexIsCompactedAfterADrainAndNotDuringIt() {
+    fill(IN_INDEX, List.of(QUEUE), 60, 200_000);
+    try (LevelDbMessageStore store = LevelDbMessageStore.open(directory, IN_INDEX)) {
+      store.runHousekeeping();
+      long before = store.metrics().compactions().count();
+      for (int round = 0; round < 6; round++) {
+        consume(store, QUEUE, 10);
+        store.runHousekeeping();
+      }
+      assertThat(store.metrics().compactions().count()).isEqualTo(before);
+
+      awaitDiskBytesBelow(store, MIB);
+    }
+  }
+
+  @Test
   void aSmallAmountIsFreedOnRequest() {
     fill(IN_INDEX, List.of(QUEUE), 150, 4_000);
     try (LevelDbMessageStore store = LevelDbMessageStore.open(directory, IN_INDEX)) {
