@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
@@ -308,6 +309,13 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
    */
   public final boolean handOut(StoredMessage stored, MessageRecoveryListener listener)
       throws Exception {
+    return handOut(stored, listener, message -> true);
+  }
+
+  /** The same, for a message that {@code wanted} accepts. */
+  protected final boolean handOut(
+      StoredMessage stored, MessageRecoveryListener listener, Predicate<Message> wanted)
+      throws Exception {
     Optional<Message> message = Optional.empty();
     try {
       message = session.messages().toJms(stored);
@@ -323,7 +331,7 @@ public abstract class DestinationStore extends AbstractMessageStore implements S
             : PriorityBand.DEFAULT;
     renumbering.apply(listener, message.get().getMessageId(), band, stored.position().sequence());
     markHandedOut(message.get());
-    return offer(message.get(), listener);
+    return wanted.test(message.get()) && offer(message.get(), listener);
   }
 
   /** Offers a message from the store to {@code listener}, and returns whether it took it. */

@@ -1,37 +1,47 @@
 package io.levee.activemq.memory;
 
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.usage.MemoryUsage;
 
 /**
  * Divides the broker's {@code memoryUsage} among the copies of stored messages. ActiveMQ compares a
  * queue's {@code cursorMemoryHighWaterMark} with that queue's usage alone, so two queues can fill
- * the broker. Here it is also compared with the broker's usage, and the least useful copies stop
- * first. Nothing is evicted. Thread-safe.
+ * the broker. Here the broker's usage counts too, and the least useful copies stop first. Nothing
+ * is evicted. Thread-safe.
  */
 public final class MemoryBudget {
 
   /** What a copy is kept for. */
   enum Use {
     /** No consumer would take it. */
-    IDLE(1),
+    IDLE(25),
     /** A consumer is behind, and gets to it later. */
-    AHEAD(2),
+    AHEAD(50),
+    /** Only cached messages overtake each other by all ten priorities. */
+    PRIORITY(70),
     /** It is dispatched next. */
-    DISPATCH(3);
+    DISPATCH(85),
+    /** It is for a consumer that has nothing, while others hold its queue's share. */
+    STARVED(95);
 
-    private final int thirds;
+    /** The broker's usage from which such copies stop. */
+    final int percent;
 
-    Use(int thirds) {
-      this.thirds = thirds;
+    Use(int percent) {
+      this.percent = percent;
     }
 
-    /** The broker's usage, in percent, from which such copies stop. */
-    int limit(int highWaterMark) {
-      return isManaged(highWaterMark) ? highWaterMark * thirds / 3 : Integer.MAX_VALUE;
+    /** An operator who raises the mark wants more in memory, and gets ActiveMQ's behaviour. */
+    boolean isAllowed(MemoryUsage broker, int highWaterMark) {
+      return !isManaged(highWaterMark) || broker.getPercentUsage() < percent;
     }
   }
 
@@ -40,14 +50,25 @@ public final class MemoryBudget {
   /** The heap that a subscription's cursor needs per message, which the broker does not count. */
   private static final int REFERENCE_BYTES = 128;
 
-  private static final long RECOUNT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(
+          INTERVAL_NANOS,
+          TimeUnit.NANOSECONDS,
+          task -> {
+            Thread thread = new Thread(task, "levee-page-retry");
+            thread.setDaemon(true);
+            thread.start();
+          });
 
   private final Set<Queue> queues = ConcurrentHashMap.newKeySet();
+  private final Set<QueueMemory> refused = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean retryScheduled = new AtomicBoolean();
   private final AtomicInteger subscriptions = new AtomicInteger();
   private final AtomicInteger backlogs = new AtomicInteger();
-  private volatile long countedAt = System.nanoTime() - RECOUNT_NANOS;
+  private volatile long countedAt = System.nanoTime() - INTERVAL_NANOS;
 
-  /** An operator who raises the mark wants more in memory, and gets ActiveMQ's behaviour. */
   static boolean isManaged(int highWaterMark) {
     return highWaterMark <= DEFAULT_HIGH_WATER_MARK;
   }
@@ -61,22 +82,49 @@ public final class MemoryBudget {
     queues.remove(queue);
   }
 
+  /** Wakes a queue when it has room again. ActiveMQ does not, if others free the memory. */
+  void retryLater(QueueMemory queue) {
+    refused.add(queue);
+    scheduleRetry();
+  }
+
+  private void scheduleRetry() {
+    if (!refused.isEmpty() && retryScheduled.compareAndSet(false, true)) {
+      LATER.execute(this::retry);
+    }
+  }
+
+  private void retry() {
+    retryScheduled.set(false);
+    try {
+      for (QueueMemory queue : List.copyOf(refused)) {
+        refused.remove(queue); // first, because its next page may be refused at once
+        if (queues.contains(queue.queue()) && !queue.wakeIfItMayPage()) {
+          refused.add(queue);
+        }
+      }
+    } finally {
+      scheduleRetry();
+    }
+  }
+
   void addSubscriptions(int count) {
     subscriptions.addAndGet(count);
   }
 
   /** One queue's part of the free memory. As that shrinks so do the parts, so some stays free. */
   long shareOf(long freeBytes) {
-    if (System.nanoTime() - countedAt >= RECOUNT_NANOS) {
+    if (System.nanoTime() - countedAt >= INTERVAL_NANOS) {
       backlogs.set((int) queues.stream().filter(MemoryBudget::hasMessages).count());
       countedAt = System.nanoTime();
     }
     return freeBytes / (backlogs.get() + 1);
   }
 
-  /** Takes no lock of the queue. Its statistics can be off. */
+  /** Takes no lock of the queue. */
   private static boolean hasMessages(Queue queue) {
     return queue.getMemoryUsage().getUsage() > 0
+        || !queue.getDestinationStatistics().isEnabled()
         || queue.getDestinationStatistics().getMessages().getCount() > 0;
   }
 

@@ -3,8 +3,10 @@ package io.levee.activemq.memory;
 import io.levee.activemq.memory.MemoryBudget.Use;
 import io.levee.activemq.reflect.PrivateMembers;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.region.MessageReference;
 import org.apache.activemq.broker.region.Queue;
+import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
 import org.apache.activemq.usage.MemoryUsage;
@@ -19,6 +21,9 @@ public final class QueueMemory {
 
   private final Queue queue;
   private final MemoryBudget budget;
+
+  /** Bytes that do not count against the share: those of stalled consumers or open transactions. */
+  private final AtomicLong heldByOthers = new AtomicLong();
 
   private QueueMemory(Queue queue, MemoryBudget budget) {
     this.queue = queue;
@@ -41,17 +46,44 @@ public final class QueueMemory {
     return Optional.of(memory);
   }
 
-  /**
-   * Returns how many more bytes the queue may read into memory. A queue that holds nothing may
-   * always read a message.
-   */
-  public long room() {
+  Queue queue() {
+    return queue;
+  }
+
+  /** Returns how many more bytes the queue may read. If none, it is woken when that changes. */
+  public long roomForPage() {
+    long room = room();
+    if (room <= 0) {
+      budget.retryLater(this);
+    }
+    return room;
+  }
+
+  private long room() {
     if (allows(Use.DISPATCH)) {
+      heldByOthers.lazySet(0);
       return Long.MAX_VALUE;
     }
-    MemoryUsage own = queue.getMemoryUsage();
-    MemoryUsage broker = own.getParent();
-    return Math.max(1, budget.shareOf(broker.getLimit() - broker.getUsage())) - own.getUsage();
+    MemoryUsage broker = queue.getMemoryUsage().getParent();
+    long own = queue.getMemoryUsage().getUsage();
+    long share = Math.max(1, budget.shareOf(broker.getLimit() - broker.getUsage()));
+    return share - (own - heldByOthers.accumulateAndGet(own, Math::min));
+  }
+
+  /** Call without a lock of the queue. Returns whether it was woken. */
+  boolean wakeIfItMayPage() {
+    if (room() <= 0) {
+      if (!allows(Use.STARVED) || queue.getConsumers().stream().noneMatch(QueueMemory::isStarved)) {
+        return false;
+      }
+      heldByOthers.set(queue.getMemoryUsage().getUsage());
+    }
+    queue.wakeup();
+    return true;
+  }
+
+  private static boolean isStarved(Subscription consumer) {
+    return consumer.getDispatchedQueueSize() == 0;
   }
 
   /**
@@ -80,13 +112,15 @@ public final class QueueMemory {
   }
 
   private boolean mayCache(int waiting) {
-    return !isShort()
-        || (hasConsumers() && (waiting < queue.getMaxPageSize() ? room() > 0 : allows(Use.AHEAD)));
+    if (allows(queue.isPrioritizedMessages() ? Use.PRIORITY : Use.IDLE)) {
+      return true;
+    }
+    boolean mayHaveConsumers = hasConsumers() || !queue.getDestinationStatistics().isEnabled();
+    return mayHaveConsumers && (waiting < queue.getMaxPageSize() ? room() > 0 : allows(Use.AHEAD));
   }
 
   private boolean allows(Use use) {
-    return queue.getMemoryUsage().getParent().getPercentUsage()
-        < use.limit(queue.getCursorMemoryHighWaterMark());
+    return use.isAllowed(queue.getMemoryUsage().getParent(), queue.getCursorMemoryHighWaterMark());
   }
 
   /** The list of consumers has a lock that must not be taken under the cursor's. */

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.broker.region.DurableTopicSubscription;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
+import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.usage.MemoryUsage;
@@ -20,6 +21,9 @@ import org.apache.activemq.usage.MemoryUsage;
 public final class TopicMemory {
 
   private static final long BYTES_BETWEEN_UPDATES = 64 << 10;
+
+  /** A subscription to several topics reads a page of each at once. */
+  private static final int PAGE_OF_EACH_TOPIC = 8;
 
   private final MemoryBudget budget;
   private final AtomicLong bytesUntilUpdate = new AtomicLong();
@@ -59,29 +63,38 @@ public final class TopicMemory {
   private int cacheLimit(
       Topic topic, DurableTopicSubscription subscription, AbstractStoreCursor cursor) {
     int mark = subscription.getCursorMemoryHighWaterMark();
-    if (!MemoryBudget.isManaged(mark) || cursor.getSystemUsage() == null) {
+    // With split usage, the cursor watches the consumers' part, where its messages do not count.
+    MemoryUsage broker = topic.getMemoryUsage().getParent();
+    if (!MemoryBudget.isManaged(mark) || broker == null) {
       return mark;
     }
-    boolean active = subscription.isActive();
-    if (active && cursor.size() < topic.getMaxPageSize()) {
-      return mark;
-    }
-    if (cursor.size() >= budget.referencesPerSubscription(usage(cursor).getLimit())) {
+    Use use;
+    if (subscription.isActive() && cursor.size() < topic.getMaxPageSize()) {
+      use = Use.DISPATCH;
+    } else if (cursor.size() >= budget.referencesPerSubscription(broker.getLimit())) {
       return 0;
+    } else if (topic.isPrioritizedMessages()) {
+      use = Use.PRIORITY;
+    } else {
+      use = subscription.isActive() ? Use.AHEAD : Use.IDLE;
     }
-    return (active ? Use.AHEAD : Use.IDLE).limit(mark);
+    return use.isAllowed(broker, mark) ? Math.min(mark, use.percent) : 0;
   }
 
-  /** When memory is short, a page holds only what the subscriber takes at once. */
-  public static int pageSize(MessageRecoveryListener listener, int wanted) {
-    if (listener instanceof AbstractStoreCursor cursor
-        && cursor.getSubscription() instanceof DurableTopicSubscription subscription
-        && cursor.getSystemUsage() != null
-        && usage(cursor).getPercentUsage()
-            >= Use.AHEAD.limit(subscription.getCursorMemoryHighWaterMark())) {
-      return Math.min(wanted, subscription.countBeforeFull());
+  /**
+   * When memory is short, a page holds only what the subscriber takes at once.
+   *
+   * @param topic the topic's usage, or null
+   */
+  public static int pageSize(DurableTopicSubscription subscription, MemoryUsage topic, int wanted) {
+    if (topic == null
+        || topic.getParent() == null
+        || Use.AHEAD.isAllowed(topic.getParent(), subscription.getCursorMemoryHighWaterMark())) {
+      return wanted;
     }
-    return wanted;
+    ActiveMQDestination topics = subscription.getActiveMQDestination();
+    int most = topics.isPattern() || topics.isComposite() ? PAGE_OF_EACH_TOPIC : wanted;
+    return Math.min(Math.min(wanted, most), subscription.countBeforeFull());
   }
 
   /** Whether a page may go on. The cursor's own answer is about its cache. */
@@ -90,13 +103,9 @@ public final class TopicMemory {
         && cursor.getSubscription() instanceof DurableTopicSubscription subscription
         && cursor.getSystemUsage() != null) {
       return listener.hasSpace()
-          || usage(cursor).getPercentUsage()
+          || cursor.getSystemUsage().getMemoryUsage().getPercentUsage()
               < Math.min(100, subscription.getCursorMemoryHighWaterMark());
     }
     return listener.hasSpace();
-  }
-
-  private static MemoryUsage usage(AbstractStoreCursor cursor) {
-    return cursor.getSystemUsage().getMemoryUsage();
   }
 }

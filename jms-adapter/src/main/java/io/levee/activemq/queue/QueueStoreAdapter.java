@@ -175,7 +175,7 @@ public final class QueueStoreAdapter extends DestinationStore {
   }
 
   private long room() {
-    return memory.isPresent() ? memory.get().room() : Long.MAX_VALUE;
+    return memory.isPresent() ? memory.get().roomForPage() : Long.MAX_VALUE;
   }
 
   /** A failure here must not become the result of the branch that paused the queue. */

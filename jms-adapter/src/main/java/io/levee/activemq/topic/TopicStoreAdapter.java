@@ -9,6 +9,7 @@ import io.levee.activemq.destination.SendPath;
 import io.levee.activemq.destination.StoreSession;
 import io.levee.activemq.limit.DeadLetterSends;
 import io.levee.activemq.memory.TopicMemory;
+import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.transaction.BrokerTransaction;
 import io.levee.store.Bytes;
 import io.levee.store.DestinationInfo;
@@ -18,6 +19,7 @@ import io.levee.store.Position;
 import io.levee.store.Subscriptions.Start;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.DurableTopicSubscription;
+import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.region.cursors.AbstractStoreCursor;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.Message;
 import org.apache.activemq.command.MessageAck;
@@ -35,6 +40,7 @@ import org.apache.activemq.store.ListenableFuture;
 import org.apache.activemq.store.MessageRecoveryListener;
 import org.apache.activemq.store.MessageStoreSubscriptionStatistics;
 import org.apache.activemq.store.TopicMessageStore;
+import org.apache.activemq.usage.MemoryUsage;
 import org.apache.activemq.util.SubscriptionKey;
 
 /**
@@ -55,6 +61,7 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
   private final UndispatchedMessages undispatched = new UndispatchedMessages();
   private final CursorAudits audits = new CursorAudits();
   private final TopicMemory memory = new TopicMemory(session().memory());
+  private volatile MemoryUsage usage;
   private final DispatchOrder order = new DispatchOrder(gate());
   private final Supplier<Optional<DestinationStore>> current;
 
@@ -66,6 +73,11 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
       Supplier<Optional<DestinationStore>> current) {
     super(topic, declared, session);
     this.current = current;
+  }
+
+  @Override
+  public void setMemoryUsage(MemoryUsage usage) {
+    this.usage = usage;
   }
 
   @Override
@@ -263,9 +275,27 @@ public final class TopicStoreAdapter extends DestinationStore implements TopicMe
     Bytes name = JmsSubscriptions.name(clientId, subscriptionName);
     SubscriptionCursor cursor =
         cursors.computeIfAbsent(name, fresh -> new SubscriptionCursor(isPrioritizedMessages()));
+    int wanted = maxReturned;
+    Set<MessageId> dispatched = new HashSet<>();
+    if (listener instanceof AbstractStoreCursor broker
+        && broker.getSubscription() instanceof DurableTopicSubscription subscription) {
+      wanted = TopicMemory.pageSize(subscription, usage, wanted);
+      // Pages start at the first unacknowledged message, also after the cache has delivered it. The
+      // cursor's audit remembers only a few producers. What leaves this list is acknowledged.
+      PrivateMembers.dispatched(subscription).stream()
+          .filter(
+              each ->
+                  each.getRegionDestination() instanceof Topic topic
+                      && getDestination().equals(topic.getActiveMQDestination()))
+          .forEach(each -> dispatched.add(each.getMessageId()));
+    }
     // After a reset on an empty store, the broker's page size stays 0. KahaDB returns one message.
-    int wanted = Math.max(1, TopicMemory.pageSize(listener, maxReturned));
-    cursor.pageIn(after -> pending(name, after), wanted, listener, this::handOut);
+    cursor.pageIn(
+        after -> pending(name, after),
+        Math.max(1, wanted),
+        listener,
+        (stored, to) ->
+            handOut(stored, to, message -> !dispatched.contains(message.getMessageId())));
   }
 
   /** What a subscription waits for behind the message of the sequence {@code after}. */

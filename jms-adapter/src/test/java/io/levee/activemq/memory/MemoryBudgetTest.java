@@ -27,6 +27,8 @@ import org.apache.activemq.command.ActiveMQTopic;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Backlogs of several times the broker's memory. A send that finds the memory full fails, so every
@@ -45,6 +47,10 @@ final class MemoryBudgetTest extends FaultCase {
   private final List<Connection> connections = new ArrayList<>();
   private Session sender;
 
+  MemoryBudgetTest() {
+    policy.setExpireMessagesPeriod(0); // the scan would hide a missing wake-up
+  }
+
   @Test
   void abandonedQueuesLeaveRoomForProducersAndOtherQueues() throws Exception {
     startBroker();
@@ -54,7 +60,7 @@ final class MemoryBudgetTest extends FaultCase {
       publish(queue, 0, 40);
     }
 
-    assertThat(memoryPercent()).isLessThan(25);
+    assertThat(memoryPercent()).isLessThan(27);
     assertFlows();
     for (ActiveMQQueue queue : queues) {
       assertDelivers(queue, 0, 40);
@@ -62,8 +68,10 @@ final class MemoryBudgetTest extends FaultCase {
     assertNothingIsLeft();
   }
 
-  @Test
-  void stalledConsumersLeaveRoomAndResume() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void stalledConsumersLeaveRoomAndResume(boolean optimizedDispatch) throws Exception {
+    policy.setOptimizedDispatch(optimizedDispatch);
     startBroker();
     List<ActiveMQQueue> queues = queues(10);
     List<MessageConsumer> consumers = new ArrayList<>();
@@ -80,11 +88,64 @@ final class MemoryBudgetTest extends FaultCase {
       publish(queue, 30, 40);
     }
 
-    assertThat(memoryPercent()).isGreaterThanOrEqualTo(70);
+    assertThat(memoryPercent()).isGreaterThanOrEqualTo(85);
     assertFlows();
     for (int i = consumers.size() - 1; i >= 0; i--) { // those with the smallest share first
       expect(consumers.get(i), 0, 40);
     }
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aStalledConsumerDoesNotStarveAnotherOfItsQueue() throws Exception {
+    startBroker();
+    Session stalled = connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE);
+    for (ActiveMQQueue queue : queues(2)) {
+      publish(queue, 0, 60);
+      stalled.createConsumer(new ActiveMQQueue(queue.getQueueName() + "?consumer.prefetchSize=44"));
+      await(() -> region(queue).getDestinationStatistics().getInflight().getCount() > 0);
+    }
+    await(() -> memoryPercent() >= 85);
+    ActiveMQQueue last = queues(2).get(1);
+    int held = (int) (region(last).getMemoryUsage().getUsage() / BODY_BYTES);
+    assertThat(held).isLessThan(44);
+
+    inSession(session -> assertThat(receive(session.createConsumer(last))).isBetween(1, 59));
+
+    assertThat(memoryPercent()).isLessThan(100);
+  }
+
+  @Test
+  void aPrioritizedQueueCachesAsMuchAsOnKahaDb() throws Exception {
+    policy.setPrioritizedMessages(true);
+    startBroker();
+    publish(QUEUE, 1, 60);
+
+    sender.createProducer(QUEUE).send(message(sender, 0), DeliveryMode.PERSISTENT, 9, 0);
+    sender.commit();
+
+    assertDelivers(QUEUE, 0, 60);
+  }
+
+  /** ActiveMQ's audit knows 64 producers, and the first page starts with what was cached. */
+  @Test
+  void aSubscriberGetsTheMessagesOfManyProducersOnceWhenItsCacheEnds() throws Exception {
+    startBroker();
+    ActiveMQTopic topic = new ActiveMQTopic("events");
+    Session subscriber = connect("subscriber").createSession(Session.SESSION_TRANSACTED);
+    subscriber.createDurableSubscriber(topic, "s").close();
+    for (int number = 0; number < 90; number++) {
+      BytesMessage small = sender.createBytesMessage();
+      small.writeInt(number);
+      sender.createProducer(topic).send(small);
+    }
+    sender.commit();
+    publish(topic, 90, 130);
+
+    MessageConsumer consumer = subscriber.createDurableSubscriber(topic, "s");
+    expect(consumer, 0, 130);
+    subscriber.commit();
+
     assertNothingIsLeft();
   }
 
@@ -97,19 +158,21 @@ final class MemoryBudgetTest extends FaultCase {
     }
     policy.setExpireMessagesPeriod(20);
     restart();
-    await(() -> memoryPercent() >= 23);
+    await(() -> memoryPercent() >= 25);
 
     ActiveMQQueue expiring = new ActiveMQQueue("expiring");
-    for (int round = 1; round <= 3; round++) {
-      send(expiring, round, 50);
+    int sent = 0;
+    // On a slow machine a message expires on arrival, without the scan.
+    while (region(expiring).getDestinationStatistics().getEnqueues().getCount() < 2) {
+      int expired = ++sent;
+      send(expiring, sent, 100L * sent);
       sender.commit();
-      int expired = round;
       await(() -> region(DEAD_LETTERS).getPendingMessageCount() == expired);
     }
 
     assertThat(memoryPercent()).isLessThan(70);
     assertFlows();
-    assertDelivers(DEAD_LETTERS, 1, 4);
+    assertDelivers(DEAD_LETTERS, 1, sent + 1);
     for (ActiveMQQueue queue : queues) {
       assertDelivers(queue, 0, 30);
     }
@@ -187,8 +250,10 @@ final class MemoryBudgetTest extends FaultCase {
     assertNothingIsLeft();
   }
 
-  @Test
-  void offlineSubscriptionsLeaveRoomAndGetEveryMessageOnce() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void offlineSubscriptionsLeaveRoomAndGetEveryMessageOnce(boolean splitUsage) throws Exception {
+    broker.setSplitSystemUsageForProducersConsumers(splitUsage);
     startBroker();
     Session subscriber = connect("subscriber").createSession(Session.AUTO_ACKNOWLEDGE);
     List<ActiveMQTopic> topics =
@@ -201,7 +266,7 @@ final class MemoryBudgetTest extends FaultCase {
       publish(topic, 0, 40);
     }
 
-    assertThat(memoryPercent()).isLessThan(25);
+    assertThat(memoryPercent()).isLessThan(27);
     assertFlows();
     for (ActiveMQTopic topic : topics) {
       expect(subscriber.createDurableSubscriber(topic, topic.getTopicName()), 0, 40);
