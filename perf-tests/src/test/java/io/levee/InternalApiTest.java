@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.levee.store.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,9 +21,9 @@ import org.junit.jupiter.api.Test;
 final class InternalApiTest {
 
   private static final JavaClasses LIBRARIES =
-      new ClassFileImporter()
-          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-          .importPackages("io.levee.leveldb", "io.levee.activemq", "io.levee.testkit");
+      ModuleDirectionTest.LEVEE.that(
+          JavaClass.Predicates.resideInAnyPackage(
+              "io.levee.leveldb..", "io.levee.activemq..", "io.levee.testkit.."));
 
   @Test
   void aPackageIsEitherInTheJavadocOrMarkedInternal() throws IOException {

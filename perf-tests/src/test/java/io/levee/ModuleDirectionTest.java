@@ -16,7 +16,8 @@ class ModuleDirectionTest {
   private static final String JMS_WRAPPERS =
       "io\\.levee\\.dtx\\.narayana\\.(NamedConnectionFactory|JmsProxy)";
 
-  private static final JavaClasses LEVEE =
+  /** Shared with other tests, because the import takes seconds. */
+  static final JavaClasses LEVEE =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .importPackages("io.levee");

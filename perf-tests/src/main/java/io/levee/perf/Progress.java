@@ -61,6 +61,11 @@ final class Progress implements Contest.Observer, AutoCloseable {
   }
 
   @Override
+  public void note(String text) {
+    out.printf("%n%s%n", text);
+  }
+
+  @Override
   public void close() {
     bar.close();
   }

@@ -2,6 +2,7 @@ package io.levee.perf;
 
 import io.levee.perf.contest.Workload;
 import io.levee.perf.report.HeadlineChart;
+import io.levee.perf.report.HeadlineTables;
 import io.levee.perf.report.Markdown;
 import io.levee.perf.report.Page;
 import io.levee.perf.report.ShortForm;
@@ -45,8 +46,14 @@ final class ReportCommand implements Callable<Integer> {
   @Option(
       names = "--svg",
       paramLabel = "FILE",
-      description = "Writes one chart of the ratios in the two results of headline-stock.")
+      description = "Writes one chart of the ratios in the results of headline-stock.")
   private Optional<Path> svg = Optional.empty();
+
+  @Option(
+      names = "--headline",
+      description =
+          "Prints only the tables of docs/performance.md, for the results that there are.")
+  private boolean headline;
 
   @Option(
       names = "--keep",
@@ -75,7 +82,9 @@ final class ReportCommand implements Callable<Integer> {
     if (markdown.isPresent()) {
       Files.writeString(markdown.get(), Markdown.of(runs, command()));
     }
-    if (html.isEmpty() && markdown.isEmpty() && svg.isEmpty() && kept.isEmpty()) {
+    if (headline) {
+      System.out.print(HeadlineTables.of(runs));
+    } else if (html.isEmpty() && markdown.isEmpty() && svg.isEmpty() && kept.isEmpty()) {
       System.out.print(Markdown.of(runs, command()));
     }
     return 0;

@@ -1,10 +1,12 @@
 package io.levee.perf;
 
+import io.levee.perf.contest.Caps;
 import io.levee.perf.contest.Contest;
 import io.levee.perf.contest.Lengths;
 import io.levee.perf.contest.PeerJvms;
 import io.levee.perf.contest.Suites;
 import io.levee.perf.contest.Trial;
+import io.levee.perf.contest.WorkerPool;
 import io.levee.perf.contest.Workload;
 import io.levee.perf.process.Build;
 import io.levee.perf.report.Tables;
@@ -36,7 +38,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Runs workloads on their peers in interleaved rounds, and compares the peers.",
       "Exits with status 1 if a required figure is missed; a missed goal is only reported.",
-      "Writes one result file per workload and sync delay, which 'report' and 'compare' read."
+      "Saves one result file per workload and sync delay after each trial, for 'report' and"
+          + " 'compare'."
     },
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
@@ -64,12 +67,14 @@ final class RunCommand implements Callable<Integer> {
 
   @Option(
       names = "--resume",
-      description = "Skips workloads that already have a result file, and reports that file.")
+      description =
+          "Skips workloads that already have a result file, and reports that file. Continues an"
+              + " unfinished one if its environment is the same.")
   private boolean resume;
 
   @Option(
       names = "--rounds",
-      description = "Rounds per peer. Default: set by the workload.",
+      description = "Rounds per peer, whatever the standard error. Default: set by the workload.",
       showDefaultValue = Visibility.NEVER)
   private Optional<Integer> rounds = Optional.empty();
 
@@ -82,9 +87,42 @@ final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "Length of the warm-up. Default: set by the workload.",
+      description = "Length of the warm-up, and its cap. Default: set by the workload.",
       showDefaultValue = Visibility.NEVER)
   private Optional<Double> warmUp = Optional.empty();
+
+  @Option(
+      names = "--max-rounds",
+      paramLabel = "N",
+      description =
+          "Adds rounds up to this number, until each ratio has a standard error below 5 %%."
+              + " Default: set by the workload.",
+      showDefaultValue = Visibility.NEVER)
+  private Optional<Integer> maxRounds = Optional.empty();
+
+  @Option(
+      names = "--max-warm-up",
+      paramLabel = "SECONDS",
+      description =
+          "Extends a warm-up up to this length, until the JIT is quiet. Needs Linux."
+              + " Default: set by the workload.",
+      showDefaultValue = Visibility.NEVER)
+  private Optional<Double> maxWarmUp = Optional.empty();
+
+  @Option(
+      names = "--cold-starts",
+      paramLabel = "N",
+      description = "New JVMs per peer for the cold trials. Default: set by the workload.",
+      showDefaultValue = Visibility.NEVER)
+  private Optional<Integer> coldStarts = Optional.empty();
+
+  @Option(
+      names = "--variant",
+      paramLabel = "OPTION",
+      split = " ",
+      description = "Adds the peer 'variant', which is Levee with these further JVM options.",
+      showDefaultValue = Visibility.NEVER)
+  private List<String> variantOptions = new ArrayList<>();
 
   @Option(
       names = "--jvm",
@@ -92,7 +130,7 @@ final class RunCommand implements Callable<Integer> {
       split = " ",
       description =
           "JVM options for each peer. Default: a stock heap for stock brokers, otherwise a"
-              + " fixed heap and more JIT compiler threads.",
+              + " fixed heap.",
       showDefaultValue = Visibility.NEVER)
   private List<String> jvmOptions = new ArrayList<>();
 
@@ -121,7 +159,7 @@ final class RunCommand implements Callable<Integer> {
       names = "--peers",
       paramLabel = "PEER",
       split = ",",
-      description = "Measures only these peers, and the baseline if there is one.",
+      description = "Measures only these peers, and the baseline and the variant if there are any.",
       showDefaultValue = Visibility.NEVER)
   private List<String> onlyPeers = new ArrayList<>();
 
@@ -144,11 +182,11 @@ final class RunCommand implements Callable<Integer> {
     requireSyncDelays(jobs);
     List<Verdict> verdicts = new ArrayList<>();
     List<String> failures = new ArrayList<>();
-    for (Job job : jobs) {
+    for (List<Job> same : byWorkload(jobs)) {
       try {
-        verdicts.addAll(run(job, baseline).verdicts());
-      } catch (IOException | IllegalArgumentException e) {
-        failures.add(job.name() + ": " + e.getMessage()); // the others are worth having
+        runSharingJvms(same, baseline, verdicts, failures);
+      } catch (IOException e) {
+        failures.add(same.get(0).workloadName() + ": " + e.getMessage());
       }
     }
     System.out.println(Tables.verdicts(verdicts));
@@ -160,10 +198,14 @@ final class RunCommand implements Callable<Integer> {
   }
 
   /** One workload with one sync delay, which gives one result file. */
-  private record Job(String workloadName, Workload workload, SyncDelay delay) {
+  private record Job(String source, Workload workload, SyncDelay delay) {
+
+    String workloadName() {
+      return shortName(source);
+    }
 
     String name() {
-      return delay.qualifyName(workloadName);
+      return delay.qualifyName(workloadName());
     }
   }
 
@@ -173,8 +215,14 @@ final class RunCommand implements Callable<Integer> {
       Workload workload =
           Workload.named(name)
               .withLengths(
-                  new Lengths(rounds.orElse(null), seconds.orElse(null), warmUp.orElse(null)));
-      workloads.put(name, baselineCheckout.isPresent() ? workload.withBaseline() : workload);
+                  new Lengths(rounds.orElse(null), seconds.orElse(null), warmUp.orElse(null)))
+              .withCaps(
+                  new Caps(maxRounds.orElse(null), maxWarmUp.orElse(null)),
+                  coldStarts.orElse(null));
+      for (String other : otherLevees().keySet()) {
+        workload = workload.withOtherLevee(other);
+      }
+      workloads.put(name, workload);
     }
     requireKnownNames(workloads.values());
     List<SyncDelay> delays = syncDelays.stream().map(SyncDelay::parse).distinct().toList();
@@ -183,9 +231,7 @@ final class RunCommand implements Callable<Integer> {
       Optional<Workload> selected = each.getValue().select(this::wantsTrial, this::wantsPeer);
       if (selected.isPresent()) {
         for (SyncDelay delay : delays.isEmpty() ? selected.get().syncDelays() : delays) {
-          jobs.add(
-              new Job(
-                  shortName(each.getKey()), selected.get().withSyncDelays(List.of(delay)), delay));
+          jobs.add(new Job(each.getKey(), selected.get().withSyncDelays(List.of(delay)), delay));
         }
       }
     }
@@ -202,7 +248,20 @@ final class RunCommand implements Callable<Integer> {
   }
 
   private boolean wantsPeer(String peer) {
-    return onlyPeers.isEmpty() || onlyPeers.contains(peer) || peer.equals(Trial.BASELINE);
+    return onlyPeers.isEmpty()
+        || onlyPeers.contains(peer)
+        || peer.equals(Trial.BASELINE)
+        || otherLevees().containsKey(peer);
+  }
+
+  /** Returns the peers that options add, each with its option. */
+  private Map<String, String> otherLevees() {
+    Map<String, String> peers = new LinkedHashMap<>();
+    if (!variantOptions.isEmpty()) {
+      peers.put(Trial.VARIANT, "--variant");
+    }
+    baselineCheckout.ifPresent(unused -> peers.put(Trial.BASELINE, "--baseline"));
+    return peers;
   }
 
   private void requireKnownNames(Collection<Workload> workloads) {
@@ -210,10 +269,12 @@ final class RunCommand implements Callable<Integer> {
     requireKnown("trial", onlyTrials, trials.stream().map(Trial::name));
     List<String> peers = trials.stream().flatMap(trial -> trial.contestants().stream()).toList();
     requireKnown("peer", onlyPeers, peers.stream());
-    if (baselineCheckout.isPresent() && !peers.contains(Trial.BASELINE)) {
-      throw new IllegalArgumentException(
-          "--baseline needs a workload with the peer 'levee', which %s lacks; see 'levee perf list'"
-              .formatted(names));
+    for (Map.Entry<String, String> other : otherLevees().entrySet()) {
+      if (!peers.contains(other.getKey())) {
+        throw new IllegalArgumentException(
+            "%s needs a workload with the peer 'levee', which %s lacks; see 'levee perf list'"
+                .formatted(other.getValue(), names));
+      }
     }
   }
 
@@ -241,7 +302,7 @@ final class RunCommand implements Callable<Integer> {
     }
   }
 
-  private void announce(List<Job> jobs) {
+  private void announce(List<Job> jobs) throws IOException {
     Duration all = Duration.ZERO;
     for (Job job : jobs) {
       if (!isThere(job.name())) {
@@ -256,39 +317,77 @@ final class RunCommand implements Callable<Integer> {
     return "%d min %02d s".formatted(duration.toMinutes(), duration.toSecondsPart());
   }
 
-  private boolean isThere(String name) {
-    return resume && Files.exists(file(name));
+  private boolean isThere(String name) throws IOException {
+    return earlier(name).filter(run -> !run.unfinished()).isPresent();
+  }
+
+  private Optional<Run> earlier(String name) throws IOException {
+    return resume && Files.exists(file(name))
+        ? Optional.of(Run.read(file(name)))
+        : Optional.empty();
   }
 
   private Path file(String name) {
     return results.resolve(name + ".json");
   }
 
-  private Run run(Job job, Optional<Build> baseline) throws IOException, InterruptedException {
-    String name = job.name();
-    if (isThere(name)) {
-      return job.workload().explain(Run.read(file(name)));
+  private static Collection<List<Job>> byWorkload(List<Job> jobs) {
+    return jobs.stream()
+        .collect(Collectors.groupingBy(Job::source, LinkedHashMap::new, Collectors.toList()))
+        .values();
+  }
+
+  /** Runs the sync delays of one workload. Warm JVMs switch from one delay to the next. */
+  private void runSharingJvms(
+      List<Job> jobs, Optional<Build> baseline, List<Verdict> verdicts, List<String> failures)
+      throws IOException, InterruptedException {
+    SyncDelay anyDelay = SyncDelay.NONE;
+    for (Job job : jobs) {
+      anyDelay = job.delay().equals(SyncDelay.NONE) || isThere(job.name()) ? anyDelay : job.delay();
     }
+    try (Workplace workplace = Workplace.below(directory);
+        WorkerPool pool = new WorkerPool()) {
+      PeerJvms jvms =
+          PeerJvms.withOptions(
+                  jvmOptions.isEmpty() ? jobs.get(0).workload().jvmOptions() : jvmOptions)
+              .withBaseline(baseline)
+              .withVariant(variantOptions)
+              .withSyncDelay(anyDelay, Files.createDirectories(workplace.fresh("delay")));
+      for (Job job : jobs) {
+        try {
+          if (isThere(job.name())) {
+            verdicts.addAll(job.workload().explain(Run.read(file(job.name()))).verdicts());
+          } else {
+            jvms = jvms.switchSyncDelay(job.delay());
+            verdicts.addAll(run(job, jvms, pool, workplace.fresh("contest")).verdicts());
+          }
+        } catch (IOException | IllegalArgumentException e) {
+          failures.add(job.name() + ": " + e.getMessage()); // the others are worth having
+          pool.clear();
+        }
+      }
+    }
+  }
+
+  private Run run(Job job, PeerJvms jvms, WorkerPool pool, Path place)
+      throws IOException, InterruptedException {
+    String name = job.name();
     long begin = System.nanoTime();
-    Run run = contest(job, baseline);
+    Run run;
+    try (Progress progress = new Progress(job.workload().turns())) {
+      run =
+          new Contest(job.workload(), Files.createDirectories(place), jvms, progress)
+              .run(
+                  job.workloadName(),
+                  Versions.measured(),
+                  pool,
+                  earlier(name),
+                  unfinished -> unfinished.write(file(name)));
+    }
     run.write(file(name));
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
     System.out.printf("%s took %s; results are in %s%n", name, told(took), file(name));
     return run;
-  }
-
-  private Run contest(Job job, Optional<Build> baseline) throws IOException, InterruptedException {
-    Workload workload = job.workload();
-    try (Workplace workplace = Workplace.below(directory);
-        Progress progress = new Progress(workload.turns())) {
-      Path place = Files.createDirectories(workplace.fresh("contest"));
-      PeerJvms jvms =
-          PeerJvms.withOptions(jvmOptions.isEmpty() ? workload.jvmOptions() : jvmOptions)
-              .withBaseline(baseline)
-              .withSyncDelay(job.delay(), place);
-      return new Contest(workload, place, jvms, progress)
-          .run(job.workloadName(), Versions.measured());
-    }
   }
 
   /** That of a file without its folder and ending. */

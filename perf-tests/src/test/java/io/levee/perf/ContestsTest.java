@@ -26,17 +26,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Contests run as a user starts them; that they tell their figures, not what these are. */
 @Tag("slow")
-class ContestsTest {
+public class ContestsTest {
 
   /** These tests check what is reported, not speed, so the peers' JVMs should start quickly. */
+  public static final List<String> QUICK_START =
+      List.of(
+          "-XX:TieredStopAtLevel=1",
+          "-XX:+UseSerialGC",
+          "-XX:+UnlockDiagnosticVMOptions",
+          "-XX:-BytecodeVerificationRemote");
+
   static final String SMALL_JVM =
-      "--jvm=-Xms128m -Xmx128m -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+      "--jvm=-Xms128m -Xmx128m -XX:+AlwaysPreTouch " + String.join(" ", QUICK_START);
 
   @TempDir private Path directory;
 
   @Test
   void theSmokeRunEndsWithItsThreeRatios() throws IOException {
-    String printed = run("run", "smoke", "--rounds=1", "--seconds=0.1", "--warm-up=0.1");
+    String printed =
+        run("run", "smoke", "--rounds=1", "--max-rounds=2", "--seconds=0.1", "--warm-up=0.1");
 
     assertThat(printed.lines().reduce((first, second) -> second).orElseThrow())
         .matches("store16=[0-9.]+ broker16=[0-9.]+ limit16=[0-9.]+");
@@ -44,8 +52,11 @@ class ContestsTest {
     assertThat(run.environment().facts())
         .containsKeys("processor", "java", "levee", "java options", "seed of the bodies")
         .doesNotContainValue("unknown");
+    // One round has no standard error, so a second one follows.
+    assertThat(run.verdicts()).allMatch(verdict -> verdict.errorPercent() != null);
     for (Result result : run.results()) {
       for (String contestant : result.turns().keySet()) {
+        assertThat(result.turns().get(contestant)).hasSize(2);
         Turn turn = result.turns().get(contestant).get(0);
         assertThat(turn.figures())
             .as(result.title() + " " + contestant)
@@ -65,33 +76,38 @@ class ContestsTest {
     run(
         "run",
         "headline-stock",
-        "--only=cold,one",
+        "--only=cold,cold-one,one",
         "--peers=raw-log",
         "--baseline=" + baseline,
-        "--sync-delay=queue-50ms",
+        "--sync-delay=queue-20ms",
         "--rounds=1",
-        "--seconds=0.3",
+        "--seconds=0.1",
         "--warm-up=0.05");
 
-    Path file = directory.resolve("headline-stock-queue-50ms.json");
+    Path file = directory.resolve("headline-stock-queue-20ms.json");
     Run run = Run.read(file);
     assertThat(run.environment().facts())
-        .containsEntry("sync delay in ms", "50")
+        .containsEntry("sync delay in ms", "20")
         .containsEntry("sync model", "queue")
         .containsEntry("clients", "in another process")
         .containsKey("baseline");
     assertThat(run.results())
         .extracting(Result::trial, result -> List.copyOf(result.turns().keySet()))
         .containsExactly(
-            tuple("cold", List.of("baseline")), tuple("one", List.of("baseline", "raw-log")));
+            tuple("cold", List.of("baseline")),
+            tuple("cold-one", List.of("baseline")),
+            tuple("one", List.of("baseline", "raw-log")));
     for (Result result : run.results()) {
       for (List<Turn> turns : result.turns().values()) {
-        assertThat(turns.get(0).figures()).containsKeys("processor_us", "jit_percent");
-        assertThat(turns.get(0).figures().get("p50_ms")).isGreaterThanOrEqualTo(50);
+        assertThat(turns.get(0).figures())
+            .containsKeys("processor_us", "jit_percent", Turn.WARMED_UP);
+        assertThat(turns.get(0).figures().get("p50_ms")).isGreaterThanOrEqualTo(20);
       }
     }
     assertThat(run("report", file.toString()))
-        .contains("Throughput of stock brokers, queued syncs of +50 ms", "Levee baseline");
+        .contains("Throughput of stock brokers, queued syncs of +20 ms", "Levee baseline");
+    assertThat(run("report", file.toString(), "--headline"))
+        .startsWith("| 20 ms per sync, queued | Levee baseline, first minute |");
   }
 
   @ParameterizedTest
@@ -100,10 +116,12 @@ class ContestsTest {
       quoteCharacter = '"',
       textBlock =
           """
-          --only=stord                | no trial 'stord' in [headline-stock]; available: cold, stored
+          --only=stord                | no trial 'stord' in [headline-stock]; available: cold, cold-one
           --peers=kaha                | no peer 'kaha' in [headline-stock]; available: levee, kahadb
           --only=fill --peers=memory  | none of the trials [fill] has one of the peers [memory]
           --sync-delay=2              | '2' is not a sync delay
+          --max-rounds=0              | caps need at least one round
+          --cold-starts=0             | at least one cold start
           --baseline=absent           | absent is not a built checkout
           """)
   void wrongSelectionIsRejectedBeforeAnythingRuns(String options, String message) {
@@ -113,7 +131,7 @@ class ContestsTest {
   }
 
   @Test
-  void twoRunsAreSetSideBySide() throws IOException {
+  void aResultIsComparedAndWrittenAsHtmlMarkdownAndCompactResults() throws IOException {
     Path workload = directory.resolve("own.json");
     Files.writeString(
         workload,
@@ -124,14 +142,27 @@ class ContestsTest {
          "trials": [{"name": "store", "work": "store-sends", "contestants": ["raw-log"],
                      "settings": {"threads": [1, 2], "bytes": [10]}}]}
         """);
-    run("run", workload.toString(), "--results=" + directory.resolve("kept"));
-    String run = directory.resolve("kept/own.json").toString();
+    Path results = directory.resolve("kept");
+    run("run", workload.toString(), "--results=" + results);
+    String run = results.resolve("own.json").toString();
 
-    String compared = run("compare", run, run);
-
-    assertThat(compared.lines().filter(line -> line.contains("raw-log")).toList())
+    assertThat(run("compare", run, run).lines().filter(line -> line.contains("raw-log")).toList())
         .hasSize(2)
         .allMatch(line -> line.endsWith(" 1.00 |"));
+
+    Path html = directory.resolve("report.html");
+    Path markdown = directory.resolve("report.md");
+    Path compact = directory.resolve("compact");
+    run(
+        "report",
+        results.toString(),
+        "--html=" + html,
+        "--markdown=" + markdown,
+        "--keep=" + compact);
+
+    assertThat(html).content().contains("<canvas", "p99 latency (ms)", "Plain file");
+    assertThat(markdown).content().contains("| p99 latency (ms)", "| seconds per round");
+    assertThat(run("report", compact.toString())).contains("| p99 latency (ms)", "Plain file");
   }
 
   @Test
@@ -190,26 +221,6 @@ class ContestsTest {
             """
                 .formatted(contestant, contestant))
         .toString();
-  }
-
-  @Test
-  void aReportIsWrittenAsHtmlAndMarkdownAndAsCompactResults() throws IOException {
-    Path results = directory.resolve("results");
-    Path html = directory.resolve("report.html");
-    Path markdown = directory.resolve("report.md");
-    Path compact = directory.resolve("compact");
-    run("run", workload("own", "raw-log"), "--results=" + results);
-
-    run(
-        "report",
-        results.toString(),
-        "--html=" + html,
-        "--markdown=" + markdown,
-        "--keep=" + compact);
-
-    assertThat(html).content().contains("<canvas", "p99 latency (ms)", "Plain file");
-    assertThat(markdown).content().contains("| p99 latency (ms)", "| seconds per round");
-    assertThat(run("report", compact.toString())).contains("| p99 latency (ms)", "Plain file");
   }
 
   @Test

@@ -4,22 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import io.levee.perf.contest.Workload;
-import io.levee.perf.result.Environment;
-import io.levee.perf.result.Result;
-import io.levee.perf.result.Run;
-import io.levee.perf.result.Setting;
-import io.levee.perf.result.SyncDelay;
-import io.levee.perf.result.Turn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
@@ -34,7 +25,7 @@ import picocli.CommandLine;
 class HeadlineChartTest {
 
   private static final List<String> TRIALS =
-      List.of("stored", "one", "batch", "flow", "fill", "xa");
+      List.of("stored", "one", "batch", "flow", "xa", "fill");
   private static final Map<String, Double> PEERS =
       Map.of("kahadb", 800.0, "kahadb-serial", 1000.0, "artemis", 2000.0);
 
@@ -52,9 +43,10 @@ class HeadlineChartTest {
     assertThat(values).hasSize(24).startsWith("0.50×", "0.25×", "0.60×").endsWith("2.20×", "1.10×");
     assertThat(values)
         .isEqualTo(
-            Pattern.compile("\\d\\.\\d\\d×(?= \\()") // the CPU ratios have no range
-                .matcher(Files.readString(markdown))
-                .results()
+            Files.readString(markdown)
+                .lines()
+                .filter(line -> !line.contains("CPU"))
+                .flatMap(line -> Pattern.compile("\\d\\.\\d\\d×").matcher(line).results())
                 .map(match -> match.group())
                 .toList());
     List<Element> bars = bars();
@@ -64,20 +56,35 @@ class HeadlineChartTest {
           .isCloseTo(260 * ratio / 3, within(0.1));
     }
     assertThat(texts("desc").get(0))
-        .contains("2 ms per sync; XA transactions: 2.20× against the better KahaDB setting.")
-        .endsWith("commit abc123, 3 rounds.");
+        .contains(
+            "2 ms per sync; XA transactions: 2.10× against the better KahaDB setting, steady.")
+        .endsWith("at commit abc123.");
   }
 
   @Test
   void missingTrialsAndPeersHaveNoBar() throws Exception {
-    write("none", "abc123", List.of("one"), Map.of("kahadb", 800.0, "artemis", 2000.0), 500);
-    write("overlap-2ms", "abc123", List.of("one"), Map.of("artemis", 0.0), 500);
+    write("none", "abc123", List.of("cold-one", "one"), Map.of("kahadb", 1000.0), 500);
+    write("overlap-2ms", "abc123", List.of("one"), Map.of("kahadb", 0.0), 500);
 
     assertThat(report()).isZero();
 
-    assertThat(values()).containsExactly("0.25×");
-    assertThat(bars()).hasSize(1);
-    assertThat(texts("text")).filteredOn("not measured"::equals).hasSize(23);
+    assertThat(values()).containsExactly("0.50×", "0.60×");
+    assertThat(bars()).hasSize(2);
+    assertThat(texts("text"))
+        .contains("Against default KahaDB, first minute", "Against default KahaDB, steady")
+        .noneMatch(text -> text.contains("Artemis") || text.contains("XA"))
+        .filteredOn("not measured"::equals)
+        .hasSize(2);
+  }
+
+  @Test
+  void oneDiskAndABaselineAreEnough() throws Exception {
+    write("none", "abc123", List.of("drain"), Map.of("baseline", 250.0), 500);
+
+    assertThat(report()).isZero();
+
+    assertThat(values()).containsExactly("2.00×");
+    assertThat(texts("text")).contains("Against the baseline, steady");
   }
 
   @Test
@@ -90,17 +97,16 @@ class HeadlineChartTest {
     assertThat(elements("script")).isEmpty();
     assertThat(texts("text"))
         .contains(
-            "Median ratios of headline-stock: commit <script>&?, 3 rounds on the left;"
-                + " commit def456, 3 rounds on the right.");
+            "Median ratios of headline-stock at commit <script>&? and def456, from left to right.");
   }
 
   @Test
-  void missingOrRepeatedResultIsRefused() throws Exception {
-    write("none", "abc123", TRIALS, PEERS, 500);
+  void noRatioOrARepeatedResultIsRefused() throws Exception {
+    write("none", "abc123", TRIALS, Map.of(), 500);
     String results = directory.toString();
 
     assertThatThrownBy(() -> call(results, "--svg=" + chart()))
-        .hasMessageContaining("sync delay 'overlap-2ms', but found 0");
+        .hasMessageContaining("Levee and a peer to compare it with");
     assertThatThrownBy(() -> call(results, results, "--svg=" + chart()))
         .hasMessageContaining("sync delay 'none', but found 2");
     assertThat(chart()).doesNotExist();
@@ -125,26 +131,19 @@ class HeadlineChartTest {
   private void write(
       String delay, String commit, List<String> trials, Map<String, Double> peers, double rate)
       throws IOException {
-    List<Result> results = new ArrayList<>();
-    for (String trial : trials) {
-      double median = rate + 100 * results.size();
-      Map<String, List<Turn>> turns = new LinkedHashMap<>();
-      turns.put("levee", turns(median + 300, median, median - 100));
-      peers.forEach((peer, each) -> turns.put(peer, turns(each, each, each)));
-      results.add(new Result(trial, new Setting(Map.of()), turns));
-    }
-    Map<String, String> facts = new LinkedHashMap<>(SyncDelay.parse(delay).facts());
-    facts.put("levee", commit);
-    String title = Workload.named("headline-stock").title();
-    new Run("headline-stock", title, "", "2026-01-02", new Environment(facts), results, List.of())
+    HeadlineResults.run(
+            "headline-stock",
+            delay,
+            commit,
+            (trial, peer) -> {
+              double median = rate + 100 * trials.indexOf(trial);
+              if (trials.contains(trial) && peer.equals("levee")) {
+                return HeadlineResults.turns(true, median + 300, median, median - 100);
+              }
+              Double each = trials.contains(trial) ? peers.get(peer) : null;
+              return each == null ? List.of() : HeadlineResults.turns(true, each, each, each);
+            })
         .write(directory.resolve(delay + ".json"));
-  }
-
-  private static List<Turn> turns(double... rates) {
-    return DoubleStream.of(rates)
-        .mapToObj(rate -> Map.of(Turn.PER_SECOND, rate, "processor_us", 1.0))
-        .map(metrics -> new Turn(metrics, "", List.of(), Map.of()))
-        .toList();
   }
 
   private List<String> values() throws Exception {

@@ -1,15 +1,29 @@
 package io.levee.perf;
 
+import static io.levee.perf.contest.BacklogRun.BLOCKED;
+import static io.levee.perf.contest.BacklogRun.COMPLETED;
+import static io.levee.perf.contest.BacklogRun.DRAIN;
+import static io.levee.perf.contest.BacklogRun.FILL;
+import static io.levee.perf.contest.BacklogRun.GAP;
+import static io.levee.perf.contest.BacklogRun.RESTART;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.perf.contest.Suites;
+import io.levee.perf.contest.Trial;
 import io.levee.perf.contest.Workload;
+import io.levee.perf.report.HeadlineTables;
+import io.levee.perf.result.Run;
+import io.levee.perf.result.SyncDelay;
+import io.levee.perf.result.Turn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,12 +72,59 @@ class PerformanceDocumentTest {
 
   @Test
   void theStatedLengthsAreThoseOfTheHeadlineWorkload() throws IOException {
-    Workload workload = Workload.named("headline-throughput");
+    Workload workload = Workload.named("headline-stock");
+    String coldTrials =
+        workload.trials().stream()
+            .filter(Trial::cold)
+            .map(
+                trial ->
+                    "`%s` %.0f s"
+                        .formatted(
+                            trial.name().equals("cold") ? "stored" : trial.name().substring(5),
+                            trial.lengths().seconds()))
+            .collect(Collectors.joining(", "));
 
-    assertThat(text("performance.md").replace('\n', ' '))
+    assertThat(text("performance.md").replaceAll("\\s+", " "))
         .contains(
-            "%d rounds of %.0f s, after a warm-up of %.0f s"
-                .formatted(workload.rounds(), workload.seconds(), workload.warmUpSeconds()));
+            coldTrials,
+            "%d to %d rounds of %.0f s"
+                .formatted(workload.rounds(), workload.caps().rounds(), workload.seconds()),
+            "at most %.0f s".formatted(workload.caps().warmUpSeconds()));
+  }
+
+  /** The page may have fewer peers than the report can show. */
+  @Test
+  void theTablesAreThoseThatTheReportPrints() throws IOException {
+    BiFunction<String, String, List<Turn>> all = (trial, peer) -> HeadlineResults.turns(true, 1);
+    Map<String, Double> backlog =
+        Stream.of(FILL, DRAIN, RESTART, GAP, BLOCKED, COMPLETED)
+            .collect(Collectors.toMap(metric -> metric, metric -> 1.0));
+    List<Run> runs = new ArrayList<>(List.of(HeadlineResults.deepBacklog(backlog, backlog)));
+    for (String name : Suites.all().get("headline")) {
+      for (SyncDelay delay : Workload.named(name).syncDelays()) {
+        runs.add(HeadlineResults.run(name, delay.toString(), "", all));
+      }
+    }
+
+    for (String printed : HeadlineTables.of(runs).split("\n\n", -1)) {
+      List<List<String>> expected = cells(printed.lines());
+      List<List<String>> found = cells(table(expected.get(0).get(0)));
+      assertThat(found)
+          .map(row -> row.get(0))
+          .containsAll(expected.stream().map(row -> row.get(0)).toList());
+      assertThat(expected.get(0)).containsSubsequence(found.get(0));
+    }
+  }
+
+  private static List<List<String>> cells(Stream<String> lines) {
+    return lines.map(line -> matches("\\|\\s*([^|]*?)\\s*(?=\\|)", line)).toList();
+  }
+
+  private static Stream<String> table(String heading) throws IOException {
+    return text("performance.md")
+        .lines()
+        .dropWhile(line -> !line.startsWith("| " + heading + " |"))
+        .takeWhile(line -> line.startsWith("|"));
   }
 
   @Test
@@ -76,11 +137,8 @@ class PerformanceDocumentTest {
 
   /** The first word of each code span in the first column of the table with this heading. */
   private static List<String> namesInTable(String heading) throws IOException {
-    return text("performance.md")
-        .lines()
-        .dropWhile(line -> !line.startsWith("| " + heading + " |"))
+    return table(heading)
         .skip(2)
-        .takeWhile(line -> line.startsWith("|"))
         .flatMap(line -> matches("`([\\w-]+)[^`]*`", line.split("\\|", -1)[1]).stream())
         .toList();
   }

@@ -1,5 +1,6 @@
 package io.levee.perf.contest;
 
+import io.levee.perf.contest.ColdStarts.Step;
 import io.levee.perf.contest.Trial.Between;
 import io.levee.perf.peer.Participation;
 import io.levee.perf.peer.Payload;
@@ -18,7 +19,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,7 +36,7 @@ public final class Contest {
     /** A contestant cannot take part in a trial. */
     void leftOut(String trial, String contestant, String why);
 
-    /** A contestant begins a turn, the one to warm up included. */
+    /** A contestant begins a turn, the one to warm up included, but none beyond the minimum. */
     void begins(String trial, Setting setting, String contestant);
 
     /** It has ended. */
@@ -40,6 +44,15 @@ public final class Contest {
 
     /** All turns of a setting have ended. */
     void result(Result result);
+
+    /** A line about a warm-up, or about rounds beyond the minimum. */
+    default void note(String text) {}
+  }
+
+  /** Stores a run that has more trials to come. */
+  public interface Saver {
+    /** Is called whenever there are new results. */
+    void save(Run unfinished) throws IOException;
   }
 
   private final Workload workload;
@@ -69,28 +82,91 @@ public final class Contest {
    */
   public Run run(String name, Map<String, String> versions)
       throws IOException, InterruptedException {
-    Instant startedAt = Instant.now();
-    Map<String, String> conditions = conditions(versions); // a checkout can change during a run
-    List<Result> results = new ArrayList<>();
-
     try (WorkerPool pool = new WorkerPool()) {
-      for (Trial trial : workload.trials()) {
-        for (String each : trial.contestants()) {
-          Participation.obstacle(each).ifPresent(why -> observer.leftOut(trial.name(), each, why));
-        }
-        for (List<Setting> settings : trial.groups()) {
-          results.addAll(sideBySide(trial, settings, results, pool));
-        }
+      return run(name, versions, pool, Optional.empty(), unfinished -> {});
+    }
+  }
+
+  /**
+   * Runs it with JVMs that outlive it.
+   *
+   * @param unfinished an interrupted run, whose results are kept if it had the same environment
+   */
+  public Run run(
+      String name,
+      Map<String, String> versions,
+      WorkerPool pool,
+      Optional<Run> unfinished,
+      Saver saver)
+      throws IOException, InterruptedException {
+    Instant startedAt = Instant.now();
+    // Read first, because a checkout can change during a run.
+    Environment environment = Environment.here(directory, conditions(versions));
+    List<Result> kept =
+        unfinished
+            .filter(run -> run.environment().equals(environment.asUnfinished()))
+            .map(Run::results)
+            .orElse(List.of());
+    for (Trial trial : workload.trials()) {
+      for (String each : trial.contestants()) {
+        Participation.obstacle(each).ifPresent(why -> observer.leftOut(trial.name(), each, why));
       }
     }
+
+    List<Result> results = new ArrayList<>();
+    for (List<Step> steps : stages()) {
+      List<Result> found = steps.stream().flatMap(step -> find(step, kept).stream()).toList();
+      boolean measure = found.size() < steps.size();
+      if (measure) {
+        found =
+            steps.get(0).trial().cold()
+                ? new ColdStarts(workload, steps, directory, jvms, observer).run(pool)
+                : sideBySide(steps, results, pool);
+      }
+      found.forEach(observer::result);
+      results.addAll(found);
+      if (measure) {
+        saver.save(asRun(name, startedAt, environment.asUnfinished(), results));
+      }
+    }
+    return asRun(name, startedAt, environment, results);
+  }
+
+  private Run asRun(String name, Instant startedAt, Environment environment, List<Result> results) {
     return new Run(
         name,
         workload.title(),
         workload.about(),
         startedAt.toString(),
-        Environment.here(directory, conditions),
+        environment,
         results,
         workload.judge(results, jvms.syncDelay()));
+  }
+
+  /** Returns what is measured together: a group of settings, or the steps of a cold start. */
+  private List<List<Step>> stages() {
+    List<List<Step>> stages = new ArrayList<>();
+    boolean afterCold = false;
+    for (Trial trial : workload.trials()) {
+      if (trial.continues() && afterCold) {
+        stages.get(stages.size() - 1).add(new Step(trial, trial.settings().get(0)));
+      } else {
+        for (List<Setting> group :
+            trial.cold() ? trial.settings().stream().map(List::of).toList() : trial.groups()) {
+          stages.add(new ArrayList<>(group.stream().map(each -> new Step(trial, each)).toList()));
+        }
+      }
+      afterCold = trial.cold();
+    }
+    return stages;
+  }
+
+  private static Optional<Result> find(Step step, List<Result> results) {
+    return results.stream()
+        .filter(result -> result.trial().equals(step.trial().name()))
+        .filter(result -> result.setting().equals(step.setting()))
+        .filter(result -> result.turns().keySet().equals(Set.copyOf(step.trial().present())))
+        .findFirst();
   }
 
   /** What another run needs to be the same. */
@@ -104,38 +180,67 @@ public final class Contest {
     if (workload.reusedWarmUpSeconds() != null) {
       all.put("seconds to warm up a reused JVM", workload.reusedWarmUpSeconds().toString());
     }
+    if (workload.caps().warmUpSeconds() != null) {
+      all.put("most seconds to warm up", workload.caps().warmUpSeconds().toString());
+    }
+    if (workload.caps().rounds() != null) {
+      all.put("most rounds", workload.caps().rounds().toString());
+    }
     return all;
   }
 
-  private List<Result> sideBySide(
-      Trial trial, List<Setting> settings, List<Result> earlier, WorkerPool pool)
+  /** The steps are settings of one trial. */
+  private List<Result> sideBySide(List<Step> steps, List<Result> earlier, WorkerPool pool)
       throws IOException, InterruptedException {
-    if (trial.cold()) {
-      pool.clear();
-      warmUpClients(trial, settings.get(0));
-    }
+    Trial trial = steps.get(0).trial();
     List<Place> contestants = new ArrayList<>();
     try {
-      for (Setting setting : settings) {
+      for (Step step : steps) {
         for (String contestant : trial.present()) {
-          Place place = new Place(trial, setting, contestant, ++places, pool);
+          Place place = new Place(trial, step.setting(), contestant, ++places, pool);
           contestants.add(place);
-          place.begin(withPeak(trial, setting, earlier));
+          place.begin(withPeak(trial, step.setting(), earlier));
         }
       }
-      int rounds = contestants.stream().mapToInt(place -> place.lengths.rounds()).max().orElse(0);
-      for (int round = 0; round <= rounds; round++) {
+      int least = contestants.stream().mapToInt(place -> place.lengths.rounds()).max().orElse(0);
+      int most = Objects.requireNonNullElse(workload.caps().rounds(), least);
+      for (int round = 0; round <= most; round++) {
+        List<Place> order =
+            round <= least ? new ArrayList<>(contestants) : imprecise(contestants, round - 1);
+        if (order.isEmpty()) {
+          break;
+        }
         // Another one begins each time, so that nobody always follows the same.
-        List<Place> order = new ArrayList<>(contestants);
         Collections.rotate(order, -round);
         for (Place each : order) {
-          each.turn(round == 0);
+          each.turn(round == 0, round <= least);
         }
       }
     } finally {
       closeAll(contestants);
     }
-    return settings.stream().map(setting -> result(trial, setting, contestants)).toList();
+    return steps.stream().map(step -> result(trial, step.setting(), contestants)).toList();
+  }
+
+  /** Returns the places that need another round after so many. */
+  private List<Place> imprecise(List<Place> contestants, int rounds) {
+    List<Place> again = new ArrayList<>();
+    for (Place place : contestants) {
+      Result result = result(place.trial, place.setting, contestants);
+      if (place.trial.imprecise(result, rounds).contains(place.contestant)) {
+        again.add(place);
+      }
+    }
+    if (!again.isEmpty()) {
+      observer.note(
+          "%s: the standard error is not below %d %% after %d rounds; one more for %s"
+              .formatted(
+                  again.get(0).trial.name(),
+                  Caps.ERROR_PERCENT,
+                  rounds,
+                  again.stream().map(place -> place.contestant).distinct().toList()));
+    }
+    return again;
   }
 
   /** Closes every place, even if the clients of a failed broker cannot disconnect. */
@@ -149,39 +254,18 @@ public final class Contest {
     }
   }
 
-  /** Uses throwaway brokers, so that a cold trial does not measure cold clients. */
-  private void warmUpClients(Trial trial, Setting setting)
-      throws IOException, InterruptedException {
-    double seconds = workload.clientWarmUpSeconds(trial);
-    if (seconds == 0) {
-      return;
-    }
-    // Without a consumer, the memory store would fill up and block the producers.
-    Setting consumed =
-        setting.with(Map.of("consumers", (long) Math.max(1, setting.get("consumers", 1))));
-    for (String peer : Workload.clientWarmUpPeers(trial)) {
-      try (WorkerPool throwaway = new WorkerPool();
-          Place place = new Place(trial, consumed, peer, ++places, throwaway)) {
-        place.begin(consumed);
-        place.clients.warmUp(seconds);
-      }
-    }
-  }
-
   private static Setting withPeak(Trial trial, Setting setting, List<Result> earlier) {
     return trial.peak() == null
         ? setting
         : setting.with(Map.of(Works.PEAK, trial.peak().perSecond(earlier, setting)));
   }
 
-  private Result result(Trial trial, Setting setting, List<Place> contestants) {
+  private static Result result(Trial trial, Setting setting, List<Place> contestants) {
     Map<String, List<Turn>> turns = new LinkedHashMap<>();
     contestants.stream()
         .filter(place -> place.setting.equals(setting))
         .forEach(place -> turns.put(place.contestant, place.turns));
-    Result result = new Result(trial.name(), setting, turns);
-    observer.result(result);
-    return result;
+    return new Result(trial.name(), setting, turns);
   }
 
   /** Where one contestant works in one setting: its directory, and its process of the moment. */
@@ -197,6 +281,7 @@ public final class Contest {
     private final WorkerPool pool;
     private Setting workerSetting;
     private Lengths lengths;
+    private Map<String, Double> warmUpMetrics = Map.of();
     private WorkerProcess process;
     private RemoteClients clients; // null if the worker runs the clients itself
 
@@ -219,7 +304,7 @@ public final class Contest {
         process.open(trial.work(), files, workerSetting);
       }
       if (workload.stockBrokers() && !contestant.equals(Works.DISK_LIMIT)) {
-        clients = new RemoteClients(trial.work(), process, files, workerSetting);
+        clients = new RemoteClients(trial, workerSetting, process, process.serve(), files);
         clients.connect();
       } else {
         process.prepare();
@@ -245,27 +330,42 @@ public final class Contest {
       }
     }
 
-    void turn(boolean warmUp) throws IOException, InterruptedException {
+    /** Only a {@code planned} turn is announced. */
+    void turn(boolean warmUp, boolean planned) throws IOException, InterruptedException {
       if (warmUp && lengths.warmUpSeconds() == 0) {
         return;
       }
       TimeUnit.MILLISECONDS.sleep((long) (workload.restSeconds() * 1_000));
-      observer.begins(trial.name(), setting, contestant);
+      if (planned) {
+        observer.begins(trial.name(), setting, contestant);
+      }
       if (trial.between() != Between.NOTHING) {
         process = start();
       }
       if (!warmUp) {
-        turns.add(
-            clients != null ? clients.round(lengths.seconds()) : process.turn(lengths.seconds()));
-      } else if (clients != null) {
-        clients.warmUp(lengths.warmUpSeconds());
+        double seconds = lengths.seconds();
+        Turn turn = clients != null ? clients.round(seconds) : process.turn(seconds);
+        turns.add(turn.with(warmUpMetrics));
       } else if (trial.between() == Between.NOTHING) {
-        process.warmUp(lengths.warmUpSeconds());
+        warmUp();
       } else {
         process.turn(lengths.warmUpSeconds()); // a process can open the store only once
       }
       end();
-      observer.ended();
+      if (planned) {
+        observer.ended();
+      }
+    }
+
+    private void warmUp() throws IOException, InterruptedException {
+      double seconds = lengths.warmUpSeconds();
+      Double cap = workload.caps().warmUpSeconds();
+      Optional<WarmUp> warmUp =
+          clients != null ? clients.warmUp(seconds, cap) : process.warmUp(seconds, cap);
+      if (warmUp.isPresent()) {
+        warmUpMetrics = warmUp.get().metrics();
+        observer.note("%s, %s: %s".formatted(trial.name(), contestant, warmUp.get().describe()));
+      }
     }
 
     /** What it stored is deleted, for a run may store more than a disk has room for. */

@@ -171,7 +171,7 @@ public record Goal(
 
   private Optional<Verdict> judge(Result result, List<Result> all) {
     if (to == null && toBestOf.isEmpty() && against.isEmpty()) {
-      return result.figure(of, figure).map(value -> verdict(result, "", value));
+      return result.figure(of, figure).map(value -> verdict(result, "", value, null));
     }
     return all.stream()
         .filter(other -> other.setting().equals(result.setting().with(against)))
@@ -181,14 +181,25 @@ public record Goal(
 
   private Optional<Verdict> ratio(Result result, Result other) {
     String reference = toBestOf.isEmpty() ? Objects.requireNonNullElse(to, "") : best(other);
+    String divisor = reference.isEmpty() ? of : reference;
+    Double error = result.errorPercent(of, other, divisor, figure).orElse(null);
     return result
-        .ratio(of, other, reference.isEmpty() ? of : reference, figure)
-        .map(value -> verdict(result, reference, value));
+        .ratio(of, other, divisor, figure)
+        .map(value -> verdict(result, reference, value, error));
   }
 
-  /** One peer for all rounds: the best of each round would favour the peers' noise. */
+  /**
+   * One peer for all rounds: the best of each round would favour the peers' noise. Only the rounds
+   * that all of them ran count, because the machine's speed drifts.
+   */
   private String best(Result result) {
-    Map<String, Double> medians = medians(result);
+    int common =
+        toBestOf.stream()
+            .filter(result.turns()::containsKey)
+            .mapToInt(peer -> result.turns().get(peer).size())
+            .min()
+            .orElse(0);
+    Map<String, Double> medians = medians(result.firstRounds(common));
     Comparator<String> ascending = Comparator.comparing(medians::get);
     return toBestOf.stream()
         .filter(medians::containsKey)
@@ -204,7 +215,7 @@ public record Goal(
     return medians;
   }
 
-  private Verdict verdict(Result result, String reference, Spread value) {
+  private Verdict verdict(Result result, String reference, Spread value, Double error) {
     String measure =
         (reference.isEmpty() ? "" : " to " + reference)
             + (against.isEmpty() ? "" : " to " + against);
@@ -220,7 +231,8 @@ public record Goal(
         isWithin(value, goalAtLeast, goalAtMost),
         result.setting().fill(title),
         reference,
-        medians(result));
+        medians(result),
+        error);
   }
 
   private static String bound(Double lower, Double upper) {

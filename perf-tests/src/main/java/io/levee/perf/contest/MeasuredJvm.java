@@ -13,12 +13,20 @@ interface MeasuredJvm {
   /** Returns the memory metrics, if any. It may collect garbage, so it is never timed. */
   Map<String, Double> memory() throws IOException;
 
+  /** Returns how long it must be idle before its background work counts as finished. */
+  long lookMillis();
+
   /** This JVM. */
   final class Current implements MeasuredJvm {
 
     @Override
     public ProcessHandle handle() {
       return ProcessHandle.current();
+    }
+
+    @Override
+    public long lookMillis() {
+      return 250;
     }
 
     @Override

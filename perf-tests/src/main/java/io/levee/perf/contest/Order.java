@@ -23,7 +23,7 @@ final class Order {
     /** Reads the counters of the stock broker. */
     STATUS,
     JIT_TIME,
-    /** Repeats unmeasured rounds for its seconds. */
+    /** Repeats unmeasured rounds for its seconds, and up to its cap if it has one. */
     WARM_UP,
     TURN,
     /** Is answered after its seconds, while the work goes on. */
@@ -32,10 +32,10 @@ final class Order {
   }
 
   /** {@code seconds} is how long the work takes; 0 for what is none. */
-  record Request(Kind kind, double seconds, Task task) {
+  record Request(Kind kind, double seconds, Double capSeconds, Task task) {
 
     Request(Kind kind, double seconds) {
-      this(kind, seconds, null);
+      this(kind, seconds, null, null);
     }
   }
 
@@ -44,8 +44,14 @@ final class Order {
 
   /** At most one component is set: the result of the request, or the failure. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Answer(Turn turn, String address, JitTime jitTime, BrokerStatus status, String failure) {
+  record Answer(
+      Turn turn,
+      String address,
+      JitTime jitTime,
+      BrokerStatus status,
+      WarmUp warmUp,
+      String failure) {
 
-    static final Answer DONE = new Answer(null, null, null, null, null);
+    static final Answer DONE = new Answer(null, null, null, null, null, null);
   }
 }

@@ -20,34 +20,42 @@ public final class PeerJvms {
   private final Optional<SyncDelayLibrary> library;
   private final Build current;
   private final Optional<Build> baseline;
+  private final List<String> variantOptions;
 
   private PeerJvms(
       List<String> options,
       SyncDelay syncDelay,
       Optional<SyncDelayLibrary> library,
       Build current,
-      Optional<Build> baseline) {
+      Optional<Build> baseline,
+      List<String> variantOptions) {
     this.options = List.copyOf(options);
     this.syncDelay = syncDelay;
     this.library = library;
     this.current = current;
     this.baseline = baseline;
+    this.variantOptions = List.copyOf(variantOptions);
   }
 
   /** Returns JVMs of this build, without a sync delay. */
   public static PeerJvms withOptions(List<String> options) {
     return new PeerJvms(
-        options, SyncDelay.NONE, Optional.empty(), Build.running(), Optional.empty());
+        options, SyncDelay.NONE, Optional.empty(), Build.running(), Optional.empty(), List.of());
   }
 
   /** Adds the build that the peer {@link Trial#BASELINE} runs. */
   public PeerJvms withBaseline(Optional<Build> build) {
-    return new PeerJvms(options, syncDelay, library, current, build);
+    return new PeerJvms(options, syncDelay, library, current, build, variantOptions);
+  }
+
+  /** Sets the options that the peer {@link Trial#VARIANT} has after those of all peers. */
+  public PeerJvms withVariant(List<String> more) {
+    return new PeerJvms(options, syncDelay, library, current, baseline, more);
   }
 
   /** Replaces the build that all other peers run. */
   public PeerJvms withCurrent(Build build) {
-    return new PeerJvms(options, syncDelay, library, build, baseline);
+    return new PeerJvms(options, syncDelay, library, build, baseline, variantOptions);
   }
 
   /** Adds a sync delay, whose library is compiled into {@code directory}. */
@@ -57,7 +65,19 @@ public final class PeerJvms {
         delay.equals(SyncDelay.NONE)
             ? Optional.empty()
             : Optional.of(SyncDelayLibrary.compile(delay, compiler, directory));
-    return new PeerJvms(options, delay, compiled, current, baseline);
+    return new PeerJvms(options, delay, compiled, current, baseline, variantOptions);
+  }
+
+  /**
+   * Changes the delay that {@link #withSyncDelay} added, also in the JVMs that are running.
+   *
+   * @return these JVMs with that delay; this object must not be used any more
+   */
+  public PeerJvms switchSyncDelay(SyncDelay delay) throws IOException {
+    if (!delay.equals(syncDelay)) {
+      library.orElseThrow(() -> new IllegalStateException("no sync delay was added")).set(delay);
+    }
+    return new PeerJvms(options, delay, library, current, baseline, variantOptions);
   }
 
   SyncDelay syncDelay() {
@@ -69,13 +89,16 @@ public final class PeerJvms {
     Map<String, String> facts = new LinkedHashMap<>();
     baseline.ifPresent(build -> facts.put(Trial.BASELINE, build.commit()));
     facts.put("java options", String.join(" ", options));
+    if (!variantOptions.isEmpty()) {
+      facts.put("more java options of the variant", String.join(" ", variantOptions));
+    }
     facts.putAll(syncDelay.facts());
     return facts;
   }
 
   /** Returns the command that starts {@code main} for a peer. */
   Launcher launcher(String peer, Class<?> main) {
-    if (library.isPresent() && Participation.isElsewhere(peer)) {
+    if (!syncDelay.equals(SyncDelay.NONE) && Participation.isElsewhere(peer)) {
       throw new IllegalArgumentException(
           ("the peer '%s' syncs in its own server, which the delay %s cannot reach; leave it out"
                   + " with --peers")
@@ -84,8 +107,13 @@ public final class PeerJvms {
     List<String> all = new ArrayList<>();
     all.add("-XX:+ExitOnOutOfMemoryError"); // a broker would go on for ever, and do nothing
     all.add("-XX:+DisplayVMOutputToStderr"); // only that is quoted when a peer fails
+    // Only Qpid brings this library here. ActiveMQ would spend half a second of each start on it.
+    all.add("-Dorg.apache.activemq.broker.BouncyCastleNotAdded=true");
     all.addAll(Participation.jvmOptions(peer));
     all.addAll(options);
+    if (peer.equals(Trial.VARIANT)) {
+      all.addAll(variantOptions);
+    }
     Launcher java = Launcher.java(build(peer).classPath(), all, main);
     return library.map(each -> each.preloadInto(java)).orElse(java);
   }

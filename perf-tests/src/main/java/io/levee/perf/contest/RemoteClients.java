@@ -6,6 +6,8 @@ import io.levee.perf.work.Work;
 import io.levee.perf.work.Works;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
@@ -18,12 +20,14 @@ final class RemoteClients implements AutoCloseable {
   private final Work work;
   private final RoundRunner runner;
 
-  /** Starts the stock broker in {@code broker}. The clients connect in {@link #connect}. */
-  RemoteClients(String workName, WorkerProcess broker, Path directory, Setting setting)
-      throws IOException {
+  /** The clients connect in {@link #connect}, to the address that {@code broker} serves. */
+  RemoteClients(
+      Trial trial, Setting setting, WorkerProcess broker, String address, Path directory) {
     this.broker = broker;
     String peer = Trial.implementation(broker.contestant());
-    work = Works.openRemote(workName, peer, directory, setting, broker.serve());
+    // A trial's name may have characters that mean something in a queue's name.
+    String queues = "orders." + trial.name().replaceAll("\\W", "_");
+    work = Works.openRemote(trial.work(), peer, directory, setting, address, queues);
     runner = new RoundRunner(work, directory, broker, false);
   }
 
@@ -35,12 +39,20 @@ final class RemoteClients implements AutoCloseable {
         });
   }
 
-  void warmUp(double seconds) throws IOException, InterruptedException {
-    call(
-        () -> {
-          runner.warmUp(seconds);
-          return null;
-        });
+  /** As {@link RoundRunner#warmUp(double, Double)}. */
+  Optional<WarmUp> warmUp(double seconds, Double capSeconds)
+      throws IOException, InterruptedException {
+    return call(() -> runner.warmUp(seconds, capSeconds));
+  }
+
+  /** The same without waiting for the broker's JIT. */
+  Optional<WarmUp> warmUpClients(double seconds, Double capSeconds)
+      throws IOException, InterruptedException {
+    return call(() -> runner.warmUp(seconds, capSeconds, List.of(ProcessHandle.current())));
+  }
+
+  Turn coldRound(double seconds) throws IOException, InterruptedException {
+    return call(() -> runner.coldRound(seconds));
   }
 
   Turn round(double seconds) throws IOException, InterruptedException {

@@ -1,10 +1,15 @@
 package io.levee.perf.contest;
 
+import io.levee.perf.process.CompilerCpu;
 import io.levee.perf.result.Turn;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** Runs the rounds of one peer in this JVM, and measures what they cost the peer's JVM. */
 final class RoundRunner {
@@ -25,8 +30,49 @@ final class RoundRunner {
     this.externalStore = externalStore;
   }
 
+  /**
+   * Warms up the peer's JVM, and this one if it is another.
+   *
+   * @param capSeconds if not null, the warm-up goes on up to this length until the JIT is quiet
+   * @return empty without a cap
+   */
+  Optional<WarmUp> warmUp(double seconds, Double capSeconds) throws Exception {
+    return warmUp(seconds, capSeconds, List.of(jvm.handle(), ProcessHandle.current()));
+  }
+
+  /** As {@link #warmUp(double, Double)}, but waits only for the JIT of {@code watched}. */
+  Optional<WarmUp> warmUp(double seconds, Double capSeconds, List<ProcessHandle> watched)
+      throws Exception {
+    Optional<WarmUp> warmUp = Optional.empty();
+    if (capSeconds == null) {
+      repeat(seconds);
+    } else {
+      warmUp = Optional.of(WarmUp.untilQuiet(each -> watch(each, watched), seconds, capSeconds));
+    }
+    jvm.memory(); // collects garbage if a measured round does
+    if (settles(seconds)) {
+      awaitQuiet();
+    }
+    return warmUp;
+  }
+
+  private WarmUp.Window watch(double seconds, List<ProcessHandle> watched) throws Exception {
+    Map<ProcessHandle, CompilerCpu> before = new HashMap<>();
+    for (ProcessHandle each : watched) {
+      before.put(each, CompilerCpu.of(each));
+    }
+    long begin = System.nanoTime();
+    repeat(seconds);
+    double took = (System.nanoTime() - begin) / 1e9;
+    double most = 0;
+    for (ProcessHandle each : watched) {
+      most = Math.max(most, CompilerCpu.of(each).secondsSince(before.get(each)));
+    }
+    return new WarmUp.Window(took, most);
+  }
+
   /** Work with an end of its own is repeated, so that a faster peer does not warm up less. */
-  void warmUp(double seconds) throws Exception {
+  private void repeat(double seconds) throws Exception {
     work.ready();
     long end = System.nanoTime() + (long) (seconds * 1e9);
     work.turn(seconds);
@@ -36,14 +82,18 @@ final class RoundRunner {
       work.ready();
       work.turn(left);
     }
-    jvm.memory(); // collects garbage if a measured round does
-    if (settles(seconds)) {
-      awaitQuiet();
-    }
   }
 
   Turn round(double seconds) throws Exception {
-    boolean settles = settles(seconds);
+    return round(seconds, settles(seconds));
+  }
+
+  /** Does not wait for background work, which includes the JIT's. */
+  Turn coldRound(double seconds) throws Exception {
+    return round(seconds, false);
+  }
+
+  private Turn round(double seconds, boolean settles) throws Exception {
     if (work.ready() && settles) {
       awaitQuiet();
     }
@@ -63,7 +113,7 @@ final class RoundRunner {
   }
 
   private double awaitQuiet() throws IOException, InterruptedException {
-    return Usage.awaitQuiet(jvm.handle());
+    return Usage.awaitQuiet(jvm.handle(), jvm.lookMillis());
   }
 
   private boolean settles(double seconds) {

@@ -4,8 +4,11 @@ import io.levee.perf.result.SyncDelay;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /** The compiled form of {@code sync-delay.c}, which slows the syncs of a child process. */
 final class SyncDelayLibrary {
@@ -14,9 +17,11 @@ final class SyncDelayLibrary {
   private static final String PRELOAD = "LD_PRELOAD";
 
   private final Path file;
+  private final Path settings;
 
   private SyncDelayLibrary(Path file) {
     this.file = file;
+    settings = file.toAbsolutePath().resolveSibling("sync-delay.settings");
   }
 
   /** Compiles the library into {@code directory}, and checks that a process can load it. */
@@ -29,8 +34,6 @@ final class SyncDelayLibrary {
     Path file = directory.resolve("sync-delay.so");
     try {
       Launcher.of(compiler, "-O2", "-shared", "-fPIC", "-pthread", "-o", file.toString())
-          .arguments("-DDELAY_MICROS=" + delay.micros() + "L")
-          .arguments("-DQUEUED=" + (delay.model() == SyncDelay.Model.QUEUE ? 1 : 0))
           .arguments(source.toString(), "-ldl")
           .run();
     } catch (IOException e) {
@@ -41,8 +44,17 @@ final class SyncDelayLibrary {
           e);
     }
     SyncDelayLibrary library = new SyncDelayLibrary(file);
+    library.set(delay);
     library.requireLoadable();
     return library;
+  }
+
+  /** Changes the delay, also for running processes, which have the file mapped. */
+  void set(SyncDelay delay) throws IOException {
+    ByteBuffer values = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.nativeOrder());
+    values.putLong(delay.micros()).putLong(delay.model() == SyncDelay.Model.QUEUE ? 1 : 0);
+    // Without truncating: a read of the mapping would then be a SIGBUS.
+    Files.write(settings, values.array(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
   }
 
   /** The loader only warns about a library that it cannot preload, and syncs would stay fast. */
@@ -64,7 +76,8 @@ final class SyncDelayLibrary {
   /** Adds the library to those that the command inherits, such as a profiler's. */
   Launcher preloadInto(Launcher command) {
     String inherited = System.getenv(PRELOAD);
-    return command.environment(
-        PRELOAD, inherited == null ? file.toString() : file + ":" + inherited);
+    return command
+        .environment("LEVEE_SYNC_DELAY_FILE", settings.toString())
+        .environment(PRELOAD, inherited == null ? file.toString() : file + ":" + inherited);
   }
 }

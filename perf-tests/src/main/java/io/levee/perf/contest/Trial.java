@@ -9,9 +9,11 @@ import io.levee.perf.result.Turn;
 import io.levee.perf.result.Verdict;
 import io.levee.perf.work.Works;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,6 +30,9 @@ import java.util.stream.Stream;
  * @param peak the reference rate of a paced trial; without one, each peer uses its own peak
  * @param cold whether it measures new stock brokers, in one round. Its warm-up is for the clients
  *     only
+ * @param continues whether a cold trial follows the cold trial before it at once, on the same
+ *     broker
+ * @param baselineAtLeast the required ratio of Levee's rate to the baseline's, if any
  */
 public record Trial(
     String name,
@@ -38,10 +43,15 @@ public record Trial(
     List<Goal> goals,
     Lengths lengths,
     Peak peak,
-    boolean cold) {
+    boolean cold,
+    boolean continues,
+    Double baselineAtLeast) {
 
   /** The peer that is {@code levee} of another build. */
   public static final String BASELINE = "baseline";
+
+  /** The peer that is {@code levee} with more JVM options. */
+  public static final String VARIANT = "variant";
 
   /** The peer that is the build under test. */
   public static final String LEVEE = "levee";
@@ -77,6 +87,11 @@ public record Trial(
       throw new IllegalArgumentException(
           "work '%s' does not support 'peak'; only %s does".formatted(work, Works.PACED));
     }
+    if (continues && (!cold || Setting.combinations(choices).size() != 1)) {
+      throw new IllegalArgumentException(
+          "trial '%s' has 'continues', which needs 'cold' and one value per setting"
+              .formatted(name));
+    }
     lengths = lengths == null ? Lengths.NONE : lengths;
     goals = goals == null ? List.of() : List.copyOf(goals);
     for (Goal goal : goals) {
@@ -96,23 +111,34 @@ public record Trial(
       List<String> contestants,
       Between between,
       List<Goal> goals) {
-    this(name, work, choices, contestants, between, goals, null, null, false);
+    this(name, work, choices, contestants, between, goals, null, null, false, false, null);
   }
 
   Trial withLengths(Lengths others) {
-    return new Trial(name, work, choices, contestants, between, goals, others, peak, cold);
+    return new Trial(
+        name,
+        work,
+        choices,
+        contestants,
+        between,
+        goals,
+        others,
+        peak,
+        cold,
+        continues,
+        baselineAtLeast);
   }
 
   /** Returns the name that a peer has in its own JVM. */
   static String implementation(String peer) {
-    return peer.equals(BASELINE) ? LEVEE : peer;
+    return peer.equals(BASELINE) || peer.equals(VARIANT) ? LEVEE : peer;
   }
 
-  /** Returns it with {@link #BASELINE} after {@code levee}, if it has that peer. */
-  Trial withBaseline() {
+  /** Returns it with {@link #BASELINE} or {@link #VARIANT} after {@code levee}, if it has that. */
+  Trial withOtherLevee(String other) {
     List<String> peers = new ArrayList<>(contestants);
-    if (peers.contains(LEVEE) && !peers.contains(BASELINE)) {
-      peers.add(peers.indexOf(LEVEE) + 1, BASELINE);
+    if (peers.contains(LEVEE) && !peers.contains(other)) {
+      peers.add(peers.indexOf(LEVEE) + 1, other);
     }
     return withPeers(peers);
   }
@@ -120,7 +146,8 @@ public record Trial(
   /** Returns it with other peers, and without the goals that need a missing one. */
   Trial withPeers(List<String> peers) {
     List<Goal> left = goals.stream().flatMap(goal -> goal.among(peers).stream()).toList();
-    return new Trial(name, work, choices, peers, between, left, lengths, peak, cold);
+    return new Trial(
+        name, work, choices, peers, between, left, lengths, peak, cold, continues, baselineAtLeast);
   }
 
   /** The contestants that can take part here. */
@@ -136,13 +163,38 @@ public record Trial(
   /** What its goals make of those results that are its own. */
   List<Verdict> judge(List<Result> results, SyncDelay delay) {
     List<Result> own = results.stream().filter(each -> each.trial().equals(name)).toList();
-    return Stream.concat(goals.stream(), baselineGoals())
-        .flatMap(goal -> goal.at(delay).judge(own).stream())
-        .toList();
+    return allGoals().flatMap(goal -> goal.at(delay).judge(own).stream()).toList();
   }
 
-  /** Throughput and each goal's metric against the baseline; no verdicts in a run without one. */
-  private Stream<Goal> baselineGoals() {
+  /**
+   * Returns the peers that need another round, because a ratio of their rates is not precise yet.
+   * Ratios are taken round by round, so a peer that has skipped a round gets no more.
+   */
+  Set<String> imprecise(Result result, int rounds) {
+    Set<String> peers = new HashSet<>();
+    for (Goal goal : allGoals().filter(each -> each.figure().equals(Turn.PER_SECOND)).toList()) {
+      for (String other : goal.peers()) {
+        List<String> pair = List.of(goal.of(), other);
+        if (!other.equals(goal.of())
+            && pair.stream()
+                .allMatch(peer -> result.turns().getOrDefault(peer, List.of()).size() == rounds)
+            && result
+                .errorPercent(goal.of(), result, other, Turn.PER_SECOND)
+                .filter(error -> error < Caps.ERROR_PERCENT)
+                .isEmpty()) {
+          peers.addAll(pair);
+        }
+      }
+    }
+    return peers;
+  }
+
+  private Stream<Goal> allGoals() {
+    return Stream.concat(goals.stream(), Stream.of(BASELINE, VARIANT).flatMap(this::goalsAgainst));
+  }
+
+  /** Throughput and each goal's metric against another Levee; no verdicts in a run without it. */
+  private Stream<Goal> goalsAgainst(String other) {
     String varied =
         choices.keySet().stream()
             .filter(key -> choices.get(key).size() > 1)
@@ -154,13 +206,13 @@ public record Trial(
             figure -> {
               String metric = figure.equals(Turn.PER_SECOND) ? "" : "-" + figure;
               return new Goal(
-                  name + varied + metric + "-" + BASELINE,
+                  name + varied + metric + "-" + other,
                   figure,
                   LEVEE,
-                  BASELINE,
+                  other,
                   null,
                   null,
-                  null,
+                  metric.isEmpty() && other.equals(BASELINE) ? baselineAtLeast : null,
                   null,
                   null);
             });

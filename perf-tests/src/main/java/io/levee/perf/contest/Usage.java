@@ -40,7 +40,6 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
   static final List<String> OF_THIS_PROCESS = List.of(Memory.LIVE_HEAP, Memory.NATIVE, "disk_mb");
 
   private static final int UNKNOWN = -1;
-  private static final long LOOK_NANOS = 250_000_000;
   private static final long LONGEST_WORK_NANOS = 10_000_000_000L;
 
   static Usage now(ProcessHandle handle, Path directory) throws IOException {
@@ -66,16 +65,17 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
    * Waits until the process has nothing left to do of what it was asked for. A store may go on to
    * rewrite its files: that belongs to its turn, and must not disturb the next one.
    *
-   * @return for how many seconds it went on, in steps of a quarter; after ten nobody waits
+   * @return for how many seconds it went on, in steps of {@code lookMillis}; after ten nobody waits
    */
-  static double awaitQuiet(ProcessHandle process) throws IOException, InterruptedException {
+  static double awaitQuiet(ProcessHandle process, long lookMillis)
+      throws IOException, InterruptedException {
     long begin = System.nanoTime();
     long busyNanos = 0;
     Usage before = ofProcess(process);
     while (busyNanos < LONGEST_WORK_NANOS) {
-      TimeUnit.NANOSECONDS.sleep(LOOK_NANOS);
+      TimeUnit.MILLISECONDS.sleep(lookMillis);
       Usage now = ofProcess(process);
-      if (now.since(before).isIdle()) {
+      if (now.since(before).isIdle(lookMillis)) {
         break;
       }
       busyNanos = System.nanoTime() - begin;
@@ -84,8 +84,8 @@ record Usage(long processorNanos, long writtenBytes, long flushes, long diskByte
     return busyNanos / 1e9;
   }
 
-  private boolean isIdle() {
-    return processorNanos < LOOK_NANOS / 10 && writtenBytes == 0;
+  private boolean isIdle(long millis) {
+    return processorNanos <= TimeUnit.MILLISECONDS.toNanos(millis) / 10 && writtenBytes == 0;
   }
 
   /** The number in the line that begins with {@code name}; negative without one. */

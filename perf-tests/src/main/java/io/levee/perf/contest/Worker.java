@@ -89,29 +89,32 @@ final class Worker {
       switch (request.kind()) {
         case OPEN -> open(request.task());
         case PREPARE -> work.prepare();
-        case WARM_UP -> runner.warmUp(request.seconds());
+        case WARM_UP -> {
+          WarmUp warmUp = runner.warmUp(request.seconds(), request.capSeconds()).orElse(null);
+          return new Answer(null, null, null, null, warmUp, null);
+        }
         case WORK_ON -> workOn(request.seconds());
         case CLOSE -> closeWork();
         case TURN -> {
-          return new Answer(runner.round(request.seconds()), null, null, null, null);
+          return new Answer(runner.round(request.seconds()), null, null, null, null, null);
         }
         case SERVE -> {
           stockBroker =
               BrokerPeers.open(contestant, directory, Transport.TCP, BrokerMode.STOCK, policy);
-          return new Answer(null, stockBroker.address(), null, null, null);
+          return new Answer(null, stockBroker.address(), null, null, null, null);
         }
         case STATUS -> {
-          return new Answer(null, null, null, stockBroker.status(), null);
+          return new Answer(null, null, null, stockBroker.status(), null, null);
         }
         case JIT_TIME -> {
-          return new Answer(null, null, JitTime.now(), null, null);
+          return new Answer(null, null, JitTime.now(), null, null, null);
         }
       }
       return Answer.DONE;
     } catch (Exception | LinkageError e) {
       StringWriter trace = new StringWriter();
       e.printStackTrace(new PrintWriter(trace, true));
-      return new Answer(null, null, null, null, trace.toString());
+      return new Answer(null, null, null, null, null, trace.toString());
     }
   }
 

@@ -5,10 +5,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Idle peer JVMs that are kept for the next trial, so that their compiled code is reused. */
-final class WorkerPool implements AutoCloseable {
+/**
+ * Idle peer JVMs that are kept for the next trial or sync delay, so that their compiled code is
+ * reused.
+ */
+public final class WorkerPool implements AutoCloseable {
 
   private final List<WorkerProcess> idle = new ArrayList<>();
+
+  /** Starts empty. */
+  public WorkerPool() {}
+
+  boolean has(String contestant) {
+    return idle.stream().anyMatch(each -> each.contestant().equals(contestant));
+  }
 
   /** Removes and returns a JVM in which this peer has run before. */
   Optional<WorkerProcess> take(String contestant) {
@@ -25,7 +35,7 @@ final class WorkerPool implements AutoCloseable {
   }
 
   /** Ends the idle JVMs. */
-  void clear() throws IOException {
+  public void clear() throws IOException {
     for (WorkerProcess each : idle) {
       each.exit();
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A contestant's process, seen from the one that leads the contest. Used by one thread. */
 final class WorkerProcess implements MeasuredJvm, AutoCloseable {
@@ -49,11 +50,12 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
 
   /** Gives the JVM other work, after {@link #closeWork}. */
   void open(String work, Path directory, Setting setting) throws IOException {
-    ask(new Request(Kind.OPEN, 0, new Task(work, directory.toString(), setting)));
+    ask(new Request(Kind.OPEN, 0, null, new Task(work, directory.toString(), setting)));
   }
 
-  void warmUp(double seconds) throws IOException {
-    ask(new Request(Kind.WARM_UP, seconds));
+  /** As {@link RoundRunner#warmUp(double, Double)}. */
+  Optional<WarmUp> warmUp(double seconds, Double capSeconds) throws IOException {
+    return Optional.ofNullable(ask(new Request(Kind.WARM_UP, seconds, capSeconds, null)).warmUp());
   }
 
   void prepare() throws IOException {
@@ -78,6 +80,12 @@ final class WorkerProcess implements MeasuredJvm, AutoCloseable {
   @Override
   public JitTime jitTime() throws IOException {
     return ask(new Request(Kind.JIT_TIME, 0)).jitTime();
+  }
+
+  /** Short, because a workload of stock brokers has hundreds of rounds. */
+  @Override
+  public long lookMillis() {
+    return 100;
   }
 
   /** Returns none: a forced collection would shrink a stock heap, and slow the next round. */

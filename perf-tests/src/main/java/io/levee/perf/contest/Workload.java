@@ -31,7 +31,8 @@ import java.util.function.Predicate;
  * @param warmUpSeconds how long each works before the first turn, for servers run for days; 0 for
  *     work on what is new
  * @param restSeconds without work before each turn, so that nobody pays for what another left
- * @param besideSeconds what starting and filling take beside all turns, about, on two cores
+ * @param besideSeconds what starting, filling and going on towards the caps take, about, on two
+ *     cores
  * @param trials one after the other
  * @param reusedWarmUpSeconds if set, each peer keeps its JVM from one setting and trial to the
  *     next, with a new broker and directory. This is then the warm-up of a JVM that has run before,
@@ -39,6 +40,8 @@ import java.util.function.Predicate;
  * @param stockBrokers whether each broker has its JVM to itself, with the settings of an installed
  *     broker. The clients then run in the driver
  * @param syncDelays the workload runs once with each; by default once, without a delay
+ * @param caps how far rounds and warm-ups may be extended; by default not at all
+ * @param coldStarts how many new JVMs each peer gets in a cold trial; by default one
  */
 public record Workload(
     String title,
@@ -51,19 +54,16 @@ public record Workload(
     List<Trial> trials,
     Double reusedWarmUpSeconds,
     boolean stockBrokers,
-    List<SyncDelay> syncDelays) {
+    List<SyncDelay> syncDelays,
+    Caps caps,
+    Integer coldStarts) {
 
   /** The heap options of ActiveMQ's start script. */
   public static final List<String> STOCK_JVM = List.of("-Xms64M", "-Xmx1G");
 
-  /** With two cores, the JVM has one C2 thread, which starves beside a busy broker's threads. */
-  private static final List<String> TUNED_JVM =
-      List.of(
-          "-Xms1g",
-          "-Xmx1g",
-          "-XX:+AlwaysPreTouch",
-          "-XX:CICompilerCount=6",
-          "-XX:-UseDynamicNumberOfCompilerThreads");
+  /** With the whole heap resident, the rest of the process is its native memory. */
+  private static final List<String> FIXED_HEAP_JVM =
+      List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch");
 
   /** The plain file has little code to compile, and would write gigabytes in a long warm-up. */
   private static final double DISK_LIMIT_WARM_UP_SECONDS = 1;
@@ -81,6 +81,12 @@ public record Workload(
         syncDelays == null || syncDelays.isEmpty()
             ? List.of(SyncDelay.NONE)
             : syncDelays.stream().distinct().toList();
+    caps = caps == null ? Caps.NONE : caps;
+    coldStarts = coldStarts == null ? 1 : coldStarts;
+    if (coldStarts < 1) {
+      throw new IllegalArgumentException(
+          "a workload needs at least one cold start, not " + coldStarts);
+    }
     List<String> names = trials.stream().map(Trial::name).toList();
     if (names.stream().distinct().count() < names.size()) {
       throw new IllegalArgumentException("trial names must be unique, but are " + names);
@@ -127,6 +133,8 @@ public record Workload(
         trials,
         null,
         false,
+        null,
+        null,
         null);
   }
 
@@ -207,7 +215,16 @@ public record Workload(
         trials.stream().map(trial -> trial.withLengths(trial.lengths().without(replaced))).toList(),
         reusedWarmUpSeconds,
         stockBrokers,
-        syncDelays);
+        syncDelays,
+        caps.replacedBy(overrides),
+        coldStarts);
+  }
+
+  /**
+   * Returns it with the caps that {@code overrides} sets, and with these cold starts unless null.
+   */
+  public Workload withCaps(Caps overrides, Integer starts) {
+    return with(trials, syncDelays, overrides.or(caps), starts == null ? coldStarts : starts);
   }
 
   /** Returns it with other sync delays. */
@@ -215,9 +232,9 @@ public record Workload(
     return with(trials, delays);
   }
 
-  /** Returns it with the peer {@link Trial#BASELINE} in each trial that has Levee. */
-  public Workload withBaseline() {
-    return with(trials.stream().map(Trial::withBaseline).toList(), syncDelays);
+  /** Adds {@link Trial#BASELINE} or {@link Trial#VARIANT} to each trial that has Levee. */
+  public Workload withOtherLevee(String peer) {
+    return with(trials.stream().map(trial -> trial.withOtherLevee(peer)).toList(), syncDelays);
   }
 
   /** Returns it with only the matching trials and peers; empty if nothing is left to measure. */
@@ -232,6 +249,10 @@ public record Workload(
   }
 
   private Workload with(List<Trial> others, List<SyncDelay> delays) {
+    return with(others, delays, caps, coldStarts);
+  }
+
+  private Workload with(List<Trial> others, List<SyncDelay> delays, Caps otherCaps, int starts) {
     // The overhead is mostly per peer and trial.
     double overhead = besideSeconds * peerCount(others) / Math.max(1, peerCount(trials));
     return new Workload(
@@ -245,7 +266,9 @@ public record Workload(
         others,
         reusedWarmUpSeconds,
         stockBrokers,
-        delays);
+        delays,
+        otherCaps,
+        starts);
   }
 
   private static int peerCount(List<Trial> trials) {
@@ -256,7 +279,7 @@ public record Workload(
 
   /** Returns the options of the peers' JVMs, unless the command line replaces them. */
   public List<String> jvmOptions() {
-    return stockBrokers ? STOCK_JVM : TUNED_JVM;
+    return stockBrokers ? STOCK_JVM : FIXED_HEAP_JVM;
   }
 
   /** Returns the stock brokers, one per client library, that warm up the clients for a trial. */
@@ -269,8 +292,8 @@ public record Workload(
   }
 
   double clientWarmUpSeconds(Trial trial) {
-    return Math.min(
-        warmUpSeconds, Objects.requireNonNullElse(trial.lengths().warmUpSeconds(), warmUpSeconds));
+    double own = Objects.requireNonNullElse(trial.lengths().warmUpSeconds(), warmUpSeconds);
+    return caps.limit(new Lengths(rounds, seconds, Math.min(warmUpSeconds, own))).warmUpSeconds();
   }
 
   /** Whether a peer's JVM is kept after this trial, and may come from an earlier one. */
@@ -280,11 +303,11 @@ public record Workload(
 
   /** All lengths of a trial, for a peer in a new or a reused JVM. */
   Lengths lengths(Trial trial, String peer, boolean reused) {
-    Lengths all = lengths(trial, reused);
+    Lengths all = caps.limit(lengths(trial, reused));
     if (trial.cold()) {
-      return new Lengths(1, all.seconds(), 0.0);
+      return new Lengths(coldStarts, all.seconds(), 0.0);
     }
-    return stockBrokers && peer.equals(Works.DISK_LIMIT)
+    return stockBrokers && caps.warmUpSeconds() == null && peer.equals(Works.DISK_LIMIT)
         ? new Lengths(
             all.rounds(), all.seconds(), Math.min(all.warmUpSeconds(), DISK_LIMIT_WARM_UP_SECONDS))
         : all;
@@ -326,7 +349,7 @@ public record Workload(
     return trials.stream().flatMap(trial -> trial.judge(results, delay).stream()).toList();
   }
 
-  /** How many turns there are per sync delay, those to warm up included. */
+  /** How many turns there are at least per sync delay, those to warm up included. */
   public int turns() {
     return places().stream()
         .mapToInt(each -> each.rounds() + (each.warmUpSeconds() > 0 ? 1 : 0))
@@ -341,7 +364,7 @@ public record Workload(
       for (List<Setting> group : trial.groups()) {
         List<String> peers = group.stream().flatMap(setting -> trial.present().stream()).toList();
         if (trial.cold()) {
-          idleJvms.clear();
+          idleJvms.removeAll(peers); // only the older JVM of a peer is kept
         }
         for (String peer : peers) {
           places.add(lengths(trial, peer, reusesJvms(trial) && idleJvms.remove(peer)));

@@ -5,8 +5,10 @@ import jakarta.jms.XAConnectionFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import javax.management.ObjectName;
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.jmx.BrokerMBeanSupport;
 import org.apache.activemq.broker.jmx.QueueViewMBean;
@@ -30,7 +32,8 @@ final class ActiveMqBroker implements BrokerPeer {
       Path directory,
       Transport transport,
       BrokerMode mode,
-      QueuePolicy policy)
+      QueuePolicy policy,
+      List<BrokerPlugin> plugins)
       throws Exception {
     store.setDirectory(directory.resolve("data").toFile());
     broker.setBrokerName(name);
@@ -43,6 +46,7 @@ final class ActiveMqBroker implements BrokerPeer {
     if (mode == BrokerMode.NO_EXPIRY_SCAN || !policy.equals(QueuePolicy.DEFAULT)) {
       broker.setDestinationPolicy(policies(mode, policy));
     }
+    broker.setPlugins(plugins.toArray(BrokerPlugin[]::new));
     broker.setUseShutdownHook(false);
     broker.setAdvisorySupport(mode == BrokerMode.STOCK);
     if (mode == BrokerMode.STOCK) {

@@ -4,6 +4,7 @@ import io.levee.activemq.LeveePersistenceAdapter;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.disk.journal.Journal.JournalDiskSyncStrategy;
@@ -25,6 +26,8 @@ public enum BrokerPeers {
   JDBC_POSTGRESQL,
   /** With nothing on the disk: what the broker allows. */
   MEMORY,
+  /** With the memory store and one synced append per commit: what broker and disk allow. */
+  BARE_JOURNAL,
   /** ActiveMQ Artemis. */
   ARTEMIS,
   /** Apache Qpid Broker-J. */
@@ -57,7 +60,14 @@ public enum BrokerPeers {
       case ARTEMIS -> new ArtemisBroker(directory, transport, mode);
       case QPID -> new QpidBroker(directory, transport);
       default ->
-          new ActiveMqBroker(name, peer.store(directory), directory, transport, mode, policy);
+          new ActiveMqBroker(
+              name,
+              peer.store(directory),
+              directory,
+              transport,
+              mode,
+              policy,
+              peer.plugins(directory));
     };
   }
 
@@ -82,6 +92,12 @@ public enum BrokerPeers {
     }
   }
 
+  private List<BrokerPlugin> plugins(Path directory) {
+    return this == BARE_JOURNAL
+        ? List.of(next -> new BareJournal(next, JournalRing.create(directory)))
+        : List.of();
+  }
+
   private PersistenceAdapter store(Path directory) throws SQLException {
     return switch (this) {
       case LEVEE -> new LeveePersistenceAdapter();
@@ -98,7 +114,7 @@ public enum BrokerPeers {
       }
       case JDBC_H2 -> Databases.h2(directory);
       case JDBC_POSTGRESQL -> Databases.postgresql(directory);
-      case MEMORY -> new MemoryPersistenceAdapter();
+      case MEMORY, BARE_JOURNAL -> new MemoryPersistenceAdapter();
       case ARTEMIS, QPID -> throw new IllegalStateException(this + " has no store of its own");
     };
   }

@@ -53,7 +53,7 @@ final class Contents {
     blocks.add(
         new Text(
             "Levee and its peers run the same workloads on one machine, in interleaved rounds. Each"
-                + " value is the median of the rounds, followed by their range. Peers differ in"
+                + " value is the median of the rounds, followed by their range, and for a ratio by its standard error. Peers differ in"
                 + " durability: see the table of peers. Compare peers only within one workload,"
                 + " because warm-up times differ between workloads. `./levee perf run` measures,"
                 + " and `./levee perf report` writes this report; `--html` adds charts."));
@@ -119,7 +119,7 @@ final class Contents {
   private List<String> row(Verdict verdict, Run run) {
     List<String> row = new ArrayList<>();
     row.add(Words.verdict(verdict.about(), contestants));
-    row.add(Tables.spread(verdict.value(), verdict.unit().equals("x") ? "×" : ""));
+    row.add(Tables.measured(verdict));
     if (verdict.isAsked()) {
       row.addAll(ResultTable.judgement(verdict));
     }
@@ -149,6 +149,7 @@ final class Contents {
             "Workload `%s`, measured on %s in %s. %s"
                 .formatted(run.workload(), day, rounds, run.about())
                 .strip()));
+    busyJits(run);
     List<Sweep> trials = Sweep.of(run);
     for (Sweep trial : trials) {
       if (trials.size() > 1) {
@@ -161,6 +162,23 @@ final class Contents {
     run.environment().facts().forEach((name, value) -> rows.add(List.of(Words.fact(name), value)));
     blocks.add(new Heading(3, "Environment"));
     blocks.add(new Grid("Machine and versions", rows, false));
+  }
+
+  private void busyJits(Run run) {
+    List<String> busy = new ArrayList<>();
+    for (Result result : run.results()) {
+      for (String peer : result.turns().keySet()) {
+        if (result.figure(peer, Turn.WARMED_UP).filter(each -> each.min() < 1).isPresent()) {
+          busy.add("%s in `%s`".formatted(contestants.get(peer).title(), result.trial()));
+        }
+      }
+    }
+    if (!busy.isEmpty()) {
+      blocks.add(
+          new Text(
+              "The warm-up reached its cap before the JIT was quiet: %s."
+                  .formatted(String.join(", ", busy.stream().distinct().toList()))));
+    }
   }
 
   private void trial(Sweep sweep) {

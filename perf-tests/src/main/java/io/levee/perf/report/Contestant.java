@@ -38,6 +38,12 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   3,
                   false),
               new Contestant(
+                  "variant",
+                  "Levee variant",
+                  "Levee with further JVM options, which are in the environment",
+                  7,
+                  true),
+              new Contestant(
                   "levee-store",
                   "Levee without adapter",
                   "the embedded store, without the ActiveMQ adapter",
@@ -125,6 +131,13 @@ record Contestant(String name, String title, String about, int colour, boolean d
                   "Memory only",
                   "ActiveMQ's in-memory store: the upper bound set by the broker",
                   2,
+                  false),
+              new Contestant(
+                  "bare-journal",
+                  "Bare journal",
+                  "the in-memory store plus one synced append per commit, without an index or"
+                      + " recovery: the upper bound set by the broker and the disk together",
+                  7,
                   false),
               new Contestant(
                   "raw-log",

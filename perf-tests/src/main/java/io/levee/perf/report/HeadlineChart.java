@@ -1,158 +1,192 @@
 package io.levee.perf.report;
 
+import io.levee.perf.report.Headline.Phase;
+import io.levee.perf.report.Headline.Ratio;
+import io.levee.perf.report.Headline.Rival;
+import io.levee.perf.report.Headline.Row;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.SyncDelay;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Draws the ratios of {@code headline-stock} as a static SVG, from the verdicts of the report. */
 public final class HeadlineChart {
 
-  private record Row(String trial, String label) {}
+  private record Series(Rival rival, Phase phase, String colour) {}
 
-  /** {@code suffix} follows the trial in the name of the verdict, which needs all {@code peers}. */
-  private record Series(String suffix, String label, String colour, List<String> peers) {}
-
-  private record Panel(String label, Run run, int left) {}
-
-  private static final String WORKLOAD = "headline-stock";
-  private static final String TITLE = "Levee's rate as a ratio to KahaDB and Artemis";
-  private static final List<Row> ROWS =
-      List.of(
-          new Row("stored", "A commit per message, 16 + 16 clients"),
-          new Row("one", "A commit per message, 1 + 1 clients"),
-          new Row("batch", "Transactions of 100 messages"),
-          new Row("flow", "16 producers, consumers that keep up"),
-          new Row("fill", "16 producers, no consumers"),
-          new Row("xa", "XA transactions"));
+  private static final String TITLE = "Levee's rate as a ratio to its peers";
   private static final List<Series> SERIES =
       List.of(
-          new Series(
-              "", "the better KahaDB setting", "#0b5394", List.of("kahadb", "kahadb-serial")),
-          new Series("-artemis", "Artemis", "#b85c00", List.of("artemis")));
-  private static final int PANEL_WIDTH = 260;
-  private static final int TOP = 88;
-  private static final int ROW_HEIGHT = 44;
-  private static final int BOTTOM = TOP + ROW_HEIGHT * ROWS.size();
-  private static final int VALUE_WIDTH = 46;
+          new Series(Rival.KAHADB, Phase.FIRST_MINUTE, "#3f7fbf"),
+          new Series(Rival.KAHADB, Phase.STEADY, "#073763"),
+          new Series(Rival.BARE_JOURNAL, Phase.STEADY, "#666d75"),
+          new Series(Rival.ARTEMIS, Phase.STEADY, "#b85c00"));
 
-  private final List<Panel> panels;
+  /** For a run that has none of the others. */
+  private static final List<Series> OTHER_LEVEES =
+      List.of(
+          new Series(Rival.BASELINE, Phase.FIRST_MINUTE, "#3f7fbf"),
+          new Series(Rival.BASELINE, Phase.STEADY, "#073763"),
+          new Series(Rival.VARIANT, Phase.FIRST_MINUTE, "#b85c00"),
+          new Series(Rival.VARIANT, Phase.STEADY, "#6b3500"));
+
+  private static final int LEFT = 280;
+  private static final int PANEL_WIDTH = 260;
+  private static final int PANEL_STEP = 300;
+  private static final int BAR_STEP = 17;
+  private static final int VALUE_WIDTH = 52;
+
+  private final List<Headline> panels;
+  private final List<Series> series;
+  private final List<Row> rows;
   private final double axisEnd;
+  private final int top;
+  private final int rowHeight;
+  private final int bottom;
   private final StringJoiner body = new StringJoiner("\n", "", "\n");
   private final StringBuilder description = new StringBuilder("Above 1, Levee is faster.");
 
-  private HeadlineChart(List<Run> runs) {
-    panels =
-        List.of(
-            new Panel("Local disk", find(runs, SyncDelay.NONE), 280),
-            new Panel("2 ms per sync", find(runs, SyncDelay.parse("overlap-2ms")), 580));
-    // Both panels have one scale, so that their bars can be compared.
-    axisEnd = Math.max(2, Math.ceil(Math.max(highest(panels.get(0)), highest(panels.get(1)))));
+  private HeadlineChart(List<Headline> panels) {
+    this.panels = panels;
+    series = measured(SERIES).isEmpty() ? measured(OTHER_LEVEES) : measured(SERIES);
+    if (series.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the chart needs a result of %s with Levee and a peer to compare it with; run 'levee perf run %s'"
+              .formatted(Headline.WORKLOAD, Headline.WORKLOAD));
+    }
+    rows =
+        Headline.ROWS.stream()
+            .filter(row -> ratios(List.of(row), series).findAny().isPresent())
+            .toList();
+    // All panels have one scale, so that their bars can be compared.
+    axisEnd = Math.ceil(ratios(rows, series).map(Ratio::median).reduce(2.0, Math::max));
+    top = 70 + 18 * ((series.size() + 1) / 2);
+    rowHeight = 10 + BAR_STEP * series.size();
+    bottom = top + rowHeight * rows.size();
   }
 
   /**
-   * Returns the SVG document. A ratio that was not measured has a note instead of a bar.
+   * Returns the SVG document, with a panel for each sync delay, and the rows and peers that ran.
    *
-   * @throws IllegalArgumentException unless there is exactly one run for each of the two panels
+   * @throws IllegalArgumentException if there is no ratio, or two runs have the same sync delay
    */
   public static String of(List<Run> runs) {
-    return new HeadlineChart(runs).draw();
-  }
-
-  private static Run find(List<Run> runs, SyncDelay delay) {
-    List<Run> found =
-        runs.stream()
-            .filter(run -> run.workload().equals(WORKLOAD) && run.syncDelay().equals(delay))
-            .toList();
-    if (found.size() != 1) {
-      throw new IllegalArgumentException(
-          "the chart needs one result of %s with the sync delay '%s', but found %d; pass the two files that one 'levee perf run %s' writes"
-              .formatted(WORKLOAD, delay, found.size(), WORKLOAD));
+    List<Headline> panels = Headline.of(runs);
+    for (Headline panel : panels) {
+      SyncDelay delay = panel.run().syncDelay();
+      long found = panels.stream().filter(each -> each.run().syncDelay().equals(delay)).count();
+      if (found > 1) {
+        throw new IllegalArgumentException(
+            "the chart needs one result of %s with the sync delay '%s', but found %d; pass the files that one 'levee perf run %s' writes"
+                .formatted(Headline.WORKLOAD, delay, found, Headline.WORKLOAD));
+      }
     }
-    return found.get(0);
+    return new HeadlineChart(
+            panels.stream()
+                .sorted(Comparator.comparingLong(panel -> panel.run().syncDelay().micros()))
+                .toList())
+        .draw();
   }
 
-  private static Optional<Double> ratio(Panel panel, Row row, Series series) {
-    String name = panel.run().syncDelay().qualifyName(row.trial() + series.suffix());
-    return panel.run().verdicts().stream()
-        .filter(each -> each.name().equals(name))
-        .filter(each -> each.medians().keySet().containsAll(series.peers()))
-        .map(each -> each.value().median())
-        .filter(Double::isFinite)
-        .findFirst();
+  private List<Series> measured(List<Series> candidates) {
+    return candidates.stream()
+        .filter(each -> ratios(Headline.ROWS, List.of(each)).findAny().isPresent())
+        .toList();
   }
 
-  private static double highest(Panel panel) {
-    return ROWS.stream()
-        .flatMap(row -> SERIES.stream().flatMap(series -> ratio(panel, row, series).stream()))
-        .reduce(0.0, Math::max);
+  private Stream<Ratio> ratios(List<Row> ofRows, List<Series> ofSeries) {
+    Stream.Builder<Ratio> found = Stream.builder();
+    for (Headline panel : panels) {
+      for (Row row : ofRows) {
+        ofSeries.forEach(each -> panel.ratio(row, each.phase(), each.rival()).ifPresent(found));
+      }
+    }
+    return found.build();
+  }
+
+  private String label(Series each) {
+    String rival =
+        each.rival() == Rival.KAHADB
+            ? panels.stream().map(Headline::kahaDb).distinct().collect(Collectors.joining(" or "))
+            : each.rival().label;
+    return rival + ", " + each.phase().label;
   }
 
   private String draw() {
+    int width = LEFT + PANEL_STEP * Math.max(2, panels.size()) - 20;
     text(16, 26, "font-size='16' font-weight='bold'", TITLE);
-    for (int i = 0; i < SERIES.size(); i++) {
-      rect(16 + 264 * i, 39, 12, 12, SERIES.get(i).colour());
-      text(34 + 264 * i, 50, "", "Against " + SERIES.get(i).label());
+    text(width - 20, 26, "text-anchor='end'", "Below 1×, Levee is slower");
+    for (int i = 0; i < series.size(); i++) {
+      rect(16 + 400 * (i % 2), 39 + 18 * (i / 2), 12, 12, series.get(i).colour());
+      text(34 + 400 * (i % 2), 50 + 18 * (i / 2), "", "Against " + label(series.get(i)));
     }
-    text(840, 50, "text-anchor='end'", "Below 1×, Levee is slower");
-    for (int i = 0; i < ROWS.size(); i++) {
-      text(268, TOP + ROW_HEIGHT * i + 26, "text-anchor='end'", ROWS.get(i).label());
+    for (int i = 0; i < rows.size(); i++) {
+      text(LEFT - 12, top + rowHeight * (i + 0.5) + 4, "text-anchor='end'", rows.get(i).label());
     }
-    panels.forEach(this::panel);
-    text(16, BOTTOM + 42, "font-size='12'", caption());
+    for (int i = 0; i < panels.size(); i++) {
+      panel(panels.get(i), LEFT + PANEL_STEP * i);
+    }
+    text(16, bottom + 42, "font-size='12'", caption());
     return """
-        <svg xmlns='http://www.w3.org/2000/svg' width='860' height='410' viewBox='0 0 860 410' \
+        <svg xmlns='http://www.w3.org/2000/svg' width='%1$s' height='%2$s' viewBox='0 0 %1$s %2$s' \
         role='img' aria-labelledby='title desc' font-family='sans-serif' font-size='12.5' fill='#1f2328'>
-        <title id='title'>%s</title>
-        <desc id='desc'>%s</desc>
-        <rect width='860' height='410' rx='6' fill='#fff'/>
-        %s</svg>
+        <title id='title'>%3$s</title>
+        <desc id='desc'>%4$s</desc>
+        <rect width='%1$s' height='%2$s' rx='6' fill='#fff'/>
+        %5$s</svg>
         """
-        .formatted(TITLE, escape(description + " " + caption()), body);
+        .formatted(width, bottom + 58, TITLE, escape(description + " " + caption()), body);
   }
 
-  private void panel(Panel panel) {
-    text(panel.left(), TOP - 8, "font-weight='bold'", panel.label());
-    rect(panel.left(), TOP, PANEL_WIDTH, BOTTOM - TOP, "#f0f2f4");
-    for (int i = 0; i < ROWS.size(); i++) {
-      description.append(" %s; %s:".formatted(panel.label(), ROWS.get(i).label()));
-      for (int j = 0; j < SERIES.size(); j++) {
-        bar(panel, ROWS.get(i), SERIES.get(j), TOP + ROW_HEIGHT * i + 5 + 17 * j);
+  private void panel(Headline panel, int left) {
+    String disk = panel.run().syncDelay().disk();
+    text(left, top - 8, "font-weight='bold'", disk);
+    rect(left, top, PANEL_WIDTH, bottom - top, "#f0f2f4");
+    for (int i = 0; i < rows.size(); i++) {
+      description.append(" %s; %s:".formatted(disk, rows.get(i).label()));
+      for (int j = 0; j < series.size(); j++) {
+        bar(panel, rows.get(i), series.get(j), left, top + rowHeight * i + 5 + BAR_STEP * j);
       }
     }
-    rect(panel.left() + width(1) - 0.75, TOP - 3, 1.5, BOTTOM - TOP + 6, "#1f2328");
+    rect(left + width(1) - 0.75, top - 3, 1.5, bottom - top + 6, "#1f2328");
     for (double tick : new double[] {0, 1, axisEnd}) {
-      text(panel.left() + width(tick), BOTTOM + 17, "text-anchor='middle'", (long) tick + "×");
+      text(left + width(tick), bottom + 17, "text-anchor='middle'", (long) tick + "×");
     }
   }
 
-  private void bar(Panel panel, Row row, Series series, int y) {
-    Optional<Double> ratio = ratio(panel, row, series);
-    String value = ratio.map(each -> Tables.number(each) + "×").orElse("not measured");
-    description.append(" %s against %s.".formatted(value, series.label()));
-    double width = width(ratio.orElse(0.0));
-    ratio.ifPresent(unused -> rect(panel.left(), y, width, 16, series.colour()));
+  private void bar(Headline panel, Row row, Series each, int left, int y) {
+    Optional<Ratio> ratio = panel.ratio(row, each.phase(), each.rival());
+    String value =
+        ratio
+            .map(found -> Tables.number(found.median()) + "×" + found.mark())
+            .orElse("not measured");
+    description.append(" %s against %s.".formatted(value, label(each)));
+    double width = width(ratio.map(Ratio::median).orElse(0.0));
+    ratio.ifPresent(unused -> rect(left, y, width, 16, each.colour()));
     // At the start of the bar, where the line at 1 does not cross the value.
     boolean fits = width >= VALUE_WIDTH;
-    String fill = "fill='%s'".formatted(fits ? "#fff" : series.colour());
-    text(panel.left() + 4 + (fits ? 0 : width), y + 12.5, fill, value);
+    String fill = "fill='%s'".formatted(fits ? "#fff" : each.colour());
+    text(left + 4 + (fits ? 0 : width), y + 12.5, fill, value);
   }
 
   private String caption() {
-    List<String> sources = panels.stream().map(panel -> source(panel.run())).distinct().toList();
-    return "Median ratios of %s: %s."
+    List<String> commits =
+        panels.stream()
+            .map(panel -> panel.run().environment().facts().getOrDefault("levee", "unknown"))
+            .toList();
+    boolean marked = ratios(rows, series).anyMatch(ratio -> !ratio.mark().isEmpty());
+    return "Median ratios of %s at commit %s.%s"
         .formatted(
-            WORKLOAD,
-            String.join(" on the left; ", sources) + (sources.size() > 1 ? " on the right" : ""));
-  }
-
-  private static String source(Run run) {
-    return "commit %s, %s"
-        .formatted(
-            run.environment().facts().getOrDefault("levee", "unknown"),
-            Words.setting("rounds", run.rounds()));
+            Headline.WORKLOAD,
+            commits.stream().distinct().count() == 1
+                ? commits.get(0)
+                : String.join(" and ", commits) + ", from left to right",
+            marked ? " " + Headline.NOT_WARM + " The warm-up did not end with a quiet JIT." : "");
   }
 
   private double width(double ratio) {

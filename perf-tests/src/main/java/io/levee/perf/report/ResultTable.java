@@ -34,7 +34,7 @@ final class ResultTable {
           new ArrayList<>(
               values.equals(previous) ? Collections.nCopies(values.size(), "") : values);
       row.add(table.reference(verdict));
-      row.add(Tables.spread(verdict.value(), verdict.unit().equals("x") ? "×" : ""));
+      row.add(Tables.measured(verdict));
       row.addAll(judgement(verdict));
       rows.add(row);
       previous = values;

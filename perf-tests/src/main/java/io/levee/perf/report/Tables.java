@@ -35,7 +35,8 @@ public final class Tables {
   /** What was asked of a run, and what was found. */
   public static String verdicts(List<Verdict> verdicts) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("metric", "name", "median", "min", "max", "required", "", "goal", ""));
+    rows.add(
+        List.of("metric", "name", "median", "min", "max", "error", "required", "", "goal", ""));
     for (Verdict each : verdicts) {
       rows.add(
           List.of(
@@ -44,6 +45,7 @@ public final class Tables {
               number(each.value().median()) + " " + each.unit(),
               number(each.value().min()),
               number(each.value().max()),
+              error(each).strip(),
               each.bound(),
               each.bound().isEmpty() ? "" : each.held() ? "met" : "NOT MET",
               each.goal(),
@@ -73,6 +75,18 @@ public final class Tables {
     return found.min() == found.max()
         ? median
         : "%s (%s–%s)".formatted(median, number(found.min()), number(found.max()));
+  }
+
+  /** Returns the standard error as it follows a ratio; empty without one. */
+  static String error(Verdict verdict) {
+    return verdict.errorPercent() == null
+        ? ""
+        : String.format(Locale.ROOT, " ±%.1f %%", verdict.errorPercent());
+  }
+
+  /** Returns a verdict's value with its range, and with its standard error if it has one. */
+  static String measured(Verdict verdict) {
+    return spread(verdict.value(), verdict.unit().equals("x") ? "×" : "") + error(verdict);
   }
 
   /** With as many digits as tell something. */

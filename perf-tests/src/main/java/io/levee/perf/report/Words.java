@@ -19,6 +19,8 @@ final class Words {
           Map.entry("max_ms", "Maximum latency (ms)"),
           Map.entry("processor_us", "CPU time per operation (µs)"),
           Map.entry("jit_percent", "JIT compilation time (% of the round)"),
+          Map.entry(Turn.WARMED_UP, "Warm-up ended with a quiet JIT (1 is yes)"),
+          Map.entry("warm_up_seconds", "Warm-up (s)"),
           Map.entry("written_per_byte", "Write amplification (disk bytes per body byte)"),
           Map.entry("flushes_per_operation", "Fsyncs per operation"),
           Map.entry("settling_ms", "Background work after a round, up to 10 s (ms)"),
@@ -48,6 +50,7 @@ final class Words {
   /** Settings that are not told as a number and their name. */
   private static final Map<String, String> SETTINGS =
       Map.of(
+          "backlogAtMost", "a backlog of at most %s",
           "writeBufferBytes", "a write buffer of %s",
           "inlineBytes", "an inline limit of %s",
           "chunkBytes", "chunks of %s",
@@ -109,6 +112,15 @@ final class Words {
     }
     if (name.equals("composite")) {
       return value == 1 ? "a composite destination" : "a virtual topic";
+    }
+    if (name.equals("uncached")) {
+      return value == 1 ? "the queues' caches off" : "the queues' caches on";
+    }
+    if (name.equals("allAtOnce")) {
+      return value == 1 ? "all queues drained at once" : "one queue drained after the other";
+    }
+    if (name.equals("cold")) {
+      return value == 1 ? "a cold page cache" : "a warm page cache";
     }
     if (name.equals("syncSends")) {
       return value == 1 ? "a backlog of synchronous sends" : "a backlog of asynchronous sends";

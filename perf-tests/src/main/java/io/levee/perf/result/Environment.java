@@ -15,6 +15,8 @@ import java.util.Map;
  */
 public record Environment(Map<String, String> facts) {
 
+  static final String UNFINISHED = "unfinished";
+
   public Environment {
     facts = Collections.unmodifiableMap(new LinkedHashMap<>(facts));
   }
@@ -31,6 +33,13 @@ public record Environment(Map<String, String> facts) {
     facts.put("java", System.getProperty("java.vm.name") + " " + Runtime.version());
     facts.putAll(conditions);
     return new Environment(facts);
+  }
+
+  /** Returns it for a run that has more trials to come. */
+  public Environment asUnfinished() {
+    Map<String, String> more = new LinkedHashMap<>(facts);
+    more.put(UNFINISHED, "yes: later trials are missing");
+    return new Environment(more);
   }
 
   /** Without what somebody's build of it is called. */

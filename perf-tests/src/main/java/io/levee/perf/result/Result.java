@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
@@ -12,7 +13,8 @@ import java.util.stream.IntStream;
  *
  * @param trial the trial's name
  * @param setting the setting
- * @param turns those of each contestant, by its name, one for each round
+ * @param turns those of each contestant, by its name, one for each round. A peer whose ratios were
+ *     precise early lacks the last rounds
  */
 public record Result(String trial, Setting setting, Map<String, List<Turn>> turns) {
 
@@ -44,15 +46,40 @@ public record Result(String trial, Setting setting, Map<String, List<Turn>> turn
    * round: turns that lie close together are slowed by the same neighbours.
    */
   public Optional<Spread> ratio(String contestant, Result elsewhere, String other, String figure) {
+    return Spread.of(ratios(contestant, elsewhere, other, figure));
+  }
+
+  /**
+   * Returns the standard error of the median of that ratio, in percent of it; empty with fewer than
+   * two rounds, or a ratio that is not a positive number. It assumes log-normal ratios, so an
+   * outlier raises it more than it moves the median.
+   */
+  public Optional<Double> errorPercent(
+      String contestant, Result elsewhere, String other, String figure) {
+    double[] logs =
+        DoubleStream.of(ratios(contestant, elsewhere, other, figure)).map(Math::log).toArray();
+    double mean = DoubleStream.of(logs).average().orElse(0);
+    double squares = DoubleStream.of(logs).map(each -> (each - mean) * (each - mean)).sum();
+    double ofMean = Math.sqrt(squares / (logs.length - 1) / logs.length);
+    return Optional.of(100 * Math.sqrt(Math.PI / 2) * ofMean).filter(Double::isFinite);
+  }
+
+  /** Returns it with only the first rounds of each peer. */
+  public Result firstRounds(int rounds) {
+    Map<String, List<Turn>> first = new LinkedHashMap<>();
+    turns.forEach((peer, all) -> first.put(peer, all.stream().limit(rounds).toList()));
+    return new Result(trial, setting, first);
+  }
+
+  private double[] ratios(String contestant, Result elsewhere, String other, String figure) {
     List<Turn> ours = turns.getOrDefault(contestant, List.of());
     List<Turn> theirs = elsewhere.turns.getOrDefault(other, List.of());
-    return Spread.of(
-        IntStream.range(0, Math.min(ours.size(), theirs.size()))
-            .filter(round -> ours.get(round).figures().containsKey(figure))
-            .filter(round -> theirs.get(round).figures().containsKey(figure))
-            .mapToDouble(
-                round ->
-                    ours.get(round).figures().get(figure) / theirs.get(round).figures().get(figure))
-            .toArray());
+    return IntStream.range(0, Math.min(ours.size(), theirs.size()))
+        .filter(round -> ours.get(round).figures().containsKey(figure))
+        .filter(round -> theirs.get(round).figures().containsKey(figure))
+        .mapToDouble(
+            round ->
+                ours.get(round).figures().get(figure) / theirs.get(round).figures().get(figure))
+        .toArray();
   }
 }

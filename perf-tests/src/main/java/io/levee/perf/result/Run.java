@@ -43,6 +43,11 @@ public record Run(
     return new Run(workload, title, newAbout, startedAt, environment, results, newVerdicts);
   }
 
+  /** Whether it was saved before its last trial had ended. */
+  public boolean unfinished() {
+    return environment.facts().containsKey(Environment.UNFINISHED);
+  }
+
   /** Returns the delay that was added to the peers' syncs. */
   public SyncDelay syncDelay() {
     return SyncDelay.of(environment);

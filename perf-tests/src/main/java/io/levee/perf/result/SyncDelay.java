@@ -89,6 +89,13 @@ public record SyncDelay(Model model, long micros) {
             .formatted(title, model == Model.QUEUE ? "queued" : "overlapping", millis());
   }
 
+  /** Returns a heading for the disk that it simulates. */
+  public String disk() {
+    return equals(NONE)
+        ? "Local disk"
+        : millis() + (model == Model.QUEUE ? " ms per sync, queued" : " ms per sync");
+  }
+
   private String millis() {
     return BigDecimal.valueOf(micros, 3).stripTrailingZeros().toPlainString();
   }

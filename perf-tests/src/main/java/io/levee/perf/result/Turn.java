@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What one contestant did in one turn.
@@ -23,9 +24,19 @@ public record Turn(
   /** The figure that most comparisons are about. */
   public static final String PER_SECOND = "per_second";
 
+  /** The metric that is 1 if the warm-up ended with a quiet JIT, and 0 if it ended at its cap. */
+  public static final String WARMED_UP = "warmed_up";
+
   public Turn {
     figures = Collections.unmodifiableMap(new LinkedHashMap<>(figures));
     stalls = List.copyOf(stalls);
     series = Collections.unmodifiableMap(new LinkedHashMap<>(series));
+  }
+
+  /** Returns it with more metrics. */
+  public Turn with(Map<String, Double> more) {
+    Map<String, Double> all = new LinkedHashMap<>(figures);
+    all.putAll(new TreeMap<>(more));
+    return new Turn(all, latencies, stalls, series);
   }
 }

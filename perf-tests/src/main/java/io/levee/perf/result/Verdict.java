@@ -1,6 +1,7 @@
 package io.levee.perf.result;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.Map;
  * @param title the label of its row in the table of results; empty when it has no row
  * @param reference the peer that a ratio is taken against; empty when there is none
  * @param medians the metric's median for each peer of the trial
+ * @param errorPercent the standard error of a ratio; null if it has none, as with one round
  */
 public record Verdict(
     String name,
@@ -34,7 +36,8 @@ public record Verdict(
     boolean goalMet,
     String title,
     String reference,
-    Map<String, Double> medians) {
+    Map<String, Double> medians,
+    @JsonInclude(JsonInclude.Include.NON_NULL) Double errorPercent) {
 
   public Verdict {
     why = why == null ? "" : why;
@@ -55,7 +58,7 @@ public record Verdict(
       String bound,
       boolean held,
       String why) {
-    this(name, about, value, unit, bound, held, why, null, true, null, null, null);
+    this(name, about, value, unit, bound, held, why, null, true, null, null, null, null);
   }
 
   /** Whether it has a required figure or a goal. */

@@ -37,6 +37,7 @@ abstract class BrokerWork implements Work {
   private final List<Connection> connections = new ArrayList<>();
   private BrokerPeer broker;
   private Optional<String> remoteAddress = Optional.empty();
+  private String queuePrefix = "orders";
 
   BrokerWork(String contestant, Path directory, Setting setting) {
     this.contestant = contestant;
@@ -45,9 +46,18 @@ abstract class BrokerWork implements Work {
     this.payload = new Payload(setting.get("bytes", 1024));
   }
 
-  /** Makes {@link #prepare} connect to a running broker instead of starting one. */
-  final void useBrokerAt(String address) {
+  /**
+   * Makes {@link #prepare} connect to a running broker instead of starting one.
+   *
+   * @param prefix for {@link #queueName}, because earlier work may have left messages there
+   */
+  final void useBrokerAt(String address, String prefix) {
     remoteAddress = Optional.of(address);
+    queuePrefix = prefix;
+  }
+
+  final String queueName(int number) {
+    return queuePrefix + "." + number;
   }
 
   @Override

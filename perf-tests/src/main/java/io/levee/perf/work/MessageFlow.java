@@ -55,6 +55,15 @@ abstract class MessageFlow extends BrokerWork {
     return together() > 0 ? Session.SESSION_TRANSACTED : Session.AUTO_ACKNOWLEDGE;
   }
 
+  /** The messages after which a round ends early; 0 for no limit. */
+  long backlogLimit() {
+    return 0;
+  }
+
+  final boolean hasSent() {
+    return sentBefore > 0;
+  }
+
   /** The deliveries of all rounds so far. */
   final long received() {
     return received.sum();
@@ -63,16 +72,17 @@ abstract class MessageFlow extends BrokerWork {
   @Override
   public final Done turn(double seconds) throws Exception {
     int messages = setting().get("messages", 0);
-    return turn(messages > 0 ? Plan.messages(messages) : Plan.seconds(seconds));
+    return turn(
+        messages > 0 ? Plan.messages(messages) : Plan.seconds(seconds).atMost(backlogLimit()));
   }
 
   final Done turn(Plan plan) throws Exception {
     long begin = System.nanoTime();
     Done sent = Clients.run(producers, plan, bodyBytes());
+    sentBefore += sent.operations();
     if (copies == 0) {
       return sent;
     }
-    sentBefore += sent.operations();
     Receiver.await(received, sentBefore * copies);
     return sent.lasting((System.nanoTime() - begin) / 1e9);
   }

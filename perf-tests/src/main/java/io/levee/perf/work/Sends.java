@@ -1,6 +1,7 @@
 package io.levee.perf.work;
 
 import io.levee.perf.result.Setting;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
@@ -11,13 +12,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.activemq.ActiveMQConnection;
+import org.apache.activemq.command.ActiveMQQueue;
 
 /**
  * A {@link MessageFlow} through queues.
  *
  * <p>Further settings: {@code consumers}, without which the messages stay; {@code queues} that all
  * send to in turn; {@code refuseOneIn} that end as dead letters; {@code waiting} in another queue,
- * whose consumer is slow.
+ * whose consumer is slow. With {@code backlogAtMost} and no consumers, a round ends at the latest
+ * with that many messages, and ActiveMQ Classic starts each round with empty queues.
  */
 final class Sends extends MessageFlow {
 
@@ -46,9 +50,29 @@ final class Sends extends MessageFlow {
   List<Queue> destinations(Session session) throws JMSException {
     List<Queue> queues = new ArrayList<>();
     for (int number = 0; number < setting().get("queues", 1); number++) {
-      queues.add(session.createQueue("orders." + number));
+      queues.add(session.createQueue(queueName(number)));
     }
     return queues;
+  }
+
+  @Override
+  public boolean ready() throws JMSException {
+    if (backlogLimit() == 0 || !hasSent()) {
+      return false;
+    }
+    try (Connection connection = broker().clients().createConnection()) {
+      if (connection instanceof ActiveMQConnection activeMq) {
+        for (int number = 0; number < setting().get("queues", 1); number++) {
+          activeMq.destroyDestination(new ActiveMQQueue(queueName(number)));
+        }
+      }
+    }
+    return true;
+  }
+
+  @Override
+  long backlogLimit() {
+    return setting().get("consumers", 1) == 0 ? setting().get("backlogAtMost", 0) : 0;
   }
 
   private void addSlowQueue() throws Exception {

@@ -85,9 +85,14 @@ public final class Works {
 
   /** Returns one of the {@link #REMOTE} kinds, for the broker at {@code address}. */
   public static Work openRemote(
-      String name, String contestant, Path directory, Setting setting, String address) {
+      String name,
+      String contestant,
+      Path directory,
+      Setting setting,
+      String address,
+      String queuePrefix) {
     BrokerWork work = (BrokerWork) open(name, contestant, directory, setting);
-    work.useBrokerAt(address);
+    work.useBrokerAt(address, queuePrefix);
     return work;
   }
 

@@ -40,7 +40,7 @@ final class XaTransactions extends BrokerWork {
     super.prepare();
     manager = narayana(directory().resolve("narayana"));
     for (int number = 0; number < setting().get("threads"); number++) {
-      clients.add(client("orders." + number));
+      clients.add(client(queueName(number)));
     }
   }
 

@@ -79,6 +79,22 @@ class GoalTest {
   }
 
   @Test
+  void theBetterPeerIsChosenByTheRoundsThatBothRan() {
+    Result machineSpeedsUp =
+        new Result(
+            "flow",
+            new Setting(Map.of()),
+            Map.of(
+                "levee", List.of(turn(400), turn(1200), turn(1200)),
+                "erratic", List.of(turn(100), turn(300), turn(300)),
+                "steady", List.of(turn(200))));
+
+    assertThat(againstTheBetter(1.0, null).judge(List.of(machineSpeedsUp)))
+        .extracting(Verdict::reference)
+        .containsExactly("steady");
+  }
+
+  @Test
   void theBetterPeerMustBeInTheTrial() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> trial(againstTheBetter(1.0, null)))

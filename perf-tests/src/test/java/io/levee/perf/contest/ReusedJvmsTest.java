@@ -3,6 +3,7 @@ package io.levee.perf.contest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.levee.perf.ContestsTest;
 import io.levee.perf.result.Result;
 import io.levee.perf.result.Run;
 import io.levee.perf.result.Setting;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,14 +39,32 @@ class ReusedJvmsTest {
   @TempDir private Path directory;
 
   @Test
-  void eachPeerHasOneJvmAndAllArePacedByTheReference() throws Exception {
+  void eachPeerHasOneJvmForAllRunsAndIsPacedByTheReference() throws Exception {
     Workload workload = workload(WORKLOAD).withLengths(new Lengths(null, 0.05, 0.05));
     Path place = Files.createDirectory(directory.resolve("contest"));
     Rounds rounds = new Rounds();
-    List<String> jvm = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+    PeerJvms jvms = PeerJvms.withOptions(ContestsTest.QUICK_START);
+    List<Run> saved = new ArrayList<>();
+    Run run;
+    Run resumed;
+    Rounds resumedRounds = new Rounds();
 
-    Run run = new Contest(workload, place, PeerJvms.withOptions(jvm), rounds).run("own", Map.of());
+    try (WorkerPool pool = new WorkerPool()) {
+      run =
+          new Contest(workload, place, jvms, rounds)
+              .run("own", Map.of(), pool, Optional.empty(), saved::add);
+      resumed =
+          new Contest(workload, place, jvms, resumedRounds)
+              .run("own", Map.of(), pool, Optional.of(saved.get(0)), saved::add);
+    }
 
+    assertThat(saved)
+        .allMatch(Run::unfinished)
+        .map(each -> each.results().size())
+        .containsExactly(1, 2, 2);
+    assertThat(run.unfinished()).isFalse();
+    assertThat(resumed.results()).hasSize(2).startsWith(run.results().get(0));
+    assertThat(resumedRounds.peers).as("only the second trial").hasSize(6);
     try (Stream<Path> left = Files.list(place)) {
       assertThat(left.map(file -> file.getFileName().toString()))
           .as("one log per JVM, and no store")

@@ -34,13 +34,15 @@ class SuitesTest {
   }
 
   @Test
-  void theHeadlineSuiteTakesAtMostTwentySevenMinutes() throws IOException {
-    Duration all = Duration.ZERO;
-    for (String name : Suites.all().get("headline")) {
-      all = all.plus(Workload.named(name).duration());
-    }
+  void theHeadlineOfLeveeAndItsRivalsTakesAtMostFortyMinutes() throws IOException {
+    List<String> peers = List.of("levee", "baseline", "kahadb", "kahadb-serial", "bare-journal");
+    Workload headline =
+        Workload.named("headline-stock")
+            .withOtherLevee(Trial.BASELINE)
+            .select(trial -> true, peers::contains)
+            .orElseThrow();
 
-    assertThat(all).isLessThanOrEqualTo(Duration.ofMinutes(27));
+    assertThat(headline.duration()).isLessThanOrEqualTo(Duration.ofMinutes(40));
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.perf.result.SyncDelay;
+import io.levee.testkit.process.ChildProcess;
 import io.levee.testkit.process.Platform;
 import java.io.File;
 import java.io.IOException;
@@ -78,17 +79,23 @@ public final class SyncDelayLibraryTest {
 
   private record Millis(long shortest, long all) {}
 
+  /** The JVM gets the delay while it is running. */
   private Millis syncConcurrently(String delay, int threads) throws IOException {
     assumeCompiler();
-    String[] printed =
+    PeerJvms jvms =
         PeerJvms.withOptions(List.of("-XX:TieredStopAtLevel=1"))
-            .withSyncDelay(SyncDelay.parse(delay), directory)
-            .launcher("raw-log", Syncs.class)
+            .withSyncDelay(SyncDelay.parse("overlap-1ms"), directory);
+    try (ChildProcess jvm =
+        jvms.launcher("raw-log", Syncs.class)
             .arguments(directory.resolve("file").toString(), Integer.toString(threads))
             .errorsTo(directory.resolve("errors"))
-            .run()
-            .split(" ", -1);
-    return new Millis(Long.parseLong(printed[0]), Long.parseLong(printed[1]));
+            .start()) {
+      assertThat(jvm.readLine()).isEqualTo("started");
+      jvms.switchSyncDelay(SyncDelay.parse(delay));
+      jvm.closeInput();
+      String[] printed = jvm.readLine().split(" ", -1);
+      return new Millis(Long.parseLong(printed[0]), Long.parseLong(printed[1]));
+    }
   }
 
   /** Calls fsync, fdatasync and msync from several threads, and prints the {@link Millis}. */
@@ -97,6 +104,8 @@ public final class SyncDelayLibraryTest {
     private Syncs() {}
 
     public static void main(String[] arguments) throws Exception {
+      System.out.println("started");
+      System.in.readAllBytes();
       ExecutorService pool = Executors.newCachedThreadPool();
       try (FileChannel file = FileChannel.open(Path.of(arguments[0]), CREATE, READ, WRITE)) {
         MappedByteBuffer page = file.map(FileChannel.MapMode.READ_WRITE, 0, 1);

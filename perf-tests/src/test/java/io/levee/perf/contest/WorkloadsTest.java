@@ -3,6 +3,7 @@ package io.levee.perf.contest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.levee.perf.ContestsTest;
 import io.levee.perf.peer.BrokerMode;
 import io.levee.perf.peer.BrokerPeer;
 import io.levee.perf.peer.BrokerPeers;
@@ -135,7 +136,8 @@ class WorkloadsTest {
   private static void workRemotely(Trial trial, String peer, Path place, Setting setting)
       throws Exception {
     try (BrokerPeer broker = BrokerPeers.open(peer, place, Transport.TCP, BrokerMode.STOCK);
-        Work work = Works.openRemote(trial.work(), peer, place, setting, broker.address())) {
+        Work work =
+            Works.openRemote(trial.work(), peer, place, setting, broker.address(), "orders")) {
       work.prepare();
       check(trial, turn(work, place));
       check(trial, turn(work, place));
@@ -170,7 +172,7 @@ class WorkloadsTest {
   private static void workElsewhere(Trial trial, String contestant, Path place, Setting setting)
       throws IOException {
     Path log = place.resolveSibling(place.getFileName() + ".log");
-    PeerJvms jvms = PeerJvms.withOptions(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    PeerJvms jvms = PeerJvms.withOptions(ContestsTest.QUICK_START);
     try (WorkerProcess process =
         new WorkerProcess(trial.work(), contestant, place, setting, jvms, log)) {
       process.prepare();

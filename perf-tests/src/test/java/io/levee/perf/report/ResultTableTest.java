@@ -43,6 +43,7 @@ class ResultTableTest {
     Spread ratio = new Spread(1.4, 1.5, 1.7);
     Map<String, Double> medians = Map.of("levee", 3_000.0, "kahadb", 2_000.0);
     return new Verdict(
-        "name", "about", ratio, "x", required, held, "", goal, goalMet, title, "kahadb", medians);
+        "name", "about", ratio, "x", required, held, "", goal, goalMet, title, "kahadb", medians,
+        null);
   }
 }

@@ -2,6 +2,7 @@ package io.levee.perf.result;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,6 +45,25 @@ class ResultTest {
 
     assertThat(result.ratio("ours", "theirs", Turn.PER_SECOND)).contains(new Spread(1, 2, 4));
     assertThat(result.ratio("ours", "nobody", Turn.PER_SECOND)).isEmpty();
+  }
+
+  @Test
+  void theErrorIsThatOfTheMedianOfTheLogarithms() {
+    Result result =
+        new Result(
+            "store",
+            new Setting(Map.of()),
+            Map.of(
+                "ours", turns(100, 110, 121),
+                "theirs", turns(1, 1, 1),
+                "once", turns(1),
+                "idle", turns(0, 1, 1)));
+
+    // The standard deviation is ln 1.1, and a median's error is 1.2533 times that of a mean.
+    assertThat(result.errorPercent("ours", result, "theirs", Turn.PER_SECOND).orElseThrow())
+        .isCloseTo(6.897, within(0.001));
+    assertThat(result.errorPercent("ours", result, "once", Turn.PER_SECOND)).isEmpty();
+    assertThat(result.errorPercent("ours", result, "idle", Turn.PER_SECOND)).isEmpty();
   }
 
   private static List<Turn> turns(double... perSecond) {

@@ -7,6 +7,7 @@ import io.levee.perf.result.Setting;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.activemq.broker.BrokerRegistry;
 import org.apache.activemq.command.ActiveMQMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,22 @@ class BrokerWorkTest {
 
       assertThat(work.turn(0).operations()).isEqualTo(6);
       assertThat(work.received()).isEqualTo(60);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"levee", "kahadb", "bare-journal"})
+  void aLimitedFillStartsEachRoundWithFreeMemory(String peer) throws Exception {
+    Setting setting = new Setting(Map.of("threads", 2L, "consumers", 0L, "backlogAtMost", 6L));
+    try (Sends work = new Sends(peer, directory, setting)) {
+      work.prepare();
+      for (int round = 0; round < 2; round++) {
+        assertThat(work.turn(3_600).operations()).isEqualTo(6);
+        assertThat(work.broker().status().queueSizes()).isEqualTo(Map.of("orders.0", 6L));
+        work.ready();
+        assertThat(BrokerRegistry.getInstance().lookup(peer).getSystemUsage().getMemoryUsage())
+            .returns(0L, memory -> memory.getUsage());
+      }
     }
   }
 
