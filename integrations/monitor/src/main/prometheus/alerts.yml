@@ -82,6 +82,13 @@ groups:
         annotations:
           summary: "The broker blocks or refuses producers: {{ $labels.reason }}."
           description: Consume the backlog. For disk_reserve, add disk space; otherwise you can raise that limit.
+      - alert: LeveeQuotaNearlyReached
+        expr: levee_quota_used_bytes > 0.8 * levee_quota_limit_bytes
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 80 % of the store quota {{ $labels.quota }} is used."
+          description: Check the consumers. The JMX attribute StoreQuotas, or the largest backlogs, show the destinations.
       - alert: LeveeDiskFull
         expr: levee_local_disk_free_bytes < 1.05 * levee_local_disk_limit_bytes or ignoring (cause) levee_stalled{cause="disk_reserve"} == 1
         for: 30s

@@ -51,7 +51,8 @@ final class AdapterFilters {
         (Own)
             next -> {
               uninstall(broker); // the chain is complete, and programs index getPlugins()
-              Broker chain = abovePlugins(next, clients);
+              handle.quotas().attach();
+              Broker chain = abovePlugins(next, handle, clients);
               return mayReplicate(handle)
                   ? new LeaderFence(new InactivityTimeouts(chain, electionTimeout), leader, handle)
                   : chain;
@@ -90,7 +91,8 @@ final class AdapterFilters {
   }
 
   /** These filters must see failures and events before plug-ins do, and hide aliases from them. */
-  private static Broker abovePlugins(Broker next, Clients clients) {
-    return new RefusalFilter(new ReconnectFilter(new DeadLetterSends(next), clients));
+  private static Broker abovePlugins(Broker next, StoreHandle handle, Clients clients) {
+    return new RefusalFilter(
+        new ReconnectFilter(new DeadLetterSends(next), clients), handle.quotas()::isInstalled);
   }
 }

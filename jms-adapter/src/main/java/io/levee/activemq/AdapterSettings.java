@@ -5,10 +5,13 @@ import io.levee.activemq.config.Choice;
 import io.levee.activemq.lifecycle.OtherBroker;
 import io.levee.activemq.limit.TransactionLimits;
 import io.levee.activemq.monitor.MonitorAddress;
+import io.levee.activemq.quota.QuotaRule;
 import io.levee.activemq.xa.InDoubt;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.engine.ScrubOptions;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.store.PersistenceAdapter;
@@ -41,6 +44,7 @@ abstract class AdapterSettings extends ReplicationSettings {
   private volatile boolean strictXaSends;
   private Optional<MonitorAddress> monitorAddress = Optional.empty();
   private int monitorMaxDestinations = 500;
+  private volatile List<QuotaRule> quotaRules = List.of();
 
   final StoreOptions options() {
     return options;
@@ -130,6 +134,28 @@ abstract class AdapterSettings extends ReplicationSettings {
    */
   public void setDiskReserve(String size) {
     options = options.withDiskReserveBytes(ByteSize.parse("diskReserve", size));
+  }
+
+  /**
+   * Sets limits on the stored bytes of some destinations, so that an abandoned one cannot fill the
+   * store. There are none by default. Later changes to the entries are ignored.
+   */
+  public void setStoreQuotas(List<StoreQuota> quotas) {
+    List<QuotaRule> rules = quotas.stream().map(StoreQuota::toRule).toList();
+    QuotaRule.requireDistinct(rules);
+    quotaRules = rules;
+  }
+
+  final List<QuotaRule> quotaRules() {
+    return quotaRules;
+  }
+
+  /**
+   * Returns the limit in bytes of each entry of {@code storeQuotas}, by a name such as {@code
+   * queue://orders.>}.
+   */
+  public Map<String, Long> quotaLimits() {
+    return QuotaRule.limits(quotaRules);
   }
 
   /** How much commit log is written between two checkpoints. A segment is half of it. */

@@ -9,6 +9,7 @@ import io.levee.store.StoreMetrics;
 import io.levee.store.cluster.ReplicaStatus;
 import java.io.File;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -123,6 +124,16 @@ final class BrokerState implements MonitoredBroker {
   @Override
   public Optional<String> brokerName() {
     return Optional.ofNullable(broker).map(BrokerService::getBrokerName);
+  }
+
+  @Override
+  public Map<String, Long> quotaLimits() {
+    return handle.quotas().limits();
+  }
+
+  @Override
+  public Map<String, Long> quotaUsage() {
+    return handle.quotaUsage();
   }
 
   @Override

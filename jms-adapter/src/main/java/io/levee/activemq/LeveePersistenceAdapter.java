@@ -11,6 +11,7 @@ import io.levee.activemq.lifecycle.StoreLifecycle;
 import io.levee.activemq.lifecycle.StoreOpening;
 import io.levee.activemq.lifecycle.TemporaryStorageSetup;
 import io.levee.activemq.limit.UsageWatch;
+import io.levee.activemq.migration.FormerLimits;
 import io.levee.activemq.monitor.MonitorEndpoint;
 import io.levee.activemq.reflect.PrivateMembers;
 import io.levee.activemq.registry.BrokerStores;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.activemq.broker.BrokerService;
@@ -173,6 +175,8 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     StoreOpening.requireNotABackup(place());
     if (copyFrom().isEmpty()) {
       StoreOpening.requireNotKahaDb(place());
+    } else if (quotaRules().isEmpty()) {
+      FormerLimits.warnIfAny(copyFrom().get());
     }
     if (replication().isSet()) {
       startNode();
@@ -184,9 +188,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
       usageWatch =
           Optional.of(
               new UsageWatch(
-                  brokerService,
-                  getDirectory(),
-                  () -> handle.current().flatMap(open -> open.gate().status())));
+                  brokerService, getDirectory(), handle::status, handle.quotas()::review));
     }
     state =
         new BrokerState(
@@ -277,6 +279,7 @@ public final class LeveePersistenceAdapter extends AdapterSettings
     TemporaryStorageSetup.start(temporary, this, brokerService, options().diskReserveBytes());
     if (brokerService != null) {
       BrokerEditor.install(brokerService, handle, this::newJobSchedulers);
+      handle.quotas().install(brokerService, quotaRules());
     }
     usageWatch.ifPresent(UsageWatch::start);
     registerMBean();
@@ -475,6 +478,14 @@ public final class LeveePersistenceAdapter extends AdapterSettings
    */
   public Optional<Set<FlowControlReason>> flowControlReasons() {
     return usageWatch.flatMap(UsageWatch::reasons);
+  }
+
+  /**
+   * Returns the bytes stored under each of the {@link #quotaLimits}; with {@code perDestination},
+   * in the fullest destination. Empty on a standby and while the adapter is stopped.
+   */
+  public Map<String, Long> quotaUsage() {
+    return handle.quotaUsage();
   }
 
   /**

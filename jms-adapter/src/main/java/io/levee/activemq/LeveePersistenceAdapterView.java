@@ -2,6 +2,7 @@ package io.levee.activemq;
 
 import io.levee.activemq.jmx.BackupControl;
 import io.levee.activemq.jmx.BranchControl;
+import io.levee.activemq.jmx.QuotaTable;
 import io.levee.activemq.jmx.StoreFigures;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.store.FlowControlReason;
@@ -37,6 +38,11 @@ final class LeveePersistenceAdapterView extends StoreFigures
     return adapter.flowControlReasons().orElse(Set.of()).stream()
         .map(FlowControlReason::label)
         .collect(Collectors.joining(","));
+  }
+
+  @Override
+  public TabularData getStoreQuotas() throws Exception {
+    return QuotaTable.of(handle.quotas().uses());
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.levee.activemq;
 
+import io.levee.activemq.jmx.QuotaTable;
+import java.util.List;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 import org.apache.activemq.broker.jmx.MBeanInfo;
@@ -18,6 +20,15 @@ public interface LeveePersistenceAdapterViewMBean extends StoreFiguresMBean, Scr
   @MBeanInfo("Why producers are blocked or refused; empty if they are not")
   default String getProducersBlockedBy() {
     return "";
+  }
+
+  /**
+   * Returns the used bytes and the limit of each shared store quota, and of each destination that
+   * has its own.
+   */
+  @MBeanInfo("The used bytes and the limit of each store quota")
+  default TabularData getStoreQuotas() throws Exception {
+    return QuotaTable.of(List.of());
   }
 
   /**

@@ -5,6 +5,7 @@
  * <ul>
  *   <li>{@link io.levee.activemq.LeveePersistenceAdapter} is the broker's store. Its page shows the
  *       XML for {@code activemq.xml}.
+ *   <li>{@link io.levee.activemq.StoreQuota} limits what some destinations may store.
  *   <li>{@link io.levee.activemq.TopicLogPlugin} keeps the messages of topics for replay.
  *   <li>{@link io.levee.activemq.BrokerSupervisor} runs an embedded broker on a replicated store.
  * </ul>

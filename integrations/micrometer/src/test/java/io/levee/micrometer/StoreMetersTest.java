@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -110,6 +111,7 @@ class StoreMetersTest {
   void everyMeterIsDocumented() throws IOException {
     new StoreMeters(store).bindTo(registry);
     new FlowControlMeters(Optional::empty, Tags.empty()).bindTo(registry);
+    new QuotaMeters(Map.of("queue://orders", 1L), Map::of, Tags.empty()).bindTo(registry);
 
     assertThat(documentedMeters())
         .isEqualTo(

@@ -6,6 +6,7 @@ import io.levee.activemq.monitor.MonitoredBroker;
 import io.levee.activemq.monitor.MonitoredBroker.Disk;
 import io.levee.activemq.monitor.MonitoredBroker.Phase;
 import io.levee.micrometer.FlowControlMeters;
+import io.levee.micrometer.QuotaMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -14,6 +15,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,6 +36,8 @@ final class MetricsPage {
   private Health health;
   private Backlogs backlogs;
   private boolean replicated;
+  private Map<String, Long> quotaLimits = Map.of();
+  private Map<String, Long> quotaUsage = Map.of();
   private Response page;
   private long renderedNanos;
 
@@ -84,6 +88,16 @@ final class MetricsPage {
     return health.store().metrics().map(open -> backlogs).filter(taken -> taken.takenMillis() > 0);
   }
 
+  /** A broker that restarts in this process can have other quotas. */
+  private void sampleQuotas() {
+    quotaUsage = broker.map(MonitoredBroker::quotaUsage).orElse(Map.of());
+    Map<String, Long> limits = broker.map(MonitoredBroker::quotaLimits).orElse(Map.of());
+    if (!limits.equals(quotaLimits)) {
+      new QuotaMeters(limits, () -> quotaUsage, Tags.empty()).bindTo(registry);
+      quotaLimits = limits;
+    }
+  }
+
   Response render(Health currentHealth, Backlogs currentBacklogs) {
     if (page != null && System.nanoTime() - renderedNanos < REUSE_TIME.toNanos()) {
       return page;
@@ -91,6 +105,7 @@ final class MetricsPage {
     health = currentHealth;
     broker = brokerOf.apply(health.node());
     backlogs = currentBacklogs;
+    sampleQuotas();
     if (!replicated && health.node().status().isPresent()) {
       new ReplicaMeters(() -> health.node().status(), Tags.empty()).bindTo(registry);
       replicated = true;

@@ -160,6 +160,8 @@ final class AlertRulesTest {
         .has("levee_stalled{cause='disk_reserve'}", 1)
         .has("levee_producers_blocked{reason='store_limit'}", 1)
         .has("levee_producers_blocked{reason='memory_limit'}", 0)
+        .has("levee_quota_used_bytes{quota='queue://q'}", 81)
+        .has("levee_quota_limit_bytes{quota='queue://q'}", 100)
         .has("levee_backlog_messages", 9)
         .has("levee_destination_messages{kind='queue',destination='q'}", 5);
     new Target("b/1", STAYS)
@@ -167,6 +169,8 @@ final class AlertRulesTest {
         .has("levee_replica_role{role='joining'}", 1)
         .has("levee_local_disk_free_bytes", 1)
         .has("levee_local_disk_limit_bytes", 9)
+        .has("levee_quota_used_bytes{quota='queue://q'}", 79)
+        .has("levee_quota_limit_bytes{quota='queue://q'}", 100)
         .has("levee_backlog_messages", 5)
         .has("levee_destination_messages{kind='queue',destination='q'}", 5);
 
@@ -174,6 +178,7 @@ final class AlertRulesTest {
         "alertname='LeveeNoLeader',namespace='a',instance='1'",
         "alertname='LeveeDiskFull',namespace='a',instance='1'",
         "alertname='LeveeProducersBlocked',namespace='a',instance='1',reason='store_limit'",
+        "alertname='LeveeQuotaNearlyReached',namespace='a',instance='1'",
         "alertname='LeveeBacklogsOmitted',namespace='a',instance='1'",
         "alertname='LeveeDiskFull',namespace='b',instance='1'",
         "alertname='LeveeDiskLow',namespace='b',instance='1'");

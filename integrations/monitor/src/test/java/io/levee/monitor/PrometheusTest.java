@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.StoreQuota;
 import io.levee.testkit.process.Platform;
 import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
@@ -155,6 +156,9 @@ final class PrometheusTest {
     for (String query : dashboardQueries()) {
       await().alias(query).until(() -> !prometheus.query("(" + query + ") >= 0").isEmpty());
     }
+    assertThat(leader().metrics())
+        .contains("levee_quota_limit_bytes{quota=\"queue://>\"} 1.073741824E9")
+        .anyMatch(line -> line.matches("levee_quota_used_bytes\\{quota=\"queue://>\"} [1-9].*"));
     Prometheus.promtool(leader().get("/metrics").body(), "check", "metrics");
     assertThat(metricsInRules())
         .isNotEmpty()
@@ -212,6 +216,10 @@ final class PrometheusTest {
                 adapter.setNodeId(id);
                 adapter.setPeers(peers);
                 adapter.setElectionTimeoutMillis(3000);
+                StoreQuota quota = new StoreQuota();
+                quota.setQueue(">");
+                quota.setLimit("1gb");
+                adapter.setStoreQuotas(List.of(quota));
                 return Brokers.broker("cluster", adapter);
               });
       running.push(node);

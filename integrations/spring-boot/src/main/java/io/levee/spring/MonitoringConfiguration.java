@@ -3,6 +3,7 @@ package io.levee.spring;
 import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.micrometer.FlowControlMeters;
+import io.levee.micrometer.QuotaMeters;
 import io.levee.micrometer.ReplicaMeters;
 import io.levee.micrometer.StoreMeters;
 import io.micrometer.core.instrument.Tags;
@@ -62,6 +63,13 @@ final class MonitoringConfiguration {
     @ConditionalOnMissingBean
     FlowControlMeters leveeFlowControlMeters(LeveePersistenceAdapter store) {
       return new FlowControlMeters(store::flowControlReasons, Tags.empty());
+    }
+
+    @Bean
+    @ConditionalOnBean(LeveePersistenceAdapter.class)
+    @ConditionalOnMissingBean
+    QuotaMeters leveeQuotaMeters(LeveePersistenceAdapter store) {
+      return new QuotaMeters(store.quotaLimits(), store::quotaUsage, Tags.empty());
     }
 
     @Bean

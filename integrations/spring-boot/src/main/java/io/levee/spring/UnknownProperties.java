@@ -2,6 +2,7 @@ package io.levee.spring;
 
 import io.levee.activemq.LeveeFileLocker;
 import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.StoreQuota;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
@@ -26,6 +28,11 @@ final class UnknownProperties {
   private static final String NATIVE_DIRECTORY = "levee.native.dir";
   private static final ConfigurationPropertyName CONNECTORS =
       ConfigurationPropertyName.of("levee.broker.connectors");
+
+  private static final ConfigurationPropertyName QUOTAS =
+      ConfigurationPropertyName.of("levee.store-quotas");
+  private static final List<ConfigurationPropertyName> QUOTA_PROPERTIES =
+      properties(StoreQuota.class).map(ConfigurationPropertyName::of).toList();
 
   /** Bean properties that ActiveMQ sets, overwriting any bound value. */
   private static final Set<String> SET_BY_BROKER =
@@ -74,9 +81,22 @@ final class UnknownProperties {
                 : new MapPropertySource(source.getName(), entry));
     return (key.matches(".*\\d[]_]?")
             && single.containsDescendantOf(CONNECTORS) == ConfigurationPropertyState.PRESENT)
+        || isOfQuota(single)
         || KNOWN.stream()
             .map(name -> ConfigurationPropertyName.of(PREFIX + name))
             .anyMatch(name -> single.getConfigurationProperty(name) != null);
+  }
+
+  /** Whether the source's only key is a property of an entry in {@code levee.store-quotas}. */
+  private static boolean isOfQuota(ConfigurationPropertySource single) {
+    int depth = QUOTAS.getNumberOfElements();
+    return single instanceof IterableConfigurationPropertySource names
+        && names.stream()
+            .filter(name -> name.getNumberOfElements() == depth + 2 && name.isNumericIndex(depth))
+            .anyMatch(
+                name ->
+                    QUOTA_PROPERTIES.contains(name.subName(depth + 1))
+                        && QUOTAS.isAncestorOf(name));
   }
 
   private static Optional<String> report(String key, PropertySource<?> source) {

@@ -191,6 +191,19 @@ final class LeveeAutoConfigurationTest {
 
   @Test
   @Tag("slow")
+  void storeQuotasAreBoundAndHaveMeters() {
+    application("levee.store-quotas[0].queue=orders.>", "levee.store-quotas[0].limit=1mb")
+        .run(
+            context -> {
+              context.getBean(JmsTemplate.class).convertAndSend("orders.eu", "3 apples");
+              MeterRegistry meters = context.getBean(MeterRegistry.class);
+              assertThat(meters.get("levee.quota.limit").gauge().value()).isEqualTo(1 << 20);
+              assertThat(meters.get("levee.quota.used").gauge().value()).isPositive();
+            });
+  }
+
+  @Test
+  @Tag("slow")
   void theStoreOfAnotherBrokerIsRefusedUnlessAdopted() {
     application("levee.broker.name=shop")
         .run(context -> context.getBean(JmsTemplate.class).convertAndSend("orders", "3 apples"));

@@ -75,6 +75,8 @@ final class UnknownPropertiesTest {
         "levee.diskReserve",
         "levee.disk_reserve",
         "levee.broker.connectors[1]",
+        "levee.store-quotas[0].queue",
+        "levee.storeQuotas[1].perDestination",
         "levee.use-lock",
         "levee.locker.lock-acquire-sleep-interval",
         "levee.purge-recovered-xa-transaction-strategy",
@@ -91,6 +93,7 @@ final class UnknownPropertiesTest {
         "LEVEE_DISKRESERVE",
         "LEVEE_BROKER_CONNECTORS_0",
         "LEVEE_BROKER_CONNECTORS_0_",
+        "LEVEE_STOREQUOTAS_0_PERDESTINATION",
         "LEVEE_JAVA_OPTS",
         "LEVEE_STORE",
         "LEVEE_SERVICE_HOST",
@@ -105,6 +108,7 @@ final class UnknownPropertiesTest {
   void aPropertyWithoutALikelyNameIsStillReported() {
     assertThat(inFile("levee.colour")).singleElement().asString().contains("Remove it");
     assertThat(inFile("levee.$%[")).hasSize(1);
+    assertThat(inFile("levee.store-quotas[0].limt")).hasSize(1);
   }
 
   @Test

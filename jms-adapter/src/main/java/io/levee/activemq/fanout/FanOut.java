@@ -2,6 +2,7 @@ package io.levee.activemq.fanout;
 
 import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.ReportedSize;
+import io.levee.activemq.quota.StoreQuotas;
 import jakarta.jms.ResourceAllocationException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +40,7 @@ final class FanOut {
   private final StalledQueues stalled;
   private final long sinceMillis;
   private final boolean brokerWasFull;
+  private volatile boolean persistent;
   private volatile boolean full;
 
   FanOut(
@@ -62,6 +64,7 @@ final class FanOut {
    * @return true if every destination has the message, false if none has it because one is full
    */
   boolean send(Broker next, ProducerBrokerExchange producer, Message original) throws Exception {
+    persistent = original.isPersistent();
     Message message = original.copy();
     message.setTransactionId(transaction.getTransactionId());
     if (whenFull == WhenFull.POSTPONE) {
@@ -97,6 +100,12 @@ final class FanOut {
 
   /** Called before a droppable copy. The virtual topic catches the exception, and goes on. */
   void requireRoom(Destination queue) throws ResourceAllocationException {
+    // A scheduled message does not wait in the queue, which would time it out.
+    if (persistent && StoreQuotas.isAtQuota(queue) && hasWaitedEnough(queue)) {
+      throw new ResourceAllocationException(
+          queue.getActiveMQDestination()
+              + " has reached its store quota. Consume its messages, or raise the limit.");
+    }
     if (!queue.getMemoryUsage().isFull()) {
       stalled.hasRoom(queue);
     } else if (queue.isProducerFlowControl()
@@ -107,6 +116,12 @@ final class FanOut {
           queue.getActiveMQDestination()
               + " is at its memory limit. Consume its messages, or raise the limit.");
     }
+  }
+
+  private boolean hasWaitedEnough(Destination queue) {
+    long timeout = DestinationSettings.timeoutMillis(queue);
+    return DestinationSettings.failsAtOnce(queue)
+        || (timeout > 0 && System.currentTimeMillis() - sinceMillis >= timeout);
   }
 
   /** Memory that the send's own copies use must not block its other copies. */

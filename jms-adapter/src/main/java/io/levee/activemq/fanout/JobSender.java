@@ -1,6 +1,7 @@
 package io.levee.activemq.fanout;
 
 import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.scheduler.FiredJob;
 import io.levee.activemq.scheduler.StoredJobSchedulers;
 import jakarta.jms.ResourceAllocationException;
@@ -55,7 +56,7 @@ final class JobSender extends BrokerFilter {
   }
 
   private void send(FiredJob job, ProducerBrokerExchange producer, Message message) {
-    try {
+    try (InternalSend send = InternalSend.begin()) {
       if (wouldBlockOnTempStore(message)) {
         job.delivery().waitBriefly();
         return;
@@ -65,7 +66,7 @@ final class JobSender extends BrokerFilter {
               message,
               job.delivery().isAdmitted() ? FanOut.WhenFull.ACCEPT : FanOut.WhenFull.POSTPONE,
               job.dueAtMillis());
-      if (!fanOut.send(getNext(), producer, message)) {
+      if (!fanOut.send(getNext(), send.follow(producer), message)) {
         job.delivery().waitFor(fanOut.room());
       }
     } catch (ResourceAllocationException e) {

@@ -112,8 +112,12 @@ public final class DeadLetterSends extends BrokerFilter {
 
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    try {
+    if (!isUnderWay()) {
       super.send(producer, message);
+      return;
+    }
+    try (InternalSend send = InternalSend.begin()) {
+      super.send(send.follow(producer), message);
     } catch (Exception e) {
       if (message.isPersistent()) { // a failed advisory does not count
         noteRefusal();

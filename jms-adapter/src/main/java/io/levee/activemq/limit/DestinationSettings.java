@@ -34,7 +34,7 @@ public final class DestinationSettings {
   }
 
   /** The queue or topic behind the interceptors, unless a plug-in has replaced it. */
-  static Optional<BaseDestination> base(Destination destination) {
+  public static Optional<BaseDestination> base(Destination destination) {
     if (destination instanceof DestinationFilter filter) {
       return base(filter.getNext());
     }

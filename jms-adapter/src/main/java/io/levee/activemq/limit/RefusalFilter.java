@@ -1,8 +1,10 @@
 package io.levee.activemq.limit;
 
 import io.levee.store.StoreException;
+import jakarta.jms.ResourceAllocationException;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
 import org.apache.activemq.broker.ConnectionContext;
@@ -28,8 +30,16 @@ public final class RefusalFilter extends BrokerFilter {
 
   private static final ThreadLocal<Boolean> SENDING = ThreadLocal.withInitial(() -> false);
 
-  public RefusalFilter(Broker next) {
+  private final BooleanSupplier hasQuotas;
+
+  /**
+   * With store quotas, a send that flow control fails is an everyday event, and is treated like a
+   * refusal by the store. The broker alone would keep it in the producer's window, and confirm it
+   * to an MQTT client.
+   */
+  public RefusalFilter(Broker next, BooleanSupplier hasQuotas) {
     super(next);
+    this.hasQuotas = hasQuotas;
   }
 
   @Override
@@ -42,6 +52,11 @@ public final class RefusalFilter extends BrokerFilter {
       if (Refusals.find(e).isPresent()) {
         releaseWindow(producer, message);
         disconnectIfMqtt(producer.getConnectionContext(), e);
+      } else if (e instanceof ResourceAllocationException && hasQuotas.getAsBoolean()) {
+        releaseWindow(producer, message);
+        if (Protocols.isMqtt(producer.getConnectionContext())) {
+          disconnect(producer.getConnectionContext(), e);
+        }
       }
       throw failed(producer.getConnectionContext(), message, message.getTransactionId(), e);
     } finally {
@@ -59,6 +74,7 @@ public final class RefusalFilter extends BrokerFilter {
       return;
     }
     if (isSuppressed(failure)) {
+      // The broker would report the send as failed, although it may have been stored.
       disconnect(context, failure);
     } else if (message.isResponseRequired()) {
       disconnectIfMqtt(context, failure);
@@ -74,7 +90,6 @@ public final class RefusalFilter extends BrokerFilter {
         && (failure instanceof SuppressReplyException || isSuppressed(failure.getCause()));
   }
 
-  /** The broker would report a deferred send as failed, although it may have been stored. */
   private static void disconnect(ConnectionContext context, Exception failure) {
     if (context != null && context.getConnection() instanceof TransportConnection client) {
       client.serviceException(new IOException(failure.getMessage(), failure));

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.activemq.advisory.AdvisorySupport;
@@ -36,6 +37,7 @@ public final class UsageWatch {
 
   private final BrokerService broker;
   private final Supplier<Optional<StoreStatus>> status;
+  private final BooleanSupplier quotaIsReached;
   private final DiskLimit store;
   private final DiskLimit temp;
   private final DiskLimit jobs;
@@ -47,8 +49,14 @@ public final class UsageWatch {
    * grow and JMX can change them.
    *
    * @param status the store's status; empty while it is closed
+   * @param quotaIsReached checks the store quotas
    */
-  public UsageWatch(BrokerService broker, File directory, Supplier<Optional<StoreStatus>> status) {
+  public UsageWatch(
+      BrokerService broker,
+      File directory,
+      Supplier<Optional<StoreStatus>> status,
+      BooleanSupplier quotaIsReached) {
+    this.quotaIsReached = quotaIsReached;
     this.broker = broker;
     this.status = status;
     SystemUsage usage = broker.getSystemUsage();
@@ -136,6 +144,9 @@ public final class UsageWatch {
       }
     }
     store.addReasons(found, storePercent);
+    if (quotaIsReached.getAsBoolean()) {
+      found.add(FlowControlReason.STORE_LIMIT);
+    }
     temp.addReasons(found, 100);
     jobs.addReasons(found, 100);
     reasons = Optional.of(Collections.unmodifiableSet(found));

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -61,15 +62,23 @@ final class OutsideStores {
     }
   }
 
+  /** Whether any of the stores has a size limit of its own. */
+  static boolean hasLimits(PersistenceAdapter adapter) throws IOException {
+    return adapter instanceof MultiKahaDBPersistenceAdapter multi
+        && filters(multi).anyMatch(filter -> filter.getUsage() != null);
+  }
+
   /** The filters with {@code perDestination}, which mKahaDB does not list. */
   private static List<FilteredKahaDBPersistenceAdapter> templates(
       MultiKahaDBPersistenceAdapter multi) throws IOException {
+    return filters(multi).filter(FilteredKahaDBPersistenceAdapter::isPerDestination).toList();
+  }
+
+  private static Stream<FilteredKahaDBPersistenceAdapter> filters(
+      MultiKahaDBPersistenceAdapter multi) throws IOException {
     ActiveMQDestination[] all = {new ActiveMQQueue(">"), new ActiveMQTopic(">")};
     Set<?> filters = FormerStoreMembers.filters(multi).get(new AnyDestination(all));
-    return filters.stream()
-        .map(FilteredKahaDBPersistenceAdapter.class::cast)
-        .filter(FilteredKahaDBPersistenceAdapter::isPerDestination)
-        .toList();
+    return filters.stream().map(FilteredKahaDBPersistenceAdapter.class::cast);
   }
 
   private static boolean matchesAll(FilteredKahaDBPersistenceAdapter filter) {

@@ -4,6 +4,7 @@ import io.levee.store.FlowControlReason;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreMetrics;
 import io.levee.store.cluster.ReplicaStatus;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -59,6 +60,16 @@ public interface MonitoredBroker {
   /** Empty without a broker. Never blocks. */
   default Optional<String> brokerName() {
     return Optional.empty();
+  }
+
+  /** The limit of each store quota by its name, once the store has been opened. Never blocks. */
+  default Map<String, Long> quotaLimits() {
+    return Map.of();
+  }
+
+  /** The highest use of each of those; empty while the store is closed. Reads no disk. */
+  default Map<String, Long> quotaUsage() {
+    return Map.of();
   }
 
   /** Why producers are blocked; no set while the store is closed. Never blocks. */

@@ -4,13 +4,16 @@ import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.codec.JmsMessages;
 import io.levee.activemq.limit.TransactionLimits;
+import io.levee.activemq.quota.StoreQuotas;
 import io.levee.activemq.transaction.TransactionStoreAdapter;
 import io.levee.activemq.xa.BranchAccess;
 import io.levee.activemq.xa.PreparedBranches;
 import io.levee.leveldb.StoreOptions;
 import io.levee.store.MessageStore;
 import io.levee.store.StoreMetrics;
+import io.levee.store.StoreStatus;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,6 +28,7 @@ public final class StoreHandle implements StoreAccess, BranchAccess {
   private final Supplier<String> adapterName;
   private final Supplier<StoreOptions> options;
   private final Supplier<TransactionLimits> limits;
+  private final StoreQuotas quotas = new StoreQuotas(this);
   private volatile BrokerStores stores;
 
   /** An empty handle. The suppliers read the adapter's current properties. */
@@ -97,6 +101,20 @@ public final class StoreHandle implements StoreAccess, BranchAccess {
   /** The store's metrics; empty while the adapter is stopped. */
   public Optional<StoreMetrics> metrics() {
     return current().flatMap(open -> open.gate().metrics());
+  }
+
+  /** The store's status; empty while it is closed. */
+  public Optional<StoreStatus> status() {
+    return current().flatMap(open -> open.gate().status());
+  }
+
+  public StoreQuotas quotas() {
+    return quotas;
+  }
+
+  /** As {@link StoreQuotas#highestUses}; empty while the adapter is stopped. */
+  public Map<String, Long> quotaUsage() {
+    return stores == null ? Map.of() : quotas.highestUses();
   }
 
   public StoreOptions options() {

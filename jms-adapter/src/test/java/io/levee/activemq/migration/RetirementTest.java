@@ -3,6 +3,7 @@ package io.levee.activemq.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.activemq.quota.Quotas;
 import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import org.apache.activemq.store.PersistenceAdapter;
 import org.apache.activemq.store.kahadb.FilteredKahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.KahaDBPersistenceAdapter;
 import org.apache.activemq.store.kahadb.MultiKahaDBPersistenceAdapter;
+import org.apache.activemq.usage.StoreUsage;
 import org.junit.jupiter.api.Test;
 
 /** {@code retireCopyFrom} with KahaDB and mKahaDB. */
@@ -48,6 +50,29 @@ final class RetirementTest extends MigrationCase {
     store.setJournalMaxFileLength(1 << 20);
     store.setFilteredPersistenceAdapters(new ArrayList<>(List.of(filter)));
     return store;
+  }
+
+  @Test
+  void limitOfAnMKahaDbIsReportedUntilThereAreQuotas() throws Exception {
+    FilteredKahaDBPersistenceAdapter filter = new FilteredKahaDBPersistenceAdapter();
+    filter.setQueue("orders.>");
+    filter.setUsage(new StoreUsage());
+    filter.setPersistenceAdapter(kahaDb("disk2"));
+    MultiKahaDBPersistenceAdapter limited = new MultiKahaDBPersistenceAdapter();
+    limited.setDirectory(directory.resolve("data/kahadb").toFile());
+    limited.setFilteredPersistenceAdapters(new ArrayList<>(List.of(filter)));
+    String warning = "The usage limits of the mKahaDB in copyFrom do not apply";
+
+    FormerLimits.warnIfAny(oneFilter(true, "disk2"));
+    adapter.setCopyFrom(limited);
+    adapter.setStoreQuotas(List.of(Quotas.shared("orders.>", "1gb")));
+    start();
+    stop();
+    assertThat(log.has(warning)).isFalse();
+
+    adapter.setCopyFrom(limited);
+    start();
+    assertThat(log.has(warning)).isTrue();
   }
 
   private void migrate(PersistenceAdapter store) throws Exception {

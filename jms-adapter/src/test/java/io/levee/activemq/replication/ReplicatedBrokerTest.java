@@ -14,6 +14,7 @@ import io.levee.activemq.BrokerSupervisor;
 import io.levee.activemq.LeveePersistenceAdapter;
 import io.levee.activemq.access.StoreGate;
 import io.levee.activemq.migration.StoreCopy;
+import io.levee.activemq.quota.Quotas;
 import io.levee.leveldb.LevelDbMessageStore;
 import io.levee.leveldb.StoreOptions;
 import io.levee.leveldb.cluster.Cluster;
@@ -22,6 +23,10 @@ import io.levee.store.MessageStore;
 import io.levee.store.StoreTransaction;
 import io.levee.store.cluster.ReplicaRole;
 import io.levee.testkit.process.Ports;
+import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
+import jakarta.jms.ResourceAllocationException;
+import jakarta.jms.Session;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
@@ -36,6 +41,7 @@ import javax.management.InstanceAlreadyExistsException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import javax.management.timer.Timer;
+import org.apache.activemq.ActiveMQConnectionFactory;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.BrokerStoppedException;
@@ -94,6 +100,29 @@ final class ReplicatedBrokerTest {
           broker.setPersistenceAdapter(single);
           setting.apply(broker, single);
         });
+  }
+
+  @Test
+  void storeQuotaHoldsInTheNextTerm() throws Exception {
+    node.configure(adapter -> adapter.setStoreQuotas(List.of(Quotas.shared("orders.>", "1"))));
+    node.start();
+    node.awaitBroker();
+    sendTo("orders.eu");
+    node.close();
+    node.start();
+    node.awaitBroker().getSystemUsage().setSendFailIfNoSpace(true);
+
+    assertThatThrownBy(() -> sendTo("orders.us")).isInstanceOf(ResourceAllocationException.class);
+    sendTo("other");
+    node.awaitBroker().removeDestination(new ActiveMQQueue("orders.eu"));
+    sendTo("orders.us");
+  }
+
+  private void sendTo(String queue) throws JMSException {
+    try (Connection connection = new ActiveMQConnectionFactory(node.url()).createConnection()) {
+      Session session = connection.createSession();
+      session.createProducer(session.createQueue(queue)).send(session.createMessage());
+    }
   }
 
   private static Arguments refusal(String message, Setting setting) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.activemq.LeveePersistenceAdapter;
+import io.levee.activemq.StoreQuota;
 import io.levee.activemq.destination.DestinationStore;
 import io.levee.cli.Levee;
 import io.levee.cli.RunningBroker;
@@ -47,6 +49,7 @@ import org.apache.activemq.broker.region.virtual.VirtualDestinationInterceptor;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
 import org.apache.activemq.command.XATransactionId;
+import org.apache.activemq.store.PersistenceAdapter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,8 +85,12 @@ final class OnlineBrokerEditTest {
   private Session session;
 
   private void start() throws Exception {
+    start(RunningBroker.levee());
+  }
+
+  private void start(PersistenceAdapter adapter) throws Exception {
     stop();
-    broker = new RunningBroker(directory, RunningBroker.levee(), setUp);
+    broker = new RunningBroker(directory, adapter, setUp);
     Connection connection =
         broker.connect("jms.clientID=app&jms.redeliveryPolicy.maximumRedeliveries=0");
     session = connection.createSession(Session.SESSION_TRANSACTED);
@@ -366,6 +373,20 @@ final class OnlineBrokerEditTest {
     broker.service().getSystemUsage().getStoreUsage().setLimit(0);
     assertThat(drain(ORDERS)).isEmpty();
     assertNothingIsLeft();
+  }
+
+  @Test
+  void aMoveIsNotHeldBackByTheTargetsQuota() throws Exception {
+    StoreQuota quota = new StoreQuota();
+    quota.setQueue("parked");
+    quota.setLimit("1");
+    LeveePersistenceAdapter adapter = (LeveePersistenceAdapter) RunningBroker.levee();
+    adapter.setStoreQuotas(List.of(quota));
+    start(adapter);
+    send(PARKED, 0, 1);
+    send(ORDERS, 1, 3);
+
+    assertThat(edit("move,orders,--to,parked,--all", Exit.DONE)).contains("Moved 2 ");
   }
 
   @ParameterizedTest

@@ -1,0 +1,167 @@
+package io.levee.activemq.quota;
+
+import io.levee.activemq.access.AdapterLog;
+import io.levee.activemq.access.StoreAccess;
+import io.levee.activemq.limit.DestinationSettings;
+import io.levee.store.DestinationInfo;
+import io.levee.store.StoreException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.activemq.broker.Broker;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.region.BaseDestination;
+import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.DestinationInterceptor;
+import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.usage.SystemUsage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives each destination its quota before it starts, for one start of a broker. */
+final class QuotaInterceptor implements DestinationInterceptor {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdapterLog.NAME);
+
+  private final BrokerService broker;
+  private final StoreAccess access;
+  private final List<QuotaRule> rules;
+
+  /** By the name of a shared rule, and by the destination for the other rules. */
+  private final Map<Object, QuotaAccount> accounts = new ConcurrentHashMap<>();
+
+  private final Map<ActiveMQDestination, QuotaAccount.Member> members = new ConcurrentHashMap<>();
+
+  QuotaInterceptor(BrokerService broker, StoreAccess access, List<QuotaRule> rules) {
+    this.broker = broker;
+    this.access = access;
+    this.rules = rules;
+    rules.stream()
+        .filter(rule -> !rule.perDestination())
+        .forEach(rule -> accounts.put(rule.name(), new QuotaAccount(rule, rule.name())));
+  }
+
+  /** Does nothing until the broker has its regions, and with them its default interceptors. */
+  void attach() {
+    if (broker.getRegionBroker() == null || broker.getDestinationInterceptors() == null) {
+      return;
+    }
+    if (!(broker.getRegionBroker() instanceof RegionBroker regions
+        && regions.getDestinationInterceptor() instanceof CompositeDestinationInterceptor active)) {
+      throw new IllegalStateException(
+          "storeQuotas needs ActiveMQ's own region broker and its list of destination interceptors."
+              + " Remove storeQuotas, or the custom region broker.");
+    }
+    // First, so that it wraps a queue inside the interceptors that forward its messages.
+    active.setInterceptors(
+        Stream.concat(Stream.of(this), others(active.getInterceptors()))
+            .toArray(DestinationInterceptor[]::new));
+    // Runtime reconfiguration replaces the active list with this one, which programs may index.
+    broker.setDestinationInterceptors(
+        Stream.concat(others(broker.getDestinationInterceptors()), Stream.of(this))
+            .toArray(DestinationInterceptor[]::new));
+  }
+
+  private static Stream<DestinationInterceptor> others(DestinationInterceptor[] all) {
+    return Stream.of(all).filter(each -> !(each instanceof QuotaInterceptor));
+  }
+
+  List<QuotaRule> rules() {
+    return rules;
+  }
+
+  List<QuotaAccount> accounts() {
+    return List.copyOf(accounts.values());
+  }
+
+  /** Runtime reconfiguration intercepts running destinations again. */
+  @Override
+  public Destination intercept(Destination destination) {
+    ActiveMQDestination name = destination.getActiveMQDestination();
+    Optional<QuotaRule> rule = QuotaRule.choose(rules, name);
+    if (rule.isEmpty()
+        || destination.getMessageStore() == null
+        || usageOf(destination).isPresent()) {
+      return destination;
+    }
+    Optional<SystemUsage> own =
+        DestinationSettings.base(destination).map(BaseDestination::getSystemUsage);
+    if (own.isEmpty()) {
+      LOG.warn(
+          "The store quota {} does not cover a destination of {}, which is not ActiveMQ's queue or topic.",
+          rule.get().name(),
+          destination.getClass());
+      return destination;
+    }
+    QuotaUsage usage =
+        new QuotaUsage(
+            broker.getProducerSystemUsage().getStoreUsage(),
+            members.computeIfAbsent(name, unused -> join(rule.get(), name)));
+    if (own.get().equals(broker.getSystemUsage())) {
+      return new VmCursorQueue(destination, usage);
+    }
+    own.get().setStoreUsage(usage);
+    return destination;
+  }
+
+  static Optional<QuotaUsage> usageOf(Destination destination) {
+    if (destination instanceof VmCursorQueue queue) {
+      return Optional.of(queue.usage());
+    }
+    if (destination instanceof DestinationFilter filter) {
+      return usageOf(filter.getNext());
+    }
+    return destination instanceof BaseDestination base
+            && base.getSystemUsage().getStoreUsage() instanceof QuotaUsage usage
+        ? Optional.of(usage)
+        : Optional.empty();
+  }
+
+  private QuotaAccount.Member join(QuotaRule rule, ActiveMQDestination name) {
+    QuotaAccount account =
+        rule.perDestination()
+            ? accounts.computeIfAbsent(
+                name, unused -> new QuotaAccount(rule, name.getQualifiedName()))
+            : accounts.get(rule.name());
+    io.levee.store.Destination place =
+        name.isQueue()
+            ? io.levee.store.Destination.queue(name.getPhysicalName())
+            : io.levee.store.Destination.topic(name.getPhysicalName());
+    return account.add(() -> storedBytes(place));
+  }
+
+  /** Returns 0 if the store has failed, so that the send goes on and reports the failure. */
+  private long storedBytes(io.levee.store.Destination place) {
+    try {
+      return access
+          .ask(Function.identity())
+          .find(place)
+          .map(DestinationInfo::messageBytes)
+          .orElse(0L);
+    } catch (IOException | StoreException e) {
+      LOG.debug("Cannot read the size of {}", place, e);
+      return 0;
+    }
+  }
+
+  @Override
+  public void remove(Destination destination) {
+    ActiveMQDestination name = destination.getActiveMQDestination();
+    accounts.remove(name);
+    QuotaAccount.Member member = members.remove(name);
+    if (member != null) {
+      member.remove();
+    }
+  }
+
+  @Override
+  public void create(Broker chain, ConnectionContext context, ActiveMQDestination destination) {}
+}

@@ -1,0 +1,63 @@
+package io.levee.activemq.quota;
+
+import io.levee.activemq.limit.DestinationSettings;
+import io.levee.activemq.limit.InternalSend;
+import io.levee.activemq.scheduler.FiredJob;
+import jakarta.jms.ResourceAllocationException;
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.command.Message;
+
+/**
+ * Applies a quota to a queue with a VM cursor. Such a queue has no {@code storeUsage} of its own to
+ * replace, so this repeats the queue's flow control ahead of it.
+ */
+final class VmCursorQueue extends DestinationFilter {
+
+  private static final long STOP_CHECK_MILLIS = 1_000;
+
+  private final QuotaUsage usage;
+
+  VmCursorQueue(Destination queue, QuotaUsage usage) {
+    super(queue);
+    this.usage = usage;
+  }
+
+  QuotaUsage usage() {
+    return usage;
+  }
+
+  @Override
+  public void send(ProducerBrokerExchange producer, Message message) throws Exception {
+    ConnectionContext context = producer.getConnectionContext();
+    if (message.isPersistent() && usage.member().isAtQuota()) {
+      Optional<FiredJob> job = InternalSend.job();
+      if (usage.holdsBackSend()) {
+        awaitRoom(context);
+      } else if (job.isPresent() && !InternalSend.isDeadLetter()) {
+        job.get().requireRoom(); // now, because the queue's own check overwrites the quota's note
+      }
+    }
+    super.send(producer, message);
+  }
+
+  private void awaitRoom(ConnectionContext context) throws Exception {
+    boolean mayRefuse = !context.isNetworkConnection();
+    long timeout = mayRefuse ? DestinationSettings.timeoutMillis(this) : 0;
+    if ((mayRefuse && DestinationSettings.failsAtOnce(this))
+        || (timeout > 0 && !usage.waitForSpace(timeout))) {
+      throw new ResourceAllocationException(
+          "Persistent store is Full: %s has reached its limit of %d bytes. Retry when its consumers have caught up."
+              .formatted(getActiveMQDestination(), usage.getLimit()));
+    }
+    while (timeout <= 0 && !usage.waitForSpace(STOP_CHECK_MILLIS)) {
+      if (context.getStopping().get()) {
+        throw new IOException("The connection closed while a send was blocked by a store quota.");
+      }
+    }
+  }
+}
