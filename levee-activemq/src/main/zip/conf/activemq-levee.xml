@@ -45,6 +45,20 @@
              are refused. Compaction needs this room too, so do not make it small. -->
         <property name="diskReserve" value="1gb"/>
 
+        <!-- Size limits for some destinations, so that an abandoned one cannot block all others. The matching ones
+             share a limit unless you set perDestination: see levee/docs/configure.md. -->
+        <!--
+        <property name="storeQuotas">
+          <list>
+            <bean class="io.levee.activemq.StoreQuota">
+              <property name="queue" value="orders.&gt;"/>
+              <property name="limit" value="10gb"/>
+              <property name="perDestination" value="true"/>
+            </bean>
+          </list>
+        </property>
+        -->
+
         <!-- Health probes and Prometheus metrics over HTTP: see levee/docs/monitor.md. Off unless you set a port
              such as 9161, which listens on loopback, or host:port. Put it after the colon, or in the environment
              variable LEVEE_MONITOR_ADDRESS. Only the largest destinations get their own series. -->

@@ -158,6 +158,7 @@ final class ConfigurationTest {
     defaults.keySet().removeAll(settings(Configuration.released()).keySet());
     defaults.remove("index"); // depends on the platform
     defaults.remove("locker"); // a bean, which has no value to compare
+    defaults.remove("storeQuotas"); // a list of beans
     assertThat(listed).containsAllEntriesOf(defaults);
   }
 

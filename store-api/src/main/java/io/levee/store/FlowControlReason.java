@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum FlowControlReason {
   /** A disk is down to its reserve, or has no room for the configured limit. */
   DISK_RESERVE,
-  /** The store has reached {@code storeUsage}, or a destination's high-water mark of it. */
+  /** The store has reached {@code storeUsage}, or a destination its high-water mark or quota. */
   STORE_LIMIT,
   /** Non-persistent messages on disk have reached {@code tempUsage}. */
   TEMP_LIMIT,
