@@ -96,10 +96,11 @@ public final class MemoryBudget {
 
   private void retry() {
     retryScheduled.set(false);
+    scheduleRetry(); // with optimizedDispatch a wake-up dispatches, and that can block
     try {
       for (QueueMemory queue : List.copyOf(refused)) {
-        refused.remove(queue); // first, because its next page may be refused at once
-        if (queues.contains(queue.queue()) && !queue.wakeIfItMayPage()) {
+        // Removed first, because its next page may be refused at once.
+        if (refused.remove(queue) && queues.contains(queue.queue()) && !queue.wakeIfItMayPage()) {
           refused.add(queue);
         }
       }

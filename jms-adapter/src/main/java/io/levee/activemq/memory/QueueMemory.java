@@ -87,16 +87,13 @@ public final class QueueMemory {
   }
 
   /**
-   * Whether this thread pages only to look for expired messages, and memory is short. ActiveMQ's
-   * periodic scan would leave 400 messages of every queue in memory.
+   * Whether this thread pages only to look for expired messages. ActiveMQ's periodic scan would
+   * leave 400 messages of every queue in memory, and a consumer's page can overtake the scan's.
    */
   public boolean wantsOnlyExpired() {
-    return !hasConsumers() && isShort() && isExpiryScan();
-  }
-
-  /** Whether the broker has no more memory for messages that nobody consumes. */
-  public boolean isShort() {
-    return !allows(Use.IDLE);
+    return PrivateMembers.isExpiring(queue)
+        && MemoryBudget.isManaged(queue.getCursorMemoryHighWaterMark())
+        && isExpiryScan();
   }
 
   /** Only the caller tells the scan from a browse or a purge, which need every message. */

@@ -4,6 +4,7 @@ import io.levee.activemq.cursor.LaneScan;
 import io.levee.activemq.cursor.PriorityBand;
 import io.levee.activemq.cursor.QueueCursor;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Finds out how much of a queue's next page the expiry scan needs. The scan asks many times in a
@@ -17,10 +18,14 @@ final class ExpiredAhead {
   /** All queues are scanned at once, and the broker does not count what they read here. */
   private static final int READ_MESSAGES = 32;
 
+  /** A consumer keeps changing the page, which would be read for each of those requests. */
+  private static final long REREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final LaneScan.Source source;
   private final QueueCursor cursor;
   private Window known = new Window(0, 0, 0);
   private long firstExpiryMillis;
+  private long readAtNanos;
   private volatile boolean possible = true;
 
   ExpiredAhead(LaneScan.Source source, QueueCursor cursor) {
@@ -49,7 +54,8 @@ final class ExpiredAhead {
     }
     Window window = new Window(after, size, dequeues);
     long now = System.currentTimeMillis();
-    if (window.equals(known) && now <= firstExpiryMillis) {
+    boolean justRead = System.nanoTime() - readAtNanos < REREAD_NANOS;
+    if ((window.equals(known) || justRead) && now <= firstExpiryMillis) {
       return 0;
     }
     long first = Long.MAX_VALUE;
@@ -67,6 +73,7 @@ final class ExpiredAhead {
       }
     }
     known = window;
+    readAtNanos = System.nanoTime();
     firstExpiryMillis = first;
     return needed;
   }

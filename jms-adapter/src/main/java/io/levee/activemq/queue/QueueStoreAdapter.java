@@ -143,12 +143,11 @@ public final class QueueStoreAdapter extends DestinationStore {
         handOutEach(cursor.appeared(), wanted, listener);
         return;
       }
-      boolean wasShort = isMemoryShort();
       wanted = withinBudget(wanted);
       for (PriorityBand band : PriorityBand.SERVED) {
         if (wanted > 0 && (otherBandsUsed || band == PriorityBand.DEFAULT)) {
           wanted = handOutEach(cursor.missed(band.lane()), wanted, listener);
-          wanted = pageIn(band.lane(), wanted, wasShort, listener);
+          wanted = pageIn(band.lane(), wanted, listener);
         }
       }
     }
@@ -168,10 +167,6 @@ public final class QueueStoreAdapter extends DestinationStore {
       return Math.min(fitting, expiredAhead.count(wanted, dequeues));
     }
     return fitting;
-  }
-
-  private boolean isMemoryShort() {
-    return memory.isPresent() && memory.get().isShort();
   }
 
   private long room() {
@@ -235,10 +230,8 @@ public final class QueueStoreAdapter extends DestinationStore {
 
   /**
    * Pages in up to {@code wanted} messages of a lane, and returns how many more the queue wants.
-   * The page ends when memory becomes short, so that the next one is sized for that.
    */
-  private int pageIn(int lane, int wanted, boolean wasShort, MessageRecoveryListener listener)
-      throws Exception {
+  private int pageIn(int lane, int wanted, MessageRecoveryListener listener) throws Exception {
     LaneScan scan = new LaneScan(this::page, lane, cursor.after(lane));
     int left = wanted;
     while (left > 0 && scan.advance(left)) {
@@ -255,8 +248,7 @@ public final class QueueStoreAdapter extends DestinationStore {
               && handOut(stored, listener);
       delivered.raise(stored.position());
       cursor.advance(stored.position());
-      if (!listener.canRecoveryNextMessage()
-          || (taken && (wasShort ? room() <= 0 : isMemoryShort()))) {
+      if (!listener.canRecoveryNextMessage() || (taken && room() <= 0)) {
         return 0;
       }
       left = taken ? left - 1 : left;

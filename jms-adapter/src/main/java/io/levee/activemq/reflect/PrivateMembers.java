@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Timer;
 import java.util.TimerTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.TransportConnector;
 import org.apache.activemq.broker.region.DestinationFactory;
@@ -38,6 +39,8 @@ public final class PrivateMembers {
       LOOKUP.method(Queue.class, "doPendingCursorAdditions");
   private static final VarHandle PENDING_SENDS =
       LOOKUP.field(Queue.class, "pendingSends", AtomicInteger.class);
+  private static final VarHandle EXPIRING =
+      LOOKUP.field(Queue.class, "expiryTaskInProgress", AtomicBoolean.class);
   private static final VarHandle MESSAGE_CONTEXT =
       LOOKUP.nestedField(Queue.class, "CursorAddSync", "messageContext", MessageContext.class);
   private static final VarHandle DISPATCHED =
@@ -83,6 +86,11 @@ public final class PrivateMembers {
     if (!announced) { // otherwise the queue's next cursor update counts it
       ((AtomicInteger) PENDING_SENDS.get(queue)).decrementAndGet();
     }
+  }
+
+  /** Whether any thread runs the queue's periodic scan for expired messages. */
+  public static boolean isExpiring(Queue queue) {
+    return ((AtomicBoolean) EXPIRING.get(queue)).get();
   }
 
   /** Returns the message of {@code step} if that is a transacted send to a queue. */

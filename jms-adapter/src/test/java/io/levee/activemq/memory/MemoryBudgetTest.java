@@ -88,7 +88,7 @@ final class MemoryBudgetTest extends FaultCase {
       publish(queue, 30, 40);
     }
 
-    assertThat(memoryPercent()).isGreaterThanOrEqualTo(85);
+    await(() -> memoryPercent() >= 85);
     assertFlows();
     for (int i = consumers.size() - 1; i >= 0; i--) { // those with the smallest share first
       expect(consumers.get(i), 0, 40);
@@ -157,8 +157,8 @@ final class MemoryBudgetTest extends FaultCase {
       publish(queue, 0, 30);
     }
     policy.setExpireMessagesPeriod(20);
+    policy.setUseCache(false);
     restart();
-    await(() -> memoryPercent() >= 25);
 
     ActiveMQQueue expiring = new ActiveMQQueue("expiring");
     int sent = 0;
@@ -170,7 +170,9 @@ final class MemoryBudgetTest extends FaultCase {
       await(() -> region(DEAD_LETTERS).getPendingMessageCount() == expired);
     }
 
-    assertThat(memoryPercent()).isLessThan(70);
+    for (ActiveMQQueue queue : queues) {
+      assertThat(region(queue).getMemoryUsage().getUsage()).isZero();
+    }
     assertFlows();
     assertDelivers(DEAD_LETTERS, 1, sent + 1);
     for (ActiveMQQueue queue : queues) {

@@ -21,6 +21,9 @@ public final class ValueReader {
   /** Copying a larger gap costs more than another system call. */
   private static final int MAX_GAP_BYTES = 4 << 10;
 
+  /** All threads load segments into this, and none reads it. */
+  private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(128 << 10);
+
   private final SegmentFiles files;
   private final RecordFormat format;
   private final ScatteredReads scattered;
@@ -88,8 +91,8 @@ public final class ValueReader {
   private void loadSegment(long segment) throws IOException {
     try {
       long offset = 0;
-      while (files.read(segment, resetWindow(MAX_WINDOW_BYTES), offset)) {
-        offset += MAX_WINDOW_BYTES;
+      while (files.read(segment, DISCARDED.duplicate(), offset)) {
+        offset += DISCARDED.capacity();
       }
     } catch (DamagedSegmentException e) {
       // The exact read of a value reports the damage if it is affected.
