@@ -76,7 +76,7 @@ groups:
           summary: The broker can neither serve clients nor take over.
           description: /ready says what it waits for.
       - alert: LeveeProducersBlocked
-        expr: levee_producers_blocked == 1
+        expr: levee_producers_blocked{reason!="store_quota"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:

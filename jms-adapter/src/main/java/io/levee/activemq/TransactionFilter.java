@@ -8,6 +8,7 @@ import io.levee.activemq.failover.ReplayedOutcomes;
 import io.levee.activemq.failover.ReplayedTransactions;
 import io.levee.activemq.failover.SendsOutsideBranches;
 import io.levee.activemq.failover.TransactionPart;
+import io.levee.activemq.quota.StoreQuotas;
 import io.levee.activemq.registry.StoreHandle;
 import io.levee.activemq.xa.OverlappingAcks;
 import io.levee.activemq.xa.XaOutcomes;
@@ -43,6 +44,7 @@ final class TransactionFilter extends BrokerFilter {
   private final ReplayedTransactions replays;
   private final CompleteTransactions operations;
   private final SendsOutsideBranches outside;
+  private final StoreQuotas quotas;
   private final OverlappingAcks overlaps;
   private final AcknowledgedRanges ranges;
 
@@ -54,6 +56,7 @@ final class TransactionFilter extends BrokerFilter {
     replays = new ReplayedTransactions(next, clients);
     operations = new CompleteTransactions(next);
     outside = new SendsOutsideBranches(clients, strictXaSends);
+    quotas = handle.quotas();
     overlaps = new OverlappingAcks(next);
     ranges = new AcknowledgedRanges(next, clients, overlaps);
   }
@@ -82,7 +85,7 @@ final class TransactionFilter extends BrokerFilter {
       }
     }
     try {
-      operations.send(producer, message);
+      quotas.send(producer, message, () -> operations.send(producer, message));
     } finally {
       // A send can block, so it must not hold up a rollback as an acknowledgement does.
       outcomes.discardIfRolledBack(producer.getConnectionContext(), message.getTransactionId());

@@ -27,15 +27,22 @@ final class FlowControlMetersTest {
     assertThat(gauges(Optional.of(Set.of(FlowControlReason.TEMP_LIMIT))))
         .isEqualTo(
             Map.of(
-                "disk_reserve", 0.0,
-                "store_limit", 0.0,
-                "temp_limit", 1.0,
-                "scheduler_limit", 0.0,
-                "memory_limit", 0.0));
+                "disk_reserve",
+                0.0,
+                "store_limit",
+                0.0,
+                "temp_limit",
+                1.0,
+                "scheduler_limit",
+                0.0,
+                "memory_limit",
+                0.0,
+                "store_quota",
+                0.0));
   }
 
   @Test
   void standbyHasNoValues() {
-    assertThat(gauges(Optional.empty()).values()).hasSize(5).containsOnly(Double.NaN);
+    assertThat(gauges(Optional.empty()).values()).hasSize(6).containsOnly(Double.NaN);
   }
 }

@@ -160,6 +160,7 @@ final class AlertRulesTest {
         .has("levee_stalled{cause='disk_reserve'}", 1)
         .has("levee_producers_blocked{reason='store_limit'}", 1)
         .has("levee_producers_blocked{reason='memory_limit'}", 0)
+        .has("levee_producers_blocked{reason='store_quota'}", 1)
         .has("levee_quota_used_bytes{quota='queue://q'}", 81)
         .has("levee_quota_limit_bytes{quota='queue://q'}", 100)
         .has("levee_backlog_messages", 9)

@@ -120,8 +120,9 @@ final class FanOut {
 
   private boolean hasWaitedEnough(Destination queue) {
     long timeout = DestinationSettings.timeoutMillis(queue);
-    return DestinationSettings.failsAtOnce(queue)
-        || (timeout > 0 && System.currentTimeMillis() - sinceMillis >= timeout);
+    long waited =
+        Math.min(System.currentTimeMillis() - sinceMillis, StoreQuotas.millisAtQuota(queue));
+    return DestinationSettings.failsAtOnce(queue) || (timeout > 0 && waited >= timeout);
   }
 
   /** Memory that the send's own copies use must not block its other copies. */

@@ -3,6 +3,7 @@ package io.levee.activemq.fanout;
 import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.StrandedSends;
 import io.levee.activemq.queue.QueueStoreAdapter;
+import io.levee.activemq.quota.StoreQuotas;
 import java.io.IOException;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerFilter;
@@ -62,7 +63,8 @@ final class RemovalFilter extends BrokerFilter {
     boolean inQueue =
         destination.getMessageStore() instanceof QueueStoreAdapter queue
             && (store.transactions().uses(queue.place()) || queue.getMessageCount() > 0);
-    return inQueue || !destination.canGC();
+    // An empty queue can share a full quota, and the removal would drop the send that waits in it.
+    return StoreQuotas.isAtQuota(destination) || inQueue || !destination.canGC();
   }
 
   private void releaseBlockedSends(Destination removed) {

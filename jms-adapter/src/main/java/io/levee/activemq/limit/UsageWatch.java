@@ -145,7 +145,7 @@ public final class UsageWatch {
     }
     store.addReasons(found, storePercent);
     if (quotaIsReached.getAsBoolean()) {
-      found.add(FlowControlReason.STORE_LIMIT);
+      found.add(FlowControlReason.STORE_QUOTA);
     }
     temp.addReasons(found, 100);
     jobs.addReasons(found, 100);

@@ -4,6 +4,7 @@ import io.levee.activemq.access.AdapterLog;
 import io.levee.store.PlainText;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -62,7 +63,10 @@ final class QuotaAccount {
 
     private synchronized void count() {
       long bytes = removed ? 0 : storedBytes.getAsLong();
-      usedBytes.addAndGet(bytes - countedBytes);
+      long total = usedBytes.addAndGet(bytes - countedBytes);
+      if (total >= rule.limitBytes() && total - (bytes - countedBytes) < rule.limitBytes()) {
+        reachedAtNanos = System.nanoTime();
+      }
       countedBytes = bytes;
     }
   }
@@ -73,6 +77,7 @@ final class QuotaAccount {
   private final AtomicLong usedBytes = new AtomicLong();
   private final AtomicBoolean recounting = new AtomicBoolean();
   private volatile long recountAtNanos = System.nanoTime();
+  private volatile long reachedAtNanos = System.nanoTime();
   private volatile Member lastChecked;
   private boolean warned;
 
@@ -100,6 +105,11 @@ final class QuotaAccount {
   /** The total as of the last count of each member. */
   long usedBytes() {
     return usedBytes.get();
+  }
+
+  /** The time since the total last rose to the limit. */
+  long millisAtLimit() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - reachedAtNanos);
   }
 
   /** Reads every member's counter, and returns the total. */
@@ -142,7 +152,7 @@ final class QuotaAccount {
       warned = true;
       LOG.warn(
           "{} has reached its store quota: {} of {} bytes are used. Its producers are blocked or"
-              + " refused; other destinations continue. Consume or purge its messages, or raise"
+              + " refused. Consume or purge its messages, or raise"
               + " the limit for {} in storeQuotas.",
           PlainText.of(destinations),
           used,

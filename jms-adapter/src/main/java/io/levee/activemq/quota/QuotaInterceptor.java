@@ -3,6 +3,7 @@ package io.levee.activemq.quota;
 import io.levee.activemq.access.AdapterLog;
 import io.levee.activemq.access.StoreAccess;
 import io.levee.activemq.limit.DestinationSettings;
+import io.levee.activemq.limit.ScheduledSendLimits;
 import io.levee.store.DestinationInfo;
 import io.levee.store.StoreException;
 import java.io.IOException;
@@ -15,13 +16,16 @@ import java.util.stream.Stream;
 import org.apache.activemq.broker.Broker;
 import org.apache.activemq.broker.BrokerService;
 import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.CompositeDestinationInterceptor;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
 import org.apache.activemq.broker.region.DestinationInterceptor;
 import org.apache.activemq.broker.region.RegionBroker;
+import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.command.ActiveMQDestination;
+import org.apache.activemq.command.Message;
 import org.apache.activemq.usage.SystemUsage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +43,8 @@ final class QuotaInterceptor implements DestinationInterceptor {
   private final Map<Object, QuotaAccount> accounts = new ConcurrentHashMap<>();
 
   private final Map<ActiveMQDestination, QuotaAccount.Member> members = new ConcurrentHashMap<>();
+
+  private final Map<ActiveMQDestination, Topic> topics = new ConcurrentHashMap<>();
 
   QuotaInterceptor(BrokerService broker, StoreAccess access, List<QuotaRule> rules) {
     this.broker = broker;
@@ -109,7 +115,24 @@ final class QuotaInterceptor implements DestinationInterceptor {
       return new VmCursorQueue(destination, usage);
     }
     own.get().setStoreUsage(usage);
+    if (DestinationSettings.base(destination).orElseThrow() instanceof Topic topic) {
+      topics.put(name, topic);
+    }
     return destination;
+  }
+
+  /** As {@link StoreQuotas#send}. */
+  void send(ProducerBrokerExchange producer, Message message, StoreQuotas.Send send)
+      throws Exception {
+    Topic topic = message.isPersistent() ? topics.get(message.getDestination()) : null;
+    if (topic != null
+        && !topic.getDurableTopicSubs().isEmpty()
+        && !(broker.isSchedulerSupport() && ScheduledSendLimits.isScheduled(message))
+        && topic.getSystemUsage().getStoreUsage() instanceof QuotaUsage usage) {
+      usage.sendAfterWait(topic, producer, send);
+    } else {
+      send.run();
+    }
   }
 
   static Optional<QuotaUsage> usageOf(Destination destination) {
@@ -156,6 +179,7 @@ final class QuotaInterceptor implements DestinationInterceptor {
   public void remove(Destination destination) {
     ActiveMQDestination name = destination.getActiveMQDestination();
     accounts.remove(name);
+    topics.remove(name);
     QuotaAccount.Member member = members.remove(name);
     if (member != null) {
       member.remove();

@@ -1,10 +1,13 @@
 package io.levee.activemq.quota;
 
+import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.InternalSend;
 import io.levee.activemq.scheduler.FiredJob;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.activemq.broker.ConnectionContext;
+import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Topic;
 import org.apache.activemq.usage.StoreUsage;
@@ -28,6 +31,9 @@ final class QuotaUsage extends StoreUsage {
           "io.levee.activemq.edit.EditTransaction.resend");
 
   private final QuotaAccount.Member member;
+
+  /** Whether the thread's send got room, if it has already waited in {@link #sendAfterWait}. */
+  private final ThreadLocal<Boolean> gotRoom = new ThreadLocal<>();
 
   QuotaUsage(StoreUsage broker, QuotaAccount.Member member) {
     super(broker, "quota");
@@ -55,7 +61,7 @@ final class QuotaUsage extends StoreUsage {
 
   /** Whether the quota blocks or refuses the calling thread's send. */
   boolean holdsBackSend() {
-    if (!member.isAtQuota() || InternalSend.isDeadLetter()) {
+    if (!member.isAtQuota() || InternalSend.isDeadLetter() || Boolean.TRUE.equals(gotRoom.get())) {
       return false;
     }
     Optional<FiredJob> job = InternalSend.job();
@@ -80,13 +86,54 @@ final class QuotaUsage extends StoreUsage {
   public boolean waitForSpace(long timeoutMillis, int highWaterMark) throws InterruptedException {
     long begin = System.nanoTime();
     while (isFull(highWaterMark)) {
-      if (timeoutMillis > 0
-          && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) >= timeoutMillis) {
+      if (Boolean.FALSE.equals(gotRoom.get())
+          || (timeoutMillis > 0
+              && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) >= timeoutMillis)) {
         return false;
       }
       Thread.sleep(getPollingTime());
     }
     return true;
+  }
+
+  /**
+   * Waits for the quota, and then runs {@code send}, which the topic accepts or refuses at once. A
+   * topic would wait under its lock, and so hold up the scheduler and dead letters.
+   */
+  void sendAfterWait(Topic topic, ProducerBrokerExchange producer, StoreQuotas.Send send)
+      throws Exception {
+    Boolean outer = gotRoom.get();
+    gotRoom.set(!holdsBackSend() || awaitRoom(topic, producer));
+    try {
+      send.run();
+    } finally {
+      gotRoom.set(outer);
+    }
+  }
+
+  private boolean awaitRoom(Topic topic, ProducerBrokerExchange producer)
+      throws InterruptedException {
+    ConnectionContext context = producer.getConnectionContext();
+    boolean mayRefuse = !context.isNetworkConnection();
+    if (mayRefuse && DestinationSettings.failsAtOnce(topic)) {
+      return false;
+    }
+    long timeout = mayRefuse ? DestinationSettings.timeoutMillis(topic) : 0;
+    long begin = System.nanoTime();
+    topic.getDestinationStatistics().getBlockedSends().increment();
+    producer.blockingOnFlowControl(true);
+    try {
+      while (member.isAtQuota()) {
+        long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+        if (context.getStopping().get() || (timeout > 0 && waited >= timeout)) {
+          return false;
+        }
+        Thread.sleep(getPollingTime());
+      }
+      return true;
+    } finally {
+      producer.blockingOnFlowControl(false);
+    }
   }
 
   QuotaAccount.Member member() {

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
+import org.apache.activemq.command.Message;
 
 /** The quotas of an adapter's broker. Without any, nothing is added to the broker. Thread-safe. */
 public final class StoreQuotas {
@@ -19,6 +21,11 @@ public final class StoreQuotas {
    * @param destinations the same for a shared limit, and otherwise one destination
    */
   public record Use(String quota, String destinations, long usedBytes, long limitBytes) {}
+
+  /** The rest of a send's way through the broker. */
+  public interface Send {
+    void run() throws Exception;
+  }
 
   private final StoreAccess access;
   private volatile Optional<QuotaInterceptor> installed = Optional.empty();
@@ -50,6 +57,23 @@ public final class StoreQuotas {
     return QuotaInterceptor.usageOf(destination)
         .filter(usage -> usage.member().isAtQuota())
         .isPresent();
+  }
+
+  /** Returns for how long {@code destination} has been at its quota without a break. */
+  public static long millisAtQuota(Destination destination) {
+    return QuotaInterceptor.usageOf(destination)
+        .map(usage -> usage.member().account().millisAtLimit())
+        .orElse(0L);
+  }
+
+  /** Runs {@code send}. If it goes to a topic at its quota, it waits here and not in the topic. */
+  public void send(ProducerBrokerExchange producer, Message message, Send send) throws Exception {
+    Optional<QuotaInterceptor> quotas = installed;
+    if (quotas.isPresent()) {
+      quotas.get().send(producer, message, send);
+    } else {
+      send.run();
+    }
   }
 
   /** Recounts all quotas, logs those that are newly reached, and returns whether any is reached. */

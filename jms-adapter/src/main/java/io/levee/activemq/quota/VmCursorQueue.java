@@ -10,6 +10,7 @@ import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.DestinationFilter;
+import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.command.Message;
 
 /**
@@ -43,6 +44,15 @@ final class VmCursorQueue extends DestinationFilter {
       }
     }
     super.send(producer, message);
+  }
+
+  /** The broker purges only a queue that is not wrapped, and nothing else frees its memory. */
+  @Override
+  public void dispose(ConnectionContext context) throws IOException {
+    if (DestinationSettings.base(this).orElseThrow() instanceof Queue queue) {
+      queue.getMessages().clear();
+    }
+    super.dispose(context);
   }
 
   private void awaitRoom(ConnectionContext context) throws Exception {

@@ -66,7 +66,7 @@ final class LoggedTopic extends Topic {
   /** A plain topic checks the store limit only if it has durable subscriptions. */
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    StoreUsage usage = systemUsage.getStoreUsage();
+    StoreUsage usage = brokerService.getProducerSystemUsage().getStoreUsage(); // not a quota
     if (usage.isFull(getStoreUsageHighWaterMark())) {
       waitForSpace(
           producer.getConnectionContext(),

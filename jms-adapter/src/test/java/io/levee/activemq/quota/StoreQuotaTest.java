@@ -153,16 +153,18 @@ final class StoreQuotaTest extends FaultCase {
     broker.setUseJmx(true);
     broker.getManagementContext().setCreateConnector(false);
     start();
-    for (ActiveMQQueue queue : List.of(EU, US, FREE, FREE, DLQ)) {
+    ActiveMQQueue daily = new ActiveMQQueue("reports.daily");
+    ActiveMQQueue weekly = new ActiveMQQueue("reports.weekly");
+    for (ActiveMQQueue queue : List.of(daily, weekly, FREE, FREE, DLQ)) {
       sendTo(queue, "text");
     }
 
-    String orders = "queue://orders.>";
+    String reports = "queue://reports.>";
     String others = "queue://>,topic://>";
-    long ordersBytes = storedBytes(EU) + storedBytes(US);
-    assertThat(adapter.quotaLimits()).isEqualTo(Map.of(orders, 10L << 30, others, 1L << 30));
+    long reportsBytes = storedBytes(daily) + storedBytes(weekly);
+    assertThat(adapter.quotaLimits()).isEqualTo(Map.of(reports, 10L << 30, others, 1L << 30));
     assertThat(adapter.quotaUsage())
-        .isEqualTo(Map.of(orders, ordersBytes, others, storedBytes(FREE)));
+        .isEqualTo(Map.of(reports, reportsBytes, others, storedBytes(FREE)));
     MBeanServer server = ManagementFactory.getPlatformMBeanServer();
     ObjectName pattern = new ObjectName("*:brokerName=quotas,service=PersistenceAdapter,*");
     ObjectName view = server.queryNames(pattern, null).iterator().next();
@@ -170,7 +172,7 @@ final class StoreQuotaTest extends FaultCase {
     assertThat(((TabularData) server.getAttribute(view, "StoreQuotas")).values())
         .map(row -> List.of(((CompositeData) row).getAll(columns)))
         .containsExactlyInAnyOrder(
-            List.of(orders, orders, ordersBytes, 10L << 30),
+            List.of(reports, reports, reportsBytes, 10L << 30),
             List.of(others, "queue://free", storedBytes(FREE), 1L << 30),
             List.of(others, "queue://ActiveMQ.DLQ", storedBytes(DLQ), 1L << 30));
   }
@@ -186,7 +188,7 @@ final class StoreQuotaTest extends FaultCase {
         () ->
             adapter
                 .flowControlReasons()
-                .equals(Optional.of(Set.of(FlowControlReason.STORE_LIMIT))));
+                .equals(Optional.of(Set.of(FlowControlReason.STORE_QUOTA))));
     assertThat(log.lines())
         .filteredOn(line -> line.contains("queue://orders.> has reached its store quota"))
         .hasSize(1);
@@ -263,6 +265,69 @@ final class StoreQuotaTest extends FaultCase {
       session.unsubscribe(name);
       send.get();
     }
+  }
+
+  @Test
+  void sendThatATopicsQuotaBlocksDoesNotHoldUpOtherSends() throws Exception {
+    StoreQuota quota = oneMessageEach(null);
+    quota.setTopic("news");
+    startWith(quota);
+    ActiveMQTopic topic = new ActiveMQTopic("news");
+    Session session =
+        session("&jms.clientID=reader&jms.alwaysSyncSend=true", Session.AUTO_ACKNOWLEDGE);
+    session.createDurableSubscriber(topic, "s").close();
+    sendTo(topic, "first");
+    Future<Void> send = blockedSend(topic, "second");
+
+    // This needs the topic's lock, as the scheduler and dead letters do.
+    session
+        .createProducer(topic)
+        .send(session.createTextMessage(), DeliveryMode.NON_PERSISTENT, 4, 0);
+    broker.getSystemUsage().setSendFailIfNoSpaceAfterTimeout(1);
+    assertRefused(topic);
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    assertRefused(topic);
+
+    assertThat(send).isNotDone();
+    session.unsubscribe("s");
+    send.get();
+  }
+
+  @Test
+  void inactivitySweepKeepsAnEmptyQueueInWhichASendWaits() throws Exception {
+    policy.setGcInactiveDestinations(true);
+    policy.setInactiveTimeoutBeforeGC(1);
+    broker.setSchedulePeriodForDestinationPurge(10);
+    startWith(shared("orders.>", "1"));
+    sendTo(EU, "first");
+    Session session = session("", Session.AUTO_ACKNOWLEDGE);
+    FutureTask<Void> send =
+        new FutureTask<>(
+            () -> {
+              session.createProducer(null).send(US, session.createTextMessage("second"));
+              return null;
+            });
+    new Thread(send).start();
+    until(
+        () -> log.lines().stream().filter(line -> line.contains("orders.us is kept")).count() > 1);
+
+    var consumer = session("", Session.AUTO_ACKNOWLEDGE).createConsumer(US);
+    assertThat(drain(broker, EU)).containsExactly("first");
+    send.get();
+    assertThat(consumer.receive().getBody(String.class)).isEqualTo("second");
+  }
+
+  @Test
+  void deletingAQueueWithAVmCursorFreesItsMemory() throws Exception {
+    policy.setPendingQueuePolicy(new VMPendingQueueMessageStoragePolicy());
+    broker.setAdvisorySupport(false);
+    startWith(oneMessageEach("orders.>"));
+    sendTo(EU, "first");
+    assertThat(broker.getSystemUsage().getMemoryUsage().getUsage()).isPositive();
+
+    broker.removeDestination(EU);
+
+    assertThat(broker.getSystemUsage().getMemoryUsage().getUsage()).isZero();
   }
 
   @Test
