@@ -197,13 +197,10 @@ final class RemovalInTransactionTest extends RemovalCase {
       client.session.createProducer(QUEUE).close(); // a round trip
     }
 
-    for (int sweep = 0; sweep < 3; sweep++) {
-      broker.getDestination(OTHER);
-      until(() -> !broker.getRegionBroker().getDestinationMap().containsKey(OTHER));
-    }
+    String kept = ".* INFO .*" + QUEUE + " is kept, .*";
+    until(() -> log.lines().stream().filter(line -> line.matches(kept)).count() >= 3);
     client.commit();
 
-    assertThat(log.lines()).anyMatch(line -> line.matches(".* INFO .*" + QUEUE + " is kept, .*"));
     assertThat(drain()).containsExactly("kept");
     until(() -> !broker.getRegionBroker().getDestinationMap().containsKey(QUEUE));
   }
