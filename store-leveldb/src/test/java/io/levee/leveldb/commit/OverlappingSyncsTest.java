@@ -398,7 +398,9 @@ final class OverlappingSyncsTest {
         if (holding) {
           CompletableFuture<Void> sync = new CompletableFuture<>();
           syncs.add(sync);
-          sync.join();
+          if (holding) { // otherwise closeStore may have missed this one
+            sync.join();
+          }
         }
         write.confirm();
       };
