@@ -40,7 +40,7 @@ public final class Documents {
   }
 
   /** The source file of this module's test resource {@code name}. */
-  static Path resource(String name) {
+  public static Path resource(String name) {
     return Path.of(System.getProperty("basedir", ""), "src/test/resources", name);
   }
 

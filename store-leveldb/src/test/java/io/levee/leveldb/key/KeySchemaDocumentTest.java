@@ -28,6 +28,7 @@ import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -37,11 +38,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * What {@code docs/internals/key-schema.md} says of keys is what the code does. With the system
- * property {@code levee.docs.update} the example is written into the document, not compared.
+ * property {@code levee.docs.update} the example is written into {@code key-schema-example.md}, not
+ * compared.
  */
 class KeySchemaDocumentTest {
 
   private static final String NAME = "internals/key-schema.md";
+  private static final Path EXAMPLE = Documents.resource("key-schema-example.md");
   private static final String BEGIN = "\n<!-- the dump -->\n```text\n";
   private static final String END = "```\n";
 
@@ -79,7 +82,7 @@ class KeySchemaDocumentTest {
 
   @Test
   void theExampleIsWhatTheStoreWrites() throws IOException {
-    String document = Documents.text(NAME);
+    String document = Files.readString(EXAMPLE);
     int from = document.indexOf(BEGIN) + BEGIN.length();
     int end = document.indexOf(END, from);
     String dump = dumpOfTheExample();
@@ -87,8 +90,7 @@ class KeySchemaDocumentTest {
     assertThat(KeyFamily.values())
         .allSatisfy(family -> assertThat("\n" + dump).contains("\n" + family.name() + " "));
     if (Boolean.getBoolean("levee.docs.update")) {
-      Files.writeString(
-          Documents.path(NAME), document.substring(0, from) + dump + document.substring(end));
+      Files.writeString(EXAMPLE, document.substring(0, from) + dump + document.substring(end));
     } else {
       assertThat(document.substring(from, end)).isEqualTo(dump);
     }
