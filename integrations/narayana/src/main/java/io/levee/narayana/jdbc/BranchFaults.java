@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Collects what went wrong in one branch, and decides whether the database is to blame. */
@@ -31,8 +32,12 @@ final class BranchFaults {
   private static final Set<Integer> MARIADB_READ_ONLY = Set.of(1290, 1836);
   private static final int MARIADB_LOCK_TIMEOUT = 1205;
 
+  /** Error 1290 names the option that forbids a statement, which can also be another. */
+  private static final Pattern READ_ONLY_OPTION = Pattern.compile("read[-_]only");
+
   private final String database;
   private final Dialect dialect;
+  private final boolean connectedReadOnly;
   private final DatabaseHealth health;
   private final long beginNanos;
   private long waitedNanos;
@@ -46,9 +51,10 @@ final class BranchFaults {
   private boolean troubledAtEnd;
 
   /** {@code beginNanos} is the time before the connection was borrowed. */
-  BranchFaults(String database, Dialect dialect, DatabaseHealth health, long beginNanos) {
+  BranchFaults(String database, Session session, DatabaseHealth health, long beginNanos) {
     this.database = database;
-    this.dialect = dialect;
+    this.dialect = session.dialect();
+    this.connectedReadOnly = session.isReadOnly();
     this.health = health;
     this.beginNanos = beginNanos;
     this.waitedNanos = System.nanoTime() - beginNanos;
@@ -109,7 +115,7 @@ final class BranchFaults {
   /** Asks the server about errors that a job can also cause by itself, after the rollback. */
   synchronized void askServer(Connection connection) {
     try {
-      if (refusedWrite != null && Dialect.inspect(connection).isReadOnly()) {
+      if (refusedWrite != null && (wasReadOnly() || Dialect.inspect(connection).isReadOnly())) {
         serverFault = refusedWrite;
       } else if (fullTable != null && dialect.meansFullDisk(connection, fullTable)) {
         serverFault = fullTable;
@@ -117,6 +123,14 @@ final class BranchFaults {
     } catch (SQLException e) {
       note(e);
     }
+  }
+
+  /** The server may be writable again by the time it is asked. */
+  private boolean wasReadOnly() {
+    return connectedReadOnly
+        || (dialect == Dialect.MARIADB
+            && MARIADB_READ_ONLY.contains(refusedWrite.getErrorCode())
+            && READ_ONLY_OPTION.matcher(Objects.toString(refusedWrite.getMessage(), "")).find());
   }
 
   /** Returns why the server refuses the writes of every job. */

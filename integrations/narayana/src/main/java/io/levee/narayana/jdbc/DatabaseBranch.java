@@ -66,7 +66,7 @@ public final class DatabaseBranch extends NamedResource {
     this.networkTimeout = known.timeout();
     this.secondPhase = secondPhase;
     this.health = health;
-    this.faults = new BranchFaults(name, session.dialect(), health, beginNanos);
+    this.faults = new BranchFaults(name, session, health, beginNanos);
     this.connection = JdbcGuard.connection(this, pooled);
   }
 

@@ -159,6 +159,25 @@ final class MariaDbTest extends DatabaseEventsContract<MariaDbServer> {
   }
 
   @Test
+  void aWriteThatWasRefusedJustBeforeTheServerBecameWritableCostsNoAttempt() throws SQLException {
+    send(1);
+
+    consume(
+        (job, tx) -> {
+          execute("select 1");
+          admin(readOnlyStatement(runs.get() == 1));
+          try {
+            return book(job, tx);
+          } finally {
+            admin(readOnlyStatement(false));
+          }
+        });
+
+    assertBooked(1);
+    assertThat(runs).hasValue(2);
+  }
+
+  @Test
   void aFullTableIsAnOutageOnlyIfItIsOnDisk() throws SQLException {
     admin("create table scratch (n int) engine = memory max_rows = 10");
     send(1);

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -206,6 +207,38 @@ final class PostgresqlTest extends DatabaseEventsContract<PostgresServer> {
     send(1);
     consume(this::book);
     assertBooked(1);
+  }
+
+  @Test
+  void aWriteThatWasRefusedJustBeforeTheServerBecameWritableCostsNoAttempt() throws Exception {
+    admin("alter role blue reset default_transaction_read_only");
+    reloadWithReadOnly("on");
+    try {
+      restartWith(url());
+      send(1);
+
+      consume(
+          (job, tx) -> {
+            try {
+              return book(job, tx);
+            } finally {
+              reloadWithReadOnly("off");
+            }
+          });
+
+      assertBooked(1);
+      assertThat(runs.get()).isGreaterThan(1);
+    } finally {
+      reloadWithReadOnly("off");
+      restartWith(url());
+    }
+  }
+
+  /** Unlike a role's setting, the server's also changes the open sessions. */
+  private void reloadWithReadOnly(String value) throws SQLException {
+    admin("alter system set default_transaction_read_only = " + value);
+    admin("select pg_reload_conf()");
+    await().until(() -> admin("show default_transaction_read_only").equals(List.of(value)));
   }
 
   @Test
