@@ -9,6 +9,7 @@ import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Subscription;
 import org.apache.activemq.broker.region.cursors.PendingMessageCursor;
 import org.apache.activemq.broker.region.cursors.StoreQueueCursor;
+import org.apache.activemq.state.ConnectionState;
 import org.apache.activemq.usage.MemoryUsage;
 
 /** Applies the {@link MemoryBudget} to one queue's cache and pages. */
@@ -82,8 +83,13 @@ public final class QueueMemory {
     return true;
   }
 
+  /** A consumer in a transaction may have read all it has, and wait for more before it commits. */
   private static boolean isStarved(Subscription consumer) {
-    return consumer.getDispatchedQueueSize() == 0;
+    if (consumer.getDispatchedQueueSize() == 0) {
+      return true;
+    }
+    ConnectionState connection = consumer.getContext().getConnectionState();
+    return !consumer.isFull() && connection != null && !connection.getTransactionStates().isEmpty();
   }
 
   /**

@@ -116,6 +116,64 @@ final class MemoryBudgetTest extends FaultCase {
   }
 
   @Test
+  void aTransactionMayConsumeMoreThanItsQueuesShare() throws Exception {
+    startBroker();
+    Session stalled = connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE);
+    for (ActiveMQQueue queue : queues(2)) {
+      publish(queue, 0, 42);
+      stalled.createConsumer(queue);
+      await(() -> region(queue).getDestinationStatistics().getInflight().getCount() == 42);
+    }
+    publish(QUEUE, 0, 16);
+    Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
+    MessageConsumer consumer = batches.createConsumer(QUEUE);
+
+    for (int first = 0; first < 16; first += 8) { // the share is about 3 messages
+      expect(consumer, first, first + 8);
+      batches.commit();
+    }
+
+    assertThat(memoryPercent()).isBetween(80, 86);
+  }
+
+  @Test
+  void subscribersOfAWildcardGetTheirPrefetchInOrder() throws Exception {
+    startBroker();
+    ActiveMQTopic all = new ActiveMQTopic("events.>");
+    Session subscriber = connect("subscriber").createSession(Session.SESSION_TRANSACTED);
+    subscriber.createDurableSubscriber(all, "s").close();
+    publish(new ActiveMQTopic("events.a"), 0, 35);
+    publish(new ActiveMQTopic("events.b"), 100, 135);
+
+    MessageConsumer consumer = subscriber.createDurableSubscriber(all, "s");
+    int[] next = {0, 100};
+    for (int i = 0; i < 70; i++) {
+      int number = receive(consumer);
+      assertThat(number).isEqualTo(next[number / 100]++);
+    }
+    subscriber.commit();
+
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void aBrokerWithoutStatisticsLeavesRoomToo() throws Exception {
+    broker.setEnableStatistics(false);
+    startBroker();
+    List<ActiveMQQueue> queues = queues(5);
+
+    for (ActiveMQQueue queue : queues) {
+      publish(queue, 0, 40);
+    }
+
+    assertFlows();
+    for (ActiveMQQueue queue : queues) {
+      assertDelivers(queue, 0, 40);
+    }
+    assertNothingIsLeft();
+  }
+
+  @Test
   void aPrioritizedQueueCachesAsMuchAsOnKahaDb() throws Exception {
     policy.setPrioritizedMessages(true);
     startBroker();
