@@ -55,6 +55,7 @@ final class RaftServers {
     Parameters parameters = new Parameters();
     RaftProperties properties = RatisSettings.of(node.options(), storage, campaignLate);
     node.security().configure(properties, parameters);
+    GatedRpcType.install(node.threads("request"), properties, parameters);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
