@@ -2,32 +2,51 @@ package io.levee.perf;
 
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.perf.MessageCosts.Counters;
+import io.levee.perf.contest.SyncDelays;
+import io.levee.perf.process.Build;
 import io.levee.perf.process.DiskCounters;
 import io.levee.perf.process.Processes;
 import io.levee.perf.process.TcpTraffic;
 import io.levee.perf.result.Spread;
+import io.levee.perf.result.SyncDelay;
 import io.levee.perf.work.Done;
 import io.levee.perf.work.RemoteLoad;
 import io.levee.store.cluster.Peer;
+import io.levee.testkit.process.Launcher;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
-/** Compares three replicated brokers on this machine with one broker on a single store. */
+/**
+ * Compares three replicated brokers on this machine with one broker on a single store, or with
+ * three of another build.
+ */
 @Command(
     name = "replication",
-    description = "Measures three nodes against one, and the cost of a message.")
+    description = "Measures three nodes against one or another build, and the cost of a message.")
 final class ReplicationScenario extends Scenario {
 
   /** What the clients do. */
   enum Load {
+    /** One producer and one consumer, with a transaction for each message. */
+    ONE,
+    /** A few producers and one consumer, without transactions. */
+    FEW,
     /** Producers and consumers, without transactions. */
     FLOW,
     /** Producers and consumers, in transactions. */
@@ -37,6 +56,8 @@ final class ReplicationScenario extends Scenario {
   }
 
   private static final double MIN_RATIO = 0.2;
+  private static final int MAX_NETWORK_DELAY_MILLIS = 100;
+  private static final int FEW_PRODUCERS = 4;
   private static final int CONSUMERS = 8;
   private static final int BATCH_CLIENTS = 8;
   private static final int BATCH_SIZE = 100;
@@ -50,7 +71,8 @@ final class ReplicationScenario extends Scenario {
       paramLabel = "LOAD",
       description =
           "flow: with 8 consumers. batch: 8 producers and 8 consumers, in transactions of 100."
-              + " send: without consumers.",
+              + " send: without consumers. one: 1 producer and 1 consumer, in transactions of 1."
+              + " few: 4 producers and 1 consumer.",
       defaultValue = "flow,batch,send")
   private List<Load> loads;
 
@@ -75,6 +97,30 @@ final class ReplicationScenario extends Scenario {
       defaultValue = "24")
   private double warmUpSeconds;
 
+  @Option(
+      names = "--sync-delay",
+      paramLabel = "DELAY",
+      description = "Added to each sync of the brokers, as in overlap-2ms. Needs a C compiler.",
+      converter = SyncDelayConverter.class,
+      defaultValue = "none")
+  private SyncDelay syncDelay;
+
+  @Option(
+      names = "--network-delay",
+      paramLabel = "MILLIS",
+      description =
+          "Added between the nodes, in each direction. The relay's CPU time counts as the"
+              + " clients'.",
+      defaultValue = "0")
+  private double networkDelayMillis;
+
+  @Option(
+      names = "--baseline",
+      paramLabel = "CHECKOUT",
+      description = "Compares with three nodes of this built checkout, instead of with one node.",
+      showDefaultValue = Visibility.NEVER)
+  private Optional<Path> baseline = Optional.empty();
+
   @Mixin private BrokerOptions brokers;
 
   @Override
@@ -82,60 +128,125 @@ final class ReplicationScenario extends Scenario {
     require(
         producers >= 1 && rounds >= 1 && seconds > 0 && warmUpSeconds > 0 && bodyBytes >= 0,
         "--producers, --rounds, --seconds and --warm-up must be positive, and --bytes at least 0.");
-    try (BrokerCluster single = brokers.single(workplace.fresh("single")).build();
-        BrokerCluster replicated = brokers.replicated(workplace.fresh("replicated")).build()) {
+    require(
+        networkDelayMillis >= 0 && networkDelayMillis <= MAX_NETWORK_DELAY_MILLIS,
+        "--network-delay must be from 0 to " + MAX_NETWORK_DELAY_MILLIS + " ms.");
+    UnaryOperator<Launcher> disk = SyncDelays.preload(syncDelay, workplace.fresh("sync-delay"));
+    try (DelayedNetwork network =
+            new DelayedNetwork(Duration.ofNanos(Math.round(networkDelayMillis * 1e6)));
+        BrokerCluster reference = reference(workplace).launchers(disk).build();
+        BrokerCluster replicated = replicated(workplace, "replicated").launchers(disk).build()) {
       try {
-        Side one = new Side(single, single.start());
-        Side three = new Side(replicated, replicated.start());
-        replicated.awaitCaughtUp();
+        Side other = start(reference, network);
+        Side three = start(replicated, network);
         double warmUp = warmUpSeconds;
         for (Load load : loads) {
-          compare(load, one, three, warmUp);
+          compare(load, other, three, warmUp);
           warmUp = warmUpSeconds / 4;
         }
         metric("replicated_peak_rss", three.peakResidentBytes() / 0x1p20, "MiB");
       } catch (Exception e) {
-        BrokerOptions.printLogs(single);
+        BrokerOptions.printLogs(reference);
         BrokerOptions.printLogs(replicated);
         throw e;
       }
     }
   }
 
-  private void compare(Load load, Side one, Side three, double warmUp) throws Exception {
+  private ClusterBuilder reference(Workplace workplace) throws IOException {
+    if (baseline.isEmpty()) {
+      return brokers.single(workplace.fresh("single"));
+    }
+    return replicated(workplace, "baseline")
+        .classPath(Build.ofCheckout(baseline.get()).classPath());
+  }
+
+  private ClusterBuilder replicated(Workplace workplace, String name) {
+    ClusterBuilder builder = brokers.replicated(workplace.fresh(name));
+    return networkDelayMillis > 0
+        ? builder.adapter("replicationBindAddress", DelayedNetwork.NODE_HOST)
+        : builder;
+  }
+
+  private Side start(BrokerCluster cluster, DelayedNetwork network) throws Exception {
+    boolean replicates = cluster.nodes().size() > 1;
+    boolean relayed = replicates && networkDelayMillis > 0;
+    if (relayed) {
+      network.relay(cluster.peers());
+    }
+    Side side = new Side(cluster, cluster.start(), relayed);
+    if (replicates) {
+      cluster.awaitCaughtUp();
+    }
+    return side;
+  }
+
+  private void compare(Load load, Side other, Side three, double warmUp) throws Exception {
     RemoteLoad.Shape shape = shape(load);
     String name = shape.queue();
     print(
-        "%s: %d producers and %d consumers, on one node and on three:",
-        name, shape.producers(), shape.consumers());
-    MessageCosts single = new MessageCosts(0);
+        "%s: %d producers and %d consumers, on %s:",
+        name,
+        shape.producers(),
+        shape.consumers(),
+        baseline.isPresent() ? "the baseline and on this build" : "one node and on three");
+    MessageCosts reference = new MessageCosts(other.followers().size());
     MessageCosts replicated = new MessageCosts(three.followers().size());
-    List<Double> ratio = new ArrayList<>();
-    try (RemoteLoad onOne = new RemoteLoad(one.leader().url(), shape);
+    List<Double> ratios = new ArrayList<>();
+    try (RemoteLoad onOther = new RemoteLoad(other.leader().url(), shape);
         RemoteLoad onThree = new RemoteLoad(three.leader().url(), shape)) {
-      one.run(onOne, warmUp);
-      three.run(onThree, 3 * warmUp);
+      if (baseline.isPresent()) {
+        // Together, so that one cluster's compilers use the time in which the other waits.
+        FutureTask<Done> second = new FutureTask<>(() -> other.run(onOther, 3 * warmUp));
+        new Thread(second, "warm-up").start();
+        three.run(onThree, 3 * warmUp);
+        second.get();
+      } else {
+        other.run(onOther, warmUp);
+        three.run(onThree, 3 * warmUp);
+      }
       for (int round = 0; round < rounds; round++) {
-        one.measure(onOne, seconds, single);
+        // The order alternates, so that a drift favours neither side.
+        if (round % 2 == 0) {
+          other.measure(onOther, seconds, reference);
+        }
         three.measure(onThree, seconds, replicated);
-        ratio.add(replicated.lastRate() / single.lastRate());
+        if (round % 2 == 1) {
+          other.measure(onOther, seconds, reference);
+        }
+        ratios.add(replicated.lastRate() / reference.lastRate());
         print(
             "  %,.0f and %,.0f messages/s: %.2f times",
-            single.lastRate(), replicated.lastRate(), ratio.get(round));
+            reference.lastRate(), replicated.lastRate(), ratios.get(round));
       }
     }
-    single.report(name + "_single_", this);
+    reference.report(name + (baseline.isPresent() ? "_baseline_" : "_single_"), this);
     replicated.report(name + "_replicated_", this);
-    if (load == Load.BATCH) {
-      metric(name + "_replicated_to_single", Spread.over(ratio).median(), "times");
+    double median = Spread.over(ratios).median();
+    if (baseline.isPresent()) {
+      reportAgainstBaseline(name, ratios);
+    } else if (load == Load.FLOW || load == Load.SEND) {
+      atLeast(name + "_replicated_to_single", median, MIN_RATIO, "times");
     } else {
-      atLeast(name + "_replicated_to_single", Spread.over(ratio).median(), MIN_RATIO, "times");
+      metric(name + "_replicated_to_single", median, "times");
     }
+  }
+
+  /** Reports the geometric mean of the rounds' ratios. One round has no standard error. */
+  void reportAgainstBaseline(String load, List<Double> ratios) {
+    int count = ratios.size();
+    double mean = ratios.stream().mapToDouble(Math::log).sum() / count;
+    double squares = ratios.stream().mapToDouble(each -> Math.pow(Math.log(each) - mean, 2)).sum();
+    double ratio = Math.exp(mean);
+    metric(load + "_replicated_to_baseline", ratio, "times");
+    metric(load + "_standard_error", ratio * Math.sqrt(squares / (count - 1) / count), "times");
   }
 
   private RemoteLoad.Shape shape(Load load) {
     String queue = load.name().toLowerCase(Locale.ROOT);
     return switch (load) {
+      case ONE -> new RemoteLoad.Shape(queue, 1, 1, 1, bodyBytes);
+      case FEW -> new RemoteLoad.Shape(queue, FEW_PRODUCERS, 1, 0, bodyBytes);
       case FLOW -> new RemoteLoad.Shape(queue, producers, CONSUMERS, 0, bodyBytes);
       case BATCH ->
           new RemoteLoad.Shape(queue, BATCH_CLIENTS, BATCH_CLIENTS, BATCH_SIZE, bodyBytes);
@@ -143,8 +254,19 @@ final class ReplicationScenario extends Scenario {
     };
   }
 
+  static final class SyncDelayConverter implements ITypeConverter<SyncDelay> {
+    @Override
+    public SyncDelay convert(String name) {
+      try {
+        return SyncDelay.parse(name);
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(e.getMessage());
+      }
+    }
+  }
+
   /** One of the two clusters. The clients use no failover, so a change of leader fails the run. */
-  private record Side(BrokerCluster cluster, BrokerProcess leader) {
+  private record Side(BrokerCluster cluster, BrokerProcess leader, boolean relayed) {
 
     List<BrokerProcess> followers() {
       return cluster.others(leader);
@@ -171,13 +293,14 @@ final class ReplicationScenario extends Scenario {
 
     private Counters counters() throws IOException, InterruptedException {
       Path directory = leader.directory();
+      long peerBytes = TcpTraffic.bytes(cluster.peers().stream().map(Peer::port).toList());
       return new Counters(
           cpuNanos(List.of(leader)),
           cpuNanos(followers()),
           Processes.cpuNanos(List.of(ProcessHandle.current())),
           DiskCounters.writtenBytesAfterSync(directory),
           DiskCounters.flushes(directory),
-          TcpTraffic.bytes(cluster.peers().stream().map(Peer::port).toList()),
+          relayed ? peerBytes / 2 : peerBytes, // the relay listens on the same ports
           TcpTraffic.bytes(List.of(URI.create(leader.url()).getPort())));
     }
 

@@ -88,6 +88,17 @@ class ClusterScenariosTest {
         .contains("\"peer_network\": 2200.0", "\"client_network\": 1100.0");
   }
 
+  @Test
+  void theRatioToABaselineIsAGeometricMeanWithItsStandardError() {
+    ReplicationScenario replication = new ReplicationScenario();
+    replication.reportAgainstBaseline("a", List.of(1.0, 4.0));
+    replication.reportAgainstBaseline("b", List.of(1.0));
+
+    assertThat(replication.json())
+        .contains("\"a_replicated_to_baseline\": 2.0", "\"a_standard_error\": 1.386")
+        .contains("\"b_replicated_to_baseline\": 1.0", "\"b_standard_error\": null");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -100,6 +111,9 @@ class ClusterScenariosTest {
         "replication --seconds=NaN",
         "replication --warm-up=0",
         "replication --loads=drain",
+        "replication --network-delay=-1",
+        "replication --network-delay=NaN",
+        "replication --sync-delay=2",
         "replication --adapter=peers"
       })
   void anInvalidOptionIsAUsageError(String command) {

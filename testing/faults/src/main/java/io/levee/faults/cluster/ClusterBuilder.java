@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.activemq.store.PersistenceAdapter;
 
@@ -41,6 +42,7 @@ public final class ClusterBuilder {
   private String classPath = System.getProperty("java.class.path");
   private Function<String, String> hosts = id -> "127.0.0.1";
   private Function<String, List<String>> wrappers = id -> List.of();
+  private UnaryOperator<Launcher> launchers = UnaryOperator.identity();
   private Function<String, Path> directories;
 
   ClusterBuilder(Path directory) {
@@ -127,6 +129,12 @@ public final class ClusterBuilder {
     return this;
   }
 
+  /** Changes each node's command, such as its environment. */
+  public ClusterBuilder launchers(UnaryOperator<Launcher> change) {
+    launchers = change;
+    return this;
+  }
+
   /** Sets each node's data directory, by node id. */
   public ClusterBuilder directories(Function<String, Path> byId) {
     directories = byId;
@@ -169,6 +177,7 @@ public final class ClusterBuilder {
     // A killed JVM leaves its temporary files behind.
     options.add("-Djava.io.tmpdir=" + directory);
     options.addAll(jvmOptions);
-    return Launcher.java(classPath, options, BrokerMain.class).wrapper(wrappers.apply(id));
+    return launchers.apply(
+        Launcher.java(classPath, options, BrokerMain.class).wrapper(wrappers.apply(id)));
   }
 }
