@@ -7,7 +7,8 @@ import java.util.Optional;
  * sync of an earlier one is still running.
  *
  * <p>Batches are confirmed in the order in which they were begun. The engine's own {@code get} and
- * {@code scan} see a batch only once it is confirmed; those of this interface see it at once.
+ * {@code scan} see a batch only once it is confirmed or, in a cluster, committed by a majority.
+ * Those of this interface see it at once.
  */
 public interface WritePipeline {
 

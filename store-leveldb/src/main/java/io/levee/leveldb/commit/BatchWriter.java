@@ -4,6 +4,7 @@ import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
+import io.levee.engine.RoundTrips;
 import io.levee.engine.WritePipeline;
 import io.levee.engine.WritePipeline.PendingWrite;
 import io.levee.leveldb.change.Image;
@@ -30,6 +31,7 @@ final class BatchWriter {
 
   private final Engine engine;
   private final Optional<WritePipeline> pipeline;
+  private final boolean remote;
   private final Image image;
   private final PendingView pending;
   private final FlushPolicy flushing;
@@ -43,6 +45,7 @@ final class BatchWriter {
     this.pending = pending;
     this.flushing = flushing;
     this.pipeline = engine.pipeline();
+    this.remote = engine.service(RoundTrips.class).isPresent();
   }
 
   /** Writes the first batch of a new store. */
@@ -71,6 +74,11 @@ final class BatchWriter {
     return sync;
   }
 
+  /** Whether such a write waits for a sync, on this machine or on others. */
+  boolean waits(boolean sync) {
+    return sync || remote;
+  }
+
   /**
    * Writes what is pending. May turn entries of {@code planned} into refusals on a full disk.
    *
@@ -92,7 +100,7 @@ final class BatchWriter {
     flushing.wrote(planned.size(), sync, begin);
     writes.incrementAndGet();
     return written(
-        planned, touched, keys, write, sync ? OptionalLong.of(begin) : OptionalLong.empty());
+        planned, touched, keys, write, waits(sync) ? OptionalLong.of(begin) : OptionalLong.empty());
   }
 
   /**

@@ -18,7 +18,7 @@ final class CommitGroup {
    *
    * @param keys the keys of its batch; none if the group changed nothing
    * @param durable whether it and all earlier groups are synced once it is confirmed
-   * @param syncBegunNanos when its write began, if that write syncs
+   * @param syncBegunNanos when its write began, if that write waits for a sync
    */
   record Written(
       List<PlannedCommit> planned,

@@ -4,6 +4,7 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.ForwardingEngine;
 import io.levee.engine.KeyRange;
+import io.levee.engine.RoundTrips;
 import io.levee.engine.ScanVisitor;
 import io.levee.engine.WritePipeline;
 import io.levee.leveldb.change.Image;
@@ -35,9 +36,9 @@ import org.slf4j.LoggerFactory;
  * two thread wake-ups take longer than the work. Either thread holds {@link #writerLock}, which
  * guards the image, the planner and the writer.
  *
- * <p>On a fast disk, that thread also syncs and publishes the group. On a slow one, the group
- * enters the {@link GroupPipeline} after its write, and is synced and published without the lock:
- * by the caller, or by a sync thread.
+ * <p>On a fast disk, that thread also syncs and publishes the group. On a slow one, or with a slow
+ * round trip to other nodes, the group enters the {@link GroupPipeline} after its write, and is
+ * synced and published without the lock: by the caller, or by a sync thread.
  *
  * <p>A rejected transaction fails alone and the rest of its group commits. When a write fails, its
  * outcome is unknown: the store rejects everything from then on, and the image is discarded with
@@ -85,13 +86,22 @@ public final class Committer implements Runnable {
     this.flushing = new FlushPolicy(settings.flushCommits(), settings.flushIntervalMillis());
     this.planner = new CommitPlanner(planned, image, pending, settings, readOnly);
     this.writer = new BatchWriter(engine, image, pending, flushing);
-    this.pipeline =
-        new GroupPipeline(
-            writes.isPresent(), engine.service(SyncPolicy.class).orElseGet(SyncPolicy::new));
+    this.pipeline = new GroupPipeline(writes.isPresent(), syncPolicy(engine));
     this.failStop = new FailStop(queue, visible);
     this.publisher = new CommitPublisher(visible, image, observer, measures);
     this.thread = new Thread(this, "levee-committer");
     thread.setDaemon(true);
+  }
+
+  private static SyncPolicy syncPolicy(Engine engine) {
+    return engine
+        .service(SyncPolicy.class)
+        .or(
+            () ->
+                engine
+                    .service(RoundTrips.class)
+                    .map(trips -> SyncPolicy.forRoundTrips(trips.maxInFlight())))
+        .orElseGet(SyncPolicy::new);
   }
 
   private static Thread syncThread(Runnable work) {
@@ -356,7 +366,7 @@ public final class Committer implements Runnable {
 
   private void write(CommitGroup group, List<PlannedCommit> planned) {
     boolean sync = writer.wantsSync(planned);
-    boolean pipelined = !pipeline.isEmpty() || (sync && pipeline.overlaps());
+    boolean pipelined = !pipeline.isEmpty() || (writer.waits(sync) && pipeline.overlaps());
     group.written(writer.write(planned, sync, pipelined), pipelined);
   }
 

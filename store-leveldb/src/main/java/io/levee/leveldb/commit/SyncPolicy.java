@@ -21,7 +21,10 @@ final class SyncPolicy {
 
   private static final int MIN_BACKOFF_WINDOWS = 4;
   private static final int MAX_BACKOFF_WINDOWS = 512;
+  private static final int REMEASURE_WINDOWS = 32;
 
+  private final int maxSyncs;
+  private final long remeasureWindows;
   private final long[] window = new long[WINDOW];
   private int samples;
   private int overlapped;
@@ -30,8 +33,26 @@ final class SyncPolicy {
   private boolean overlaps;
   private boolean forced;
   private long aloneNanos;
+  private long windowsSinceAlone;
   private int backoffWindows;
   private int windowsToSkip;
+
+  SyncPolicy() {
+    this(MAX_SYNCS, Long.MAX_VALUE);
+  }
+
+  private SyncPolicy(int maxSyncs, long remeasureWindows) {
+    this.maxSyncs = maxSyncs;
+    this.remeasureWindows = remeasureWindows;
+  }
+
+  /**
+   * Returns the policy of a cluster. Its first commits are slow until the JIT has compiled them,
+   * and against that time no later commit would seem to queue. So it keeps measuring single ones.
+   */
+  static SyncPolicy forRoundTrips(int maxInFlight) {
+    return new SyncPolicy(maxInFlight, REMEASURE_WINDOWS);
+  }
 
   /** Returns a policy that overlaps on any disk. A test's engine offers it as a service. */
   static SyncPolicy alwaysOverlapping() {
@@ -42,12 +63,12 @@ final class SyncPolicy {
 
   /** How many groups may be written and unconfirmed at once. */
   int depth() {
-    return overlaps || forced ? MAX_SYNCS : 1;
+    return overlaps || forced ? maxSyncs : 1;
   }
 
   /** The time between two starts that spreads the syncs evenly. */
   long spacingNanos() {
-    return aloneNanos / MAX_SYNCS;
+    return aloneNanos / maxSyncs;
   }
 
   /** Records a synced write, from its start to its confirmation. Call in log order. */
@@ -73,6 +94,7 @@ final class SyncPolicy {
   private void decide(long fastestNanos, long medianNanos) {
     if (overlapped < WINDOW / 4) {
       aloneNanos = medianNanos;
+      windowsSinceAlone = 0;
     } else if (4 * queued >= 3 * overlapped) {
       // Larger groups are better on such a disk. It may change, so try again later.
       backoffWindows =
@@ -81,6 +103,9 @@ final class SyncPolicy {
     } else {
       backoffWindows /= 2;
       aloneNanos = Math.min(aloneNanos, medianNanos);
+      if (++windowsSinceAlone >= remeasureWindows) {
+        windowsToSkip = 1;
+      }
     }
     if (fastestNanos < SLOW_SYNC_NANOS) {
       windowsToSkip = Math.max(windowsToSkip, FAST_DISK_WINDOWS);

@@ -63,6 +63,32 @@ final class SyncPolicyTest {
     assertThat(overlappedShare(2 * MILLI, false, 0.25)).isGreaterThan(0.85);
   }
 
+  @Test
+  void aClusterOverlapsIfItsRoundTripTakesAsLongAsASync() {
+    assertThat(overlappedShareOfACluster(2 * MILLI, 2 * MILLI)).isGreaterThan(0.95);
+  }
+
+  @Test
+  void aClusterRarelyOverlapsOnASlowDiskAlthoughItsFirstCommitsWereSlower() {
+    assertThat(overlappedShareOfACluster(MILLI / 5, 10 * MILLI)).isLessThan(0.05);
+  }
+
+  /** A busy leader, and a follower that syncs one batch at a time. */
+  private double overlappedShareOfACluster(long roundTripNanos, long syncNanos) {
+    SyncPolicy cluster = SyncPolicy.forRoundTrips(2);
+    long beforeLastEnd = 0;
+    int overlapped = 0;
+    for (int i = 0; i < SYNCS; i++) {
+      overlapped += cluster.depth() == 2 ? 1 : 0;
+      long begin = cluster.depth() == 2 ? beforeLastEnd : lastEnd;
+      long cold = i < SyncPolicy.WINDOW ? 30 * MILLI : 0;
+      beforeLastEnd = lastEnd;
+      lastEnd = Math.max(begin + roundTripNanos + cold, lastEnd) + syncNanos;
+      cluster.synced(begin, lastEnd);
+    }
+    return (double) overlapped / SYNCS;
+  }
+
   private double overlappedShare(long syncNanos, boolean queues, double startInterval) {
     int overlapped = 0;
     for (int i = 0; i < SYNCS; i++) {

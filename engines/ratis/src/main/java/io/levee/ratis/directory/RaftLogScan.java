@@ -41,8 +41,8 @@ public final class RaftLogScan {
   private static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
   private static final int SECTOR = 512;
 
-  /** On a node that keeps up, one fsync covers a batch and at most a few empty commands. */
-  private static final int MAX_UNSYNCED = 3;
+  /** On a node that keeps up, one fsync covers two batches and a few empty commands. */
+  private static final int MAX_UNSYNCED = 4;
 
   private static final byte TERM_TAG = 0x08;
   private static final byte INDEX_TAG = 0x10;

@@ -77,7 +77,7 @@ final class LeaderStores {
         "Node {} is the leader in term {}. Opening the store.", node.self().id(), term.getAsLong());
     elected.run();
     member.followerSpace().learnFormats(member.raft().members());
-    Lease next = new Lease(member.raft(), node.self().id(), term.getAsLong());
+    Lease next = new Lease(member.raft()::submit, node.self().id(), term.getAsLong());
     lease = next;
     try {
       next.commit(new Command.Barrier(next.term()));

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * The right to submit commands in one term. It does not rest on a clock: Raft rejects the commands
@@ -15,13 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Lease {
 
-  private final RaftNode raft;
+  private final Function<Command, CompletableFuture<Long>> raft;
   private final String nodeId;
   private final long term;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
-  private final Map<Thread, CompletableFuture<Long>> pending = new ConcurrentHashMap<>();
+  private final Map<Object, CompletableFuture<Long>> pending = new ConcurrentHashMap<>();
 
-  Lease(RaftNode raft, String nodeId, long term) {
+  /** {@code raft} is {@link RaftNode#submit}. */
+  Lease(Function<Command, CompletableFuture<Long>> raft, String nodeId, long term) {
     this.raft = raft;
     this.nodeId = nodeId;
     this.term = term;
@@ -33,27 +35,43 @@ final class Lease {
 
   /** Returns when a majority has synced the command and this node has applied it. */
   void commit(Command command) {
+    await(submit(command));
+  }
+
+  /** As {@link RaftNode#submit}. The reply also fails when the lease ends. */
+  CompletableFuture<Long> submit(Command command) {
     requireValid();
-    CompletableFuture<Long> reply = raft.submit(command);
-    pending.put(Thread.currentThread(), reply);
+    CompletableFuture<Long> reply = raft.apply(command);
+    Object key = new Object();
+    pending.put(key, reply);
+    var unused = reply.whenComplete((index, failure) -> pending.remove(key));
+    if (ended.isDone()) {
+      failPending(); // end() may have missed the reply
+    }
+    return reply;
+  }
+
+  /** Waits for a reply, and ends the lease if that is a failure. Ignores interrupts. */
+  void await(CompletableFuture<Long> reply) {
     try {
-      requireValid(); // end() may have missed the reply
       reply.join();
     } catch (CompletionException e) {
       end("it no longer leads the cluster");
       throw takenOver(e.getCause());
-    } finally {
-      pending.remove(Thread.currentThread());
     }
   }
 
   /** Does not block, so Ratis's callbacks may call it. The first reason counts. */
   void end(String reason) {
     if (ended.complete("Node %s has ended term %d, because %s.".formatted(nodeId, term, reason))) {
-      pending
-          .values()
-          .forEach(reply -> reply.completeExceptionally(new IllegalStateException(reason)));
+      failPending();
     }
+  }
+
+  private void failPending() {
+    pending
+        .values()
+        .forEach(reply -> reply.completeExceptionally(new IllegalStateException(ended.join())));
   }
 
   boolean isValid() {

@@ -104,7 +104,11 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
-  /** Completes with the command's log index when it is applied here. Fails if that is unknown. */
+  /**
+   * Returns once Ratis has appended the command to its log, or has refused it; then the result has
+   * failed already. It completes with the command's log index when that is applied here, and fails
+   * if that is unknown.
+   */
   CompletableFuture<Long> submit(Command command) {
     long call = calls.incrementAndGet();
     RaftClientRequest request =

@@ -6,25 +6,40 @@ import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
 import io.levee.engine.RawEngine;
+import io.levee.engine.RoundTrips;
 import io.levee.engine.ScanVisitor;
+import io.levee.engine.WritePipeline;
 import io.levee.leveldb.engine.ClusterFormat;
 import io.levee.ratis.log.Command;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * The engine of the leader's store. A write goes through the Raft log, and a read goes to the local
- * engine. One batch is in flight at a time, while the committer collects the next group.
+ * engine, which has only committed batches.
+ *
+ * <p>A batch is planned on top of those in flight, so it must not commit unless they do. Raft
+ * ensures that for the entries that one term has appended, and a batch is void in any other term.
+ * But Ratis can refuse an entry and accept the next, as when a transfer of leadership fails. So
+ * nothing is submitted after a refusal.
  */
 final class ReplicatedEngine implements RawEngine {
+
+  /**
+   * A follower syncs each request on its own, one after another. So one batch can travel while
+   * another is synced, and a third would only queue.
+   */
+  static final int MAX_IN_FLIGHT = 2;
 
   private final Engine local;
   private final Lease lease;
   private final LongSupplier followersUsableBytes;
   private final ClusterFormat format;
+  private final Pipeline pipeline;
   private volatile long diskBytes;
   private volatile long usableDiskBytes;
 
@@ -34,6 +49,7 @@ final class ReplicatedEngine implements RawEngine {
     this.lease = lease;
     this.followersUsableBytes = followersUsableBytes;
     this.format = format;
+    this.pipeline = new Pipeline();
     this.diskBytes = local.diskBytes();
     this.usableDiskBytes = local.usableDiskBytes();
   }
@@ -41,6 +57,7 @@ final class ReplicatedEngine implements RawEngine {
   /** Every write is synced on a majority, so an empty one has nothing left to sync. */
   @Override
   public void write(Batch batch, Durability durability) {
+    pipeline.drain();
     if (batch.isEmpty()) {
       lease.requireValid();
       return;
@@ -51,6 +68,11 @@ final class ReplicatedEngine implements RawEngine {
       lease.commit(part);
       offset = part.end();
     }
+  }
+
+  @Override
+  public Optional<WritePipeline> pipeline() {
+    return Optional.of(pipeline);
   }
 
   @Override
@@ -135,11 +157,61 @@ final class ReplicatedEngine implements RawEngine {
 
   @Override
   public <T> Optional<T> service(Class<T> type) {
+    if (type == RoundTrips.class) {
+      return Optional.of(type.cast(new RoundTrips(MAX_IN_FLIGHT)));
+    }
     return type == ClusterFormat.class ? Optional.of(type.cast(format)) : local.service(type);
   }
 
   @Override
   public void close() {
     lease.end("its store was closed");
+  }
+
+  /** The guard runs one {@link #begin} or {@link #write} at a time, which protects the fields. */
+  private final class Pipeline implements WritePipeline {
+    private final UnconfirmedBatches unconfirmed = new UnconfirmedBatches(local);
+
+    /** Completes after all batches so far. A failure waits for the earlier ones, too. */
+    private CompletableFuture<Long> allApplied = CompletableFuture.completedFuture(0L);
+
+    private boolean refused;
+
+    /** Precedes a write that bypasses the pipeline, whose changes older copies would hide. */
+    void drain() {
+      lease.await(allApplied);
+      unconfirmed.dropAll();
+    }
+
+    @Override
+    public PendingWrite begin(Batch batch, Durability durability) {
+      if (batch.sizeBytes() > Command.MAX_PART_BYTES) {
+        write(batch, durability); // part by part, so that its size adds no memory here or in Ratis
+        return () -> {};
+      }
+      lease.requireValid();
+      UnconfirmedBatches.Copy copy = unconfirmed.add(batch);
+      if (!batch.isEmpty() && !refused) {
+        CompletableFuture<Long> reply =
+            lease.submit(Command.Part.of(lease.term(), batch.view(), 0));
+        refused = reply.isCompletedExceptionally();
+        allApplied = allApplied.thenCompose(earlier -> reply);
+      }
+      CompletableFuture<Long> applied = allApplied;
+      return () -> {
+        lease.await(applied);
+        unconfirmed.dropThrough(copy);
+      };
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) {
+      return read(() -> unconfirmed.get(key));
+    }
+
+    @Override
+    public boolean scan(KeyRange range, ScanVisitor visitor) {
+      return read(() -> unconfirmed.scan(range, visitor));
+    }
   }
 }

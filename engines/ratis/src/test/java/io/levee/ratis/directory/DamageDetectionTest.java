@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class DamageDetectionTest {
   private static final int FIRST = 126;
-  private static final int ENTRIES = 4;
+  private static final int ENTRIES = 5;
 
   @TempDir Path directory;
   private final List<Integer> ends = new ArrayList<>();
@@ -97,7 +97,7 @@ class DamageDetectionTest {
   @Test
   void aHoleIsATailOnlyIfOneFsyncCanCoverWhatFollows() throws IOException {
     byte[] late = Arrays.copyOf(segment, 4096);
-    Arrays.fill(late, ends.get(1), ends.get(2), (byte) 0);
+    Arrays.fill(late, ends.get(0), ends.get(1), (byte) 0);
     assertThat(scan(late, OptionalLong.empty()).tail()).isEqualTo(Tail.DAMAGED);
 
     byte[] early = Arrays.copyOf(segment, 4096);

@@ -52,7 +52,7 @@ final class NodeInternals {
               batch.delete(key);
               return true;
             });
-    Lease lease = new Lease(member.raft(), "test", member.raft().readyTerm().orElseThrow());
+    Lease lease = new Lease(member.raft()::submit, "test", member.raft().readyTerm().orElseThrow());
     lease.commit(new Command.Barrier(lease.term()));
     new ReplicatedEngine(engine(), lease, () -> Long.MAX_VALUE, this::format)
         .write(batch, Durability.SYNC);
