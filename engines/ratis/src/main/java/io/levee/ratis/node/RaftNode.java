@@ -397,6 +397,10 @@ final class RaftNode implements AutoCloseable {
     return division.getRaftConf().getLogEntryIndex();
   }
 
+  RaftServer.Division division() {
+    return division;
+  }
+
   RaftLog log() {
     return division.getRaftLog();
   }

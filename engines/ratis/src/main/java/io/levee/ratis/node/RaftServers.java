@@ -70,6 +70,9 @@ final class RaftServers {
             .setParameters(parameters)
             .build();
     try {
+      if (group != null) {
+        FollowerAppends.runInPlace(server.getDivision(group.getGroupId()));
+      }
       server.start();
       if (group != null) {
         PeerWatchdog.start(node, server, group.getGroupId());

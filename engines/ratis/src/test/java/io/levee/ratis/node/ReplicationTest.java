@@ -106,6 +106,21 @@ class ReplicationTest {
   }
 
   @Test
+  void aFollowerStartsNoThreadForAnAppend() {
+    send(leader.store(), "appended", "one");
+    cluster.awaitCaughtUp();
+    RaftNode follower = new NodeInternals(cluster.node(follower())).raft();
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+
+    FollowerAppends.chain(follower.division())
+        .get()
+        .defaultExecutor()
+        .execute(() -> thread.complete(Thread.currentThread()));
+
+    assertThat(thread).isCompletedWithValue(Thread.currentThread());
+  }
+
+  @Test
   void aDeposedStoreFailsWithTakenOver() {
     send(leader.store(), "deposed", "before");
     Replica former = cluster.node(leader.id());
