@@ -22,6 +22,7 @@ final class ManualRaft {
   private final ReplicaStore store;
   private final Queue<Entry> uncommitted = new ArrayDeque<>();
   private long index = -1;
+  private int mostUncommitted;
   private boolean holding = true;
   private boolean refuseNext;
 
@@ -38,6 +39,7 @@ final class ManualRaft {
     }
     Entry entry = new Entry(ByteBuffer.wrap(command.toBytes()), new CompletableFuture<>());
     uncommitted.add(entry);
+    mostUncommitted = Math.max(mostUncommitted, uncommitted.size());
     if (!holding) {
       commitNext();
     }
@@ -46,6 +48,15 @@ final class ManualRaft {
 
   synchronized void refuseNext() {
     refuseNext = true;
+  }
+
+  /** True from {@link #refuseNext} until the refusal. */
+  synchronized boolean willRefuse() {
+    return refuseNext;
+  }
+
+  synchronized int mostUncommitted() {
+    return mostUncommitted;
   }
 
   synchronized int uncommitted() {

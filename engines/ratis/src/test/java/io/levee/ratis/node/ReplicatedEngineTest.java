@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
@@ -222,7 +223,8 @@ final class ReplicatedEngineTest {
     openSlowStore();
     CompletableFuture<Receipt> first = send("1", 1);
     CompletableFuture<Receipt> second = send("2", 2);
-    CompletableFuture<Receipt> third = send("3", 2);
+    CompletableFuture<Receipt> third = send("3");
+    waitFor(() -> raft.uncommitted() > 2 || waitsIn("levee-committer", "GroupPipeline"));
     assertThat(Queues.bodies(store, "orders")).isEmpty();
 
     raft.commitNext();
@@ -234,12 +236,13 @@ final class ReplicatedEngineTest {
     raft.release();
     assertThat(third).succeedsWithin(LIMIT);
     assertThat(Queues.bodies(store, "orders")).containsExactly("1", "2", "3");
+    assertThat(raft.mostUncommitted()).isEqualTo(2);
   }
 
   @Test
   void theEndOfTheLeaseFailsEveryCommitAndTheNextStoreContinues() {
     openSlowStore();
-    List<CompletableFuture<Receipt>> commits = List.of(send("1", 1), send("2", 2), send("3", 2));
+    List<CompletableFuture<Receipt>> commits = List.of(send("1", 1), send("2", 2), send("3"));
 
     lease.end("a commit has waited too long");
 
@@ -249,15 +252,13 @@ final class ReplicatedEngineTest {
   }
 
   @Test
-  void aCommitThatRatisRefusesDoesNotPutTheOneBeforeItInDoubt() {
+  void aRefusalDoesNotFailACommitThatAlreadyAwaitsItsReply() {
     openSlowStore();
     CompletableFuture<Receipt> first = send("1", 1);
-    await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(2))
-        .until(ReplicatedEngineTest::aGroupAwaitsItsReply);
+    waitFor(() -> waitsIn("levee-sync", "Lease"));
     raft.refuseNext();
-    CompletableFuture<Receipt> refused = send("2", 1);
+    CompletableFuture<Receipt> refused = send("2");
+    waitFor(() -> !raft.willRefuse());
 
     raft.release();
 
@@ -273,22 +274,21 @@ final class ReplicatedEngineTest {
     List<CompletableFuture<Receipt>> commits = List.of(send("1", 1), send("2", 2));
     Thread closing = new Thread(store::close);
     closing.start();
-    await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(2))
-        .until(() -> closing.getState() == Thread.State.WAITING);
+    waitFor(() -> closing.getState() == Thread.State.WAITING);
 
     raft.release();
 
     commits.forEach(commit -> assertThat(commit).succeedsWithin(LIMIT));
-    await().atMost(LIMIT).pollInterval(Duration.ofMillis(2)).until(() -> !lease.isValid());
+    waitFor(() -> !lease.isValid());
   }
 
-  private static boolean aGroupAwaitsItsReply() {
+  private static boolean waitsIn(String threadName, String className) {
     return Thread.getAllStackTraces().entrySet().stream()
-        .filter(thread -> thread.getKey().getName().equals("levee-sync"))
+        .filter(thread -> thread.getKey().getName().equals(threadName))
+        .filter(thread -> thread.getValue().length > 0)
+        .filter(thread -> thread.getValue()[0].getMethodName().equals("park"))
         .flatMap(thread -> Arrays.stream(thread.getValue()))
-        .anyMatch(frame -> frame.getClassName().equals(Lease.class.getName()));
+        .anyMatch(frame -> frame.getClassName().endsWith("." + className));
   }
 
   private void openStore() {
@@ -317,19 +317,24 @@ final class ReplicatedEngineTest {
     assertThat(StoreCheck.faults(local)).isEmpty();
   }
 
-  private CompletableFuture<Receipt> send(String body, int inFlight) {
+  private CompletableFuture<Receipt> send(String body) {
     StoreTransaction transaction = store.begin();
     transaction.enqueue(QUEUE, Message.of(Bytes.EMPTY, Bytes.utf8(body)));
-    CompletableFuture<Receipt> commit = transaction.commitAsync(CommitDurability.BUFFERED);
+    return transaction.commitAsync(CommitDurability.BUFFERED);
+  }
+
+  private CompletableFuture<Receipt> send(String body, int inFlight) {
+    CompletableFuture<Receipt> commit = send(body);
     awaitUncommitted(inFlight);
     return commit;
   }
 
   private void awaitUncommitted(int entries) {
-    await()
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(2))
-        .until(() -> raft.uncommitted() == entries);
+    waitFor(() -> raft.uncommitted() == entries);
+  }
+
+  private static void waitFor(Callable<Boolean> condition) {
+    await().atMost(LIMIT).pollInterval(Duration.ofMillis(2)).until(condition);
   }
 
   private PendingWrite begin(String key, String value) {
