@@ -2,6 +2,7 @@ package io.levee.faults.cluster.swarm;
 
 import io.levee.faults.cluster.BrokerCluster;
 import io.levee.faults.cluster.BrokerProcess;
+import io.levee.faults.cluster.CampaignFailure;
 import io.levee.faults.cluster.ClusterBuilder;
 import io.levee.faults.cluster.ClusterCampaign;
 import io.levee.faults.cluster.DamagedFiles;
@@ -24,6 +25,20 @@ public final class ClusterSwarm implements ClusterCampaign {
   /** Enough for several Raft segments, store segments and index tables. */
   private static final int AGEING_CONFIRMATIONS = 600;
 
+  /** A broker lives for a few rounds, so loading and compiling its code are much of its work. */
+  private static final String[] SHORT_LIVED_JVM = {
+    "-Xms128m",
+    "-Xmn96m",
+    "-XX:C1MaxInlineSize=10",
+    "-XX:+UnlockDiagnosticVMOptions",
+    "-XX:-BytecodeVerificationRemote"
+  };
+
+  private static final String OVERLAPPED = "overlapped";
+
+  /** A shorter run may draw too few rounds that force overlap. */
+  private static final int ROUNDS_THAT_MUST_OVERLAP = 40;
+
   @Override
   public String name() {
     return "swarm";
@@ -45,7 +60,7 @@ public final class ClusterSwarm implements ClusterCampaign {
     ClusterBuilder builder =
         BrokerCluster.in(run.directory())
             .customizer(LogOnDataDisk.class)
-            .jvmOptions("-Xms128m")
+            .jvmOptions(SHORT_LIVED_JVM)
             .adapter("electionTimeoutMillis", Rig.ELECTION_TIMEOUT_MILLIS)
             .adapter("stallTimeoutMillis", STALL_TIMEOUT_MILLIS)
             .adapter("rejoinEmpty", true)
@@ -54,11 +69,12 @@ public final class ClusterSwarm implements ClusterCampaign {
             .adapter("scrubIntervalMillis", 5_000)
             .adapter("scrubRate", "32mb");
     ClassArchive classes = new ClassArchive(builder, run.directory().resolve("classes"));
+    Overlap overlap = new Overlap(builder, run.directory().resolve("overlap"));
     try (Machines machines = new Machines()) {
       machines.create(builder, run.directory());
       try (BrokerCluster cluster = builder.build();
           Load load = new Load(cluster)) {
-        Rig rig = new Rig(cluster, machines, load, new Tally(), run.out());
+        Rig rig = new Rig(cluster, machines, load, overlap, new Tally(), run.out());
         age(rig, classes, run.seed());
         long start = System.nanoTime();
         try {
@@ -66,13 +82,21 @@ public final class ClusterSwarm implements ClusterCampaign {
         } finally {
           rig.tally().printDiskFaults(run.out());
         }
-        return String.format(
-            Locale.ROOT,
-            "rounds=%d seconds-per-round=%.1f %s %s",
-            run.rounds(),
-            secondsSince(start) / run.rounds(),
-            rig.tally(),
-            FaultCampaign.finish(cluster, load));
+        String result =
+            String.format(
+                Locale.ROOT,
+                "rounds=%d seconds-per-round=%.1f %s %s",
+                run.rounds(),
+                secondsSince(start) / run.rounds(),
+                rig.tally(),
+                FaultCampaign.finish(cluster, load));
+        if (run.rounds() >= ROUNDS_THAT_MUST_OVERLAP
+            && 2 * rig.tally().count(OVERLAPPED) <= run.rounds()) {
+          throw new CampaignFailure(
+              "Most rounds had only one batch in flight. Look for errors of overlap-agent in the nodes' logs: "
+                  + result);
+        }
+        return result;
       }
     }
   }
@@ -103,7 +127,8 @@ public final class ClusterSwarm implements ClusterCampaign {
       nodes.forEach(node -> node.note(title));
       long start = System.nanoTime();
       long startMillis = System.currentTimeMillis();
-      new SwarmRound(rig, plan).run();
+      SwarmRound round = new SwarmRound(rig, plan);
+      round.run();
       int heals = 0;
       for (BrokerProcess node : nodes) {
         DamagedFiles.requireAtMostOneSet(node.directory());
@@ -114,13 +139,17 @@ public final class ClusterSwarm implements ClusterCampaign {
       int restarts = services.endRound();
       rig.tally().addRound(plan, heals);
       rig.tally().add("restarts-after-exit", restarts);
+      rig.tally().add(OVERLAPPED, round.overlapped() ? 1 : 0);
+      rig.tally().add("outages-with-two-in-flight", round.inFlightAtOutage() > 1 ? 1 : 0);
       rig.out()
           .printf(
               Locale.ROOT,
-              "    good after %.1f s, heals=%d exits=%d%n",
+              "    good after %.1f s, heals=%d exits=%d overlapped=%b in-flight-at-outage=%d%n",
               secondsSince(start),
               heals,
-              restarts);
+              restarts,
+              round.overlapped(),
+              round.inFlightAtOutage());
     }
   }
 

@@ -29,6 +29,7 @@ public final class LogOnDataDisk implements BrokerCustomizer {
   public void customize(BrokerService broker) throws IOException {
     // A cluster has one customizer.
     new DuplicatesToDeadLetters().customize(broker);
+    OverlapAgent.watch(broker.getPersistenceAdapter());
     if (!INSTALLED.getAndSet(true)) {
       Path file = file(broker.getPersistenceAdapter().getDirectory().toPath());
       System.setErr(new PrintStream(new Tee(System.err, file), true, StandardCharsets.UTF_8));

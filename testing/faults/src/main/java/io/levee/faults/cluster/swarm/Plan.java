@@ -112,6 +112,11 @@ record Plan(
     return !onLeader && !lagging && !outage.hitsAll() && sequel == Sequel.NONE;
   }
 
+  /** The other rounds leave it to the store whether two batches are in flight. */
+  boolean forcesOverlap() {
+    return seed % 5 != 0;
+  }
+
   /** The names under which the round is counted. The disk fault is first. */
   List<String> labels() {
     List<String> labels = new ArrayList<>();

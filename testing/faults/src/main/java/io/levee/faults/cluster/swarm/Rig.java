@@ -8,7 +8,13 @@ import java.io.PrintStream;
 import java.time.Duration;
 
 /** What all rounds of a run share. */
-record Rig(BrokerCluster cluster, Machines machines, Load load, Tally tally, PrintStream out) {
+record Rig(
+    BrokerCluster cluster,
+    Machines machines,
+    Load load,
+    Overlap overlap,
+    Tally tally,
+    PrintStream out) {
 
   static final int ELECTION_TIMEOUT_MILLIS = 400;
 

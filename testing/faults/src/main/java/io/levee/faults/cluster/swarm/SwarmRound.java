@@ -26,6 +26,9 @@ final class SwarmRound {
   /** The remaining node, which has all commits and an intact disk. */
   private BrokerProcess intact;
 
+  private boolean overlapped;
+  private int inFlightAtOutage;
+
   SwarmRound(Rig rig, Plan plan) {
     this.rig = rig;
     this.cluster = rig.cluster();
@@ -34,6 +37,7 @@ final class SwarmRound {
   }
 
   void run() throws IOException, InterruptedException {
+    rig.overlap().force(plan.forcesOverlap());
     prelude();
     assignRoles();
     if (plan.disk() == DiskFault.ROLLED_BACK) {
@@ -43,6 +47,7 @@ final class SwarmRound {
     }
     Closeable lag = plan.lagging() ? rig.machines().isolate(third) : () -> {};
     try (lag) {
+      long overlaps = rig.overlap().overlaps();
       // The faults find open commits, and the third node lacks confirmed ones.
       rig.burst(Recovery.LIMIT);
       if (plan.disk().hitsRunningNode()) {
@@ -51,6 +56,7 @@ final class SwarmRound {
       }
       outage();
       rig.idle();
+      overlapped = rig.overlap().overlaps() > overlaps;
     }
     damageStoppedNodes();
     restart();
@@ -62,6 +68,16 @@ final class SwarmRound {
       victim.start();
       rig.recovery().await();
     }
+  }
+
+  /** Whether two batches were in flight under the load that the disk fault or the outage hit. */
+  boolean overlapped() {
+    return overlapped;
+  }
+
+  /** The leader's unconfirmed batches at the kill or power cut; 0 if there was none. */
+  int inFlightAtOutage() {
+    return inFlightAtOutage;
   }
 
   private void prelude() throws IOException, InterruptedException {
@@ -96,13 +112,19 @@ final class SwarmRound {
   }
 
   private void outage() throws IOException, InterruptedException {
+    if (plan.outage() == Plan.Outage.NONE) {
+      return;
+    }
+    ProcessHandle leading = leader.handle();
+    int before = rig.overlap().inFlight(leading);
     if (plan.outage().cutsPower()) {
       rig.machines().cutPower(plan.outage().hitsAll() ? cluster.nodes() : List.of(victim));
     } else if (plan.outage() == Plan.Outage.KILL_ALL) {
       cluster.kill();
-    } else if (plan.outage() == Plan.Outage.KILL_ONE) {
+    } else {
       victim.kill();
     }
+    inFlightAtOutage = leader.isStarted() ? before : rig.overlap().inFlight(leading);
   }
 
   private void damageStoppedNodes() throws IOException, InterruptedException {

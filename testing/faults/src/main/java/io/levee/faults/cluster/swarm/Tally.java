@@ -16,6 +16,10 @@ final class Tally {
     events.merge(event, count, Integer::sum);
   }
 
+  int count(String event) {
+    return events.getOrDefault(event, 0);
+  }
+
   void addRound(Plan plan, int healed) {
     rounds.merge(plan.disk(), 1, Integer::sum);
     heals.merge(plan.disk(), healed, Integer::sum);

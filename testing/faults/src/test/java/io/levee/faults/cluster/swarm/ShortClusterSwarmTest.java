@@ -34,6 +34,7 @@ class ShortClusterSwarmTest {
       System.out.println(output);
       assertThat(campaign.waitFor()).as("%s", output).isZero();
       assertThat(output).contains("swarm: rounds=" + ROUNDS).containsPattern("heals=[1-9]");
+      assertThat(output).contains("overlapped=true");
     }
   }
 
