@@ -31,6 +31,9 @@ import org.apache.ratis.util.ProtoUtils;
  */
 final class RequestGate {
 
+  /** Twice what a leader has in flight. It sends more after each timeout, also to a hung disk. */
+  private static final long MAX_UNANSWERED_BYTES = 64L << 20;
+
   private final RaftServer server;
   private final Executor threads;
 
@@ -39,6 +42,8 @@ final class RequestGate {
 
   /** The leader's term and the first index of an append that would continue; null if none would. */
   private TermIndex continuation;
+
+  private long unansweredBytes;
 
   /** {@code threads} runs the requests that had to wait, because they can block. */
   RequestGate(RaftServer server, Executor threads) {
@@ -51,13 +56,53 @@ final class RequestGate {
       return heartbeat(request);
     }
     long first = request.getEntries(0).getIndex();
+    int bytes = request.getSerializedSize();
     Turn turn;
     synchronized (this) {
+      if (unansweredBytes > MAX_UNANSWERED_BYTES) {
+        return CompletableFuture.failedFuture(
+            new IOException(
+                "Node %s refuses entries until it has written the %d bytes that it holds. Check its disk."
+                    .formatted(server.getId(), unansweredBytes)));
+      }
       boolean continues = TermIndex.valueOf(request.getLeaderTerm(), first).equals(continuation);
       turn = nextTurn(continues ? lastPassed : allAnswered);
       continuation = TermIndex.valueOf(request.getLeaderTerm(), first + request.getEntriesCount());
+      unansweredBytes += bytes;
     }
-    return turn.run(() -> pass(request));
+    boolean waits = !turn.start.isDone();
+    return turn.run(
+            () -> pass(request).thenApply(reply -> waits ? ifStored(request, reply) : reply))
+        .whenComplete((reply, failure) -> answered(bytes));
+  }
+
+  private synchronized void answered(int bytes) {
+    unansweredBytes -= bytes;
+  }
+
+  /**
+   * Confirms a resent request whose original was committed while it waited. Ratis rejects it, and
+   * each rejection makes the leader resend what else it has sent.
+   */
+  private AppendEntriesReplyProto ifStored(
+      AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
+    if (reply.getResult() != AppendResult.INCONSISTENCY) {
+      return reply;
+    }
+    TermIndex last = TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
+    RaftLog log = division(request).getRaftLog();
+    if (last.getIndex() > log.getLastCommittedIndex()
+        || !last.equals(log.getTermIndex(last.getIndex()))) {
+      return reply;
+    }
+    return checked(
+        request,
+        reply.toBuilder()
+            .setServerReply(reply.getServerReply().toBuilder().setSuccess(true))
+            .setResult(AppendResult.SUCCESS)
+            .setMatchIndex(last.getIndex())
+            .setNextIndex(last.getIndex() + 1)
+            .build());
   }
 
   /**
@@ -121,13 +166,7 @@ final class RequestGate {
     if (reply.getResult() != AppendResult.SUCCESS) {
       return reply;
     }
-    RaftServer.Division division;
-    try {
-      division =
-          server.getDivision(ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
-    } catch (IOException e) {
-      throw new CompletionException(e);
-    }
+    RaftServer.Division division = division(request);
     long term = division.getInfo().getCurrentTerm();
     long synced = division.getRaftLog().getFlushIndex();
     boolean deposed = term > request.getLeaderTerm();
@@ -141,6 +180,15 @@ final class RequestGate {
         .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
         .setNextIndex(synced + 1)
         .build();
+  }
+
+  private RaftServer.Division division(AppendEntriesRequestProto request) {
+    try {
+      return server.getDivision(
+          ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
   }
 
   private Turn nextTurn(CompletableFuture<Void> start) {

@@ -71,7 +71,7 @@ final class DeposedPipelineTest {
       }
       resume.complete(null);
       cluster.stop(leader);
-      callElection(survivors.get(0), leader);
+      callElection(survivors.get(1), survivors.get(0), leader);
       String successor = awaitLeaderAmong(survivors);
       begin(lead(successor), "~next").confirm();
       awaitAppliedOn(survivors, node(successor).raft().commitIndex());
@@ -110,11 +110,14 @@ final class DeposedPipelineTest {
   }
 
   /** Only saves the election timeout. If it has no effect, the timeout starts one. */
-  private void callElection(String id, String formerLeader) throws IOException {
+  private void callElection(String sender, String id, String formerLeader) throws IOException {
     RaftNode raft = node(id).raft();
     RaftServer.Division division = raft.division();
-    division
+    node(sender)
+        .raft()
+        .division()
         .getRaftServer()
+        .getServerRpc()
         .startLeaderElection(
             StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(

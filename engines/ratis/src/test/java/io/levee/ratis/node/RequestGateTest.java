@@ -2,6 +2,7 @@ package io.levee.ratis.node;
 
 import static io.levee.ratis.TestCluster.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.levee.leveldb.StoreOptions;
@@ -135,6 +136,38 @@ final class RequestGateTest {
 
     assertConfirmed(resent, 3);
     assertThat(log.getFlushIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void aResentRequestIsConfirmedIfItsOriginalIsCommittedMeanwhile() {
+    disk.hold();
+    var unused = old.send(entry(1, 0), 1, entry(1, 1));
+    disk.awaitSync();
+
+    CompletableFuture<AppendEntriesReplyProto> resent = old.send(entry(1, 0), 1, entry(1, 1));
+    old.awaitArrival();
+    disk.release();
+
+    assertConfirmed(resent, 1);
+  }
+
+  @Test
+  void aFollowerWithAHungDiskHoldsALimitedAmountAndThenResumes() {
+    var unused = syncOneAndQueueTwo();
+    old.padding = ByteString.copyFrom(new byte[3 << 20]);
+
+    CompletableFuture<AppendEntriesReplyProto> last = null;
+    for (int i = 0; i < 23; i++) { // the last one finds 66 MiB
+      last = old.send(entry(1, 0), 0, entry(1, 1));
+    }
+
+    assertThatThrownBy(last::join).hasMessageContaining("Check its disk");
+    disk.release();
+    await()
+        .atMost(LIMIT)
+        .ignoreExceptions()
+        .untilAsserted(
+            () -> assertConfirmed(new Leader("old", 1).send(entry(1, 2), 0, entry(1, 3)), 3));
   }
 
   @Test
@@ -290,6 +323,7 @@ final class RequestGateTest {
     private final Map<Long, CompletableFuture<AppendEntriesReplyProto>> replies =
         new ConcurrentHashMap<>();
     private final StreamObserver<AppendEntriesRequestProto> requests;
+    private ByteString padding = ByteString.EMPTY;
 
     Leader(String id, long term) {
       this.id = id;
@@ -308,6 +342,9 @@ final class RequestGateTest {
               .setLeaderTerm(term)
               .setLeaderCommit(committed)
               .addAllEntries(Stream.of(entries).map(RequestGateTest::toProto).toList());
+      if (!padding.isEmpty()) {
+        request.getEntriesBuilder(0).getStateMachineLogEntryBuilder().setLogData(padding);
+      }
       if (previous != null) {
         request.setPreviousLog(previous.toProto());
       }
