@@ -29,7 +29,9 @@ public final class MemoryBudget {
     PRIORITY(70),
     /** It is dispatched next. */
     DISPATCH(85),
-    /** It is for a consumer that may have nothing to do, although its queue's share is used. */
+    /** It is beyond its queue's share, for a consumer that may wait for it before it commits. */
+    TRANSACTION(90),
+    /** It is for a consumer that has nothing, while others hold its queue's share. */
     STARVED(95);
 
     /** The broker's usage from which such copies stop. */

@@ -74,7 +74,8 @@ public final class QueueMemory {
   /** Call without a lock of the queue. Returns whether it was woken. */
   boolean wakeIfItMayPage() {
     if (room() <= 0) {
-      if (!allows(Use.STARVED) || queue.getConsumers().stream().noneMatch(QueueMemory::isStarved)) {
+      if (!allows(Use.STARVED)
+          || queue.getConsumers().stream().noneMatch(this::needsFurtherShare)) {
         return false;
       }
       heldByOthers.set(queue.getMemoryUsage().getUsage());
@@ -83,13 +84,15 @@ public final class QueueMemory {
     return true;
   }
 
-  /** A consumer in a transaction may have read all it has, and wait for more before it commits. */
-  private static boolean isStarved(Subscription consumer) {
+  private boolean needsFurtherShare(Subscription consumer) {
     if (consumer.getDispatchedQueueSize() == 0) {
       return true;
     }
     ConnectionState connection = consumer.getContext().getConnectionState();
-    return !consumer.isFull() && connection != null && !connection.getTransactionStates().isEmpty();
+    return allows(Use.TRANSACTION)
+        && !consumer.isFull()
+        && connection != null
+        && !connection.getTransactionStates().isEmpty();
   }
 
   /**

@@ -124,12 +124,12 @@ final class MemoryBudgetTest extends FaultCase {
       stalled.createConsumer(queue);
       await(() -> region(queue).getDestinationStatistics().getInflight().getCount() == 42);
     }
-    publish(QUEUE, 0, 16);
+    publish(QUEUE, 0, 12);
     Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
     MessageConsumer consumer = batches.createConsumer(QUEUE);
 
-    for (int first = 0; first < 16; first += 8) { // the share is about 3 messages
-      expect(consumer, first, first + 8);
+    for (int first = 0; first < 12; first += 6) { // the share is about 3 messages
+      expect(consumer, first, first + 6);
       batches.commit();
     }
 
