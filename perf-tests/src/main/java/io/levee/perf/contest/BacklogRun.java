@@ -214,6 +214,10 @@ public final class BacklogRun {
   private BrokerStatus status() throws IOException {
     BrokerStatus status = broker.status();
     metrics.merge(BLOCKED, (double) status.blockedSends(), Math::max);
+    if (status.duplicates() > 0) {
+      throw new IllegalStateException(
+          "the broker has read %d messages from the store twice".formatted(status.duplicates()));
+    }
     return status;
   }
 

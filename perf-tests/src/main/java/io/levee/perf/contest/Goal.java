@@ -180,7 +180,8 @@ public record Goal(
   }
 
   private Optional<Verdict> ratio(Result result, Result other) {
-    String reference = toBestOf.isEmpty() ? Objects.requireNonNullElse(to, "") : best(other);
+    String reference =
+        toBestOf.isEmpty() ? Objects.requireNonNullElse(to, "") : best(result, other);
     String divisor = reference.isEmpty() ? of : reference;
     Double error = result.errorPercent(of, other, divisor, figure).orElse(null);
     return result
@@ -189,21 +190,15 @@ public record Goal(
   }
 
   /**
-   * One peer for all rounds: the best of each round would favour the peers' noise. Only the rounds
-   * that all of them ran count, because the machine's speed drifts.
+   * The peer against which the ratio is worst. It is one peer for all rounds, because the best of
+   * each round would favour the peers' noise.
    */
-  private String best(Result result) {
-    int common =
-        toBestOf.stream()
-            .filter(result.turns()::containsKey)
-            .mapToInt(peer -> result.turns().get(peer).size())
-            .min()
-            .orElse(0);
-    Map<String, Double> medians = medians(result.firstRounds(common));
-    Comparator<String> ascending = Comparator.comparing(medians::get);
+  private String best(Result result, Result other) {
+    Comparator<String> ascending =
+        Comparator.comparing(peer -> result.ratio(of, other, peer, figure).orElseThrow().median());
     return toBestOf.stream()
-        .filter(medians::containsKey)
-        .max(atMost != null || goalAtMost != null ? ascending.reversed() : ascending)
+        .filter(peer -> result.ratio(of, other, peer, figure).isPresent())
+        .min(atMost != null || goalAtMost != null ? ascending.reversed() : ascending)
         .orElse(toBestOf.get(0));
   }
 

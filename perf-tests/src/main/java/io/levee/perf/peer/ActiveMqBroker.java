@@ -79,10 +79,12 @@ final class ActiveMqBroker implements BrokerPeer {
   @Override
   public BrokerStatus status() {
     long blockedSends = 0;
+    long duplicates = 0;
     Map<String, Long> sizes = new HashMap<>();
     for (Destination each : broker.getRegionBroker().getDestinationMap().values()) {
       DestinationStatistics counters = each.getDestinationStatistics();
       blockedSends += counters.getBlockedSends().getCount();
+      duplicates += counters.getDuplicateFromStore().getCount();
       if (each.getActiveMQDestination().isQueue() && counters.getMessages().getCount() != 0) {
         sizes.put(each.getName(), counters.getMessages().getCount());
       }
@@ -92,6 +94,7 @@ final class ActiveMqBroker implements BrokerPeer {
         blockedSends,
         usage.getMemoryUsage().getPercentUsage(),
         usage.getStoreUsage().getPercentUsage(),
+        duplicates,
         sizes);
   }
 

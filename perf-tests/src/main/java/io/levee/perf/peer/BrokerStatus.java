@@ -9,7 +9,12 @@ import java.util.Map;
  *     while it waits for memory, and any other send for good
  * @param memoryPercent of {@code memoryUsage}
  * @param storePercent of {@code storeUsage}
+ * @param duplicates messages that a cursor has read from the store twice, and dropped
  * @param queueSizes the messages in each queue that is not empty
  */
 public record BrokerStatus(
-    long blockedSends, int memoryPercent, int storePercent, Map<String, Long> queueSizes) {}
+    long blockedSends,
+    int memoryPercent,
+    int storePercent,
+    long duplicates,
+    Map<String, Long> queueSizes) {}

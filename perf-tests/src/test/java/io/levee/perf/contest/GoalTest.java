@@ -95,6 +95,22 @@ class GoalTest {
   }
 
   @Test
+  void theBetterPeerIsTheOneWithTheWorseRatio() {
+    Result result =
+        new Result(
+            "flow",
+            new Setting(Map.of()),
+            Map.of(
+                "levee", List.of(turn(100), turn(200), turn(400)),
+                "erratic", List.of(turn(50), turn(250), turn(260)),
+                "steady", List.of(turn(100), turn(200), turn(400))));
+
+    assertThat(againstTheBetter(1.0, null).judge(List.of(result)))
+        .extracting(Verdict::reference)
+        .containsExactly("steady");
+  }
+
+  @Test
   void theBetterPeerMustBeInTheTrial() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> trial(againstTheBetter(1.0, null)))
