@@ -6,6 +6,7 @@ import io.levee.activemq.limit.RefusalFilter;
 import io.levee.activemq.limit.Refusals;
 import io.levee.leveldb.heap.HeapReserve;
 import io.levee.leveldb.heap.OomSafeFuture;
+import jakarta.jms.ResourceAllocationException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -131,8 +132,11 @@ final class BlockedSends {
             "The broker stopped during the blocked send of {}", message.getMessageId(), cause);
         return;
       }
-      if (cause instanceof Exception e) {
-        RefusalFilter.reportIfDeferred(context, message, e); // may disconnect the client instead
+      // Either may disconnect the client instead.
+      if (cause instanceof ResourceAllocationException e && Refusals.find(e).isEmpty()) {
+        RefusalFilter.reportLimit(context, e);
+      } else if (cause instanceof Exception e) {
+        RefusalFilter.reportIfDeferred(context, message, e);
       }
       reply =
           new ExceptionResponse(Refusals.find(cause).<Throwable>map(Refusals::toJms).orElse(cause));

@@ -64,7 +64,7 @@ final class RemovalFilter extends BrokerFilter {
         destination.getMessageStore() instanceof QueueStoreAdapter queue
             && (store.transactions().uses(queue.place()) || queue.getMessageCount() > 0);
     // An empty queue can share a full quota, and the removal would drop the send that waits in it.
-    return StoreQuotas.isAtQuota(destination) || inQueue || !destination.canGC();
+    return StoreQuotas.mayHaveWaitingSends(destination) || inQueue || !destination.canGC();
   }
 
   private void releaseBlockedSends(Destination removed) {

@@ -54,13 +54,20 @@ public final class RefusalFilter extends BrokerFilter {
         disconnectIfMqtt(producer.getConnectionContext(), e);
       } else if (e instanceof ResourceAllocationException && hasQuotas.getAsBoolean()) {
         releaseWindow(producer, message);
-        if (Protocols.isMqtt(producer.getConnectionContext())) {
-          disconnect(producer.getConnectionContext(), e);
-        }
+        reportLimit(producer.getConnectionContext(), e);
       }
       throw failed(producer.getConnectionContext(), message, message.getTransactionId(), e);
     } finally {
       SENDING.set(nested);
+    }
+  }
+
+  /** Call before the reply to a send that flow control has failed, also outside the chain. */
+  public static void reportLimit(ConnectionContext context, Exception failure) {
+    if (Protocols.isMqtt(context)
+        && context.getBroker().getAdaptor(RefusalFilter.class) instanceof RefusalFilter filter
+        && filter.hasQuotas.getAsBoolean()) {
+      disconnect(context, failure);
     }
   }
 

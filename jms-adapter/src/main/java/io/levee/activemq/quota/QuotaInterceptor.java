@@ -98,9 +98,8 @@ final class QuotaInterceptor implements DestinationInterceptor {
         || usageOf(destination).isPresent()) {
       return destination;
     }
-    Optional<SystemUsage> own =
-        DestinationSettings.base(destination).map(BaseDestination::getSystemUsage);
-    if (own.isEmpty()) {
+    Optional<BaseDestination> base = DestinationSettings.base(destination);
+    if (base.isEmpty()) {
       LOG.warn(
           "The store quota {} does not cover a destination of {}, which is not ActiveMQ's queue or topic.",
           rule.get().name(),
@@ -109,13 +108,13 @@ final class QuotaInterceptor implements DestinationInterceptor {
     }
     QuotaUsage usage =
         new QuotaUsage(
-            broker.getProducerSystemUsage().getStoreUsage(),
-            members.computeIfAbsent(name, unused -> join(rule.get(), name)));
-    if (own.get().equals(broker.getSystemUsage())) {
+            broker, base.get(), members.computeIfAbsent(name, unused -> join(rule.get(), name)));
+    SystemUsage own = base.get().getSystemUsage();
+    if (own.equals(broker.getSystemUsage())) {
       return new VmCursorQueue(destination, usage);
     }
-    own.get().setStoreUsage(usage);
-    if (DestinationSettings.base(destination).orElseThrow() instanceof Topic topic) {
+    own.setStoreUsage(usage);
+    if (base.get() instanceof Topic topic) {
       topics.put(name, topic);
     }
     return destination;
@@ -129,7 +128,7 @@ final class QuotaInterceptor implements DestinationInterceptor {
         && !topic.getDurableTopicSubs().isEmpty()
         && !(broker.isSchedulerSupport() && ScheduledSendLimits.isScheduled(message))
         && topic.getSystemUsage().getStoreUsage() instanceof QuotaUsage usage) {
-      usage.sendAfterWait(topic, producer, send);
+      usage.sendAfterWait(producer, send);
     } else {
       send.run();
     }

@@ -2,14 +2,21 @@ package io.levee.activemq.quota;
 
 import io.levee.activemq.limit.DestinationSettings;
 import io.levee.activemq.limit.InternalSend;
+import io.levee.activemq.reflect.WaitingSends;
 import io.levee.activemq.scheduler.FiredJob;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.apache.activemq.broker.BrokerService;
+import org.apache.activemq.broker.BrokerStoppedException;
 import org.apache.activemq.broker.ConnectionContext;
 import org.apache.activemq.broker.ProducerBrokerExchange;
+import org.apache.activemq.broker.region.BaseDestination;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.Topic;
+import org.apache.activemq.broker.scheduler.SchedulerBroker;
 import org.apache.activemq.usage.StoreUsage;
 
 /**
@@ -21,22 +28,31 @@ final class QuotaUsage extends StoreUsage {
   /**
    * The callers that a quota never holds back. A destination runs the sends that its memory limit
    * has postponed on its dispatch thread, and a move pauses the target's dispatch, so no consumer
-   * could make room for either. A move also adds nothing to the store.
+   * could make room for either. A move also adds nothing to the store. The scheduler drops a job
+   * that fails, unless the job is in our store.
    */
   private static final Set<String> EXEMPT_CALLERS =
       Set.of(
           Queue.class.getName() + ".iterate",
           Topic.class.getName() + ".iterate",
           Queue.class.getName() + ".moveMessageTo",
+          SchedulerBroker.class.getName() + ".scheduledJob",
           "io.levee.activemq.edit.EditTransaction.resend");
 
+  private static final Set<String> QUEUE_SEND = Set.of(Queue.class.getName() + ".checkUsage");
+
+  private final BrokerService broker;
+  private final BaseDestination destination;
+  private final AtomicInteger waitingSends = new AtomicInteger();
   private final QuotaAccount.Member member;
 
   /** Whether the thread's send got room, if it has already waited in {@link #sendAfterWait}. */
   private final ThreadLocal<Boolean> gotRoom = new ThreadLocal<>();
 
-  QuotaUsage(StoreUsage broker, QuotaAccount.Member member) {
-    super(broker, "quota");
+  QuotaUsage(BrokerService broker, BaseDestination destination, QuotaAccount.Member member) {
+    super(broker.getProducerSystemUsage().getStoreUsage(), "quota");
+    this.broker = broker;
+    this.destination = destination;
     this.member = member;
     setLimit(member.account().rule().limitBytes());
   }
@@ -53,10 +69,25 @@ final class QuotaUsage extends StoreUsage {
     return retrieveUsage() >= quota ? quota : getParent().getLimit();
   }
 
-  /** {@code storeUsageHighWaterMark} is a percentage of the broker's limit only. */
   @Override
   public boolean isFull(int highWaterMark) {
+    boolean full = isAtEitherLimit(highWaterMark);
+    if (full) {
+      countAsPending(-1);
+    }
+    return full;
+  }
+
+  /** {@code storeUsageHighWaterMark} is a percentage of the broker's limit only. */
+  private boolean isAtEitherLimit(int highWaterMark) {
     return getParent().isFull(highWaterMark) || holdsBackSend();
+  }
+
+  /** A queue would count a refused send for ever, so a send does not count until it has room. */
+  private void countAsPending(int sends) {
+    if (destination instanceof Queue queue && isCalledBy(QUEUE_SEND)) {
+      WaitingSends.addPending(queue, sends);
+    }
   }
 
   /** Whether the quota blocks or refuses the calling thread's send. */
@@ -69,41 +100,39 @@ final class QuotaUsage extends StoreUsage {
       job.get().noteRoom(false, true);
       return false;
     }
-    return !hasExemptCaller();
+    return !isCalledBy(EXEMPT_CALLERS);
   }
 
-  private static boolean hasExemptCaller() {
+  private static boolean isCalledBy(Set<String> methods) {
     return StackWalker.getInstance()
         .walk(
             frames ->
                 frames
                     .map(frame -> frame.getClassName() + "." + frame.getMethodName())
-                    .anyMatch(EXEMPT_CALLERS::contains));
+                    .anyMatch(methods::contains));
   }
 
   /** Waits for both limits at once, so that neither is exceeded and the timeout runs only once. */
   @Override
   public boolean waitForSpace(long timeoutMillis, int highWaterMark) throws InterruptedException {
-    long begin = System.nanoTime();
-    while (isFull(highWaterMark)) {
-      if (Boolean.FALSE.equals(gotRoom.get())
-          || (timeoutMillis > 0
-              && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) >= timeoutMillis)) {
-        return false;
-      }
-      Thread.sleep(getPollingTime());
+    boolean room =
+        Boolean.FALSE.equals(gotRoom.get())
+            ? !isAtEitherLimit(highWaterMark)
+            : waitWhile(() -> isAtEitherLimit(highWaterMark), timeoutMillis);
+    if (room) {
+      countAsPending(1);
     }
-    return true;
+    return room;
   }
 
   /**
    * Waits for the quota, and then runs {@code send}, which the topic accepts or refuses at once. A
-   * topic would wait under its lock, and so hold up the scheduler and dead letters.
+   * forwarded copy has to wait in the topic instead. It already has its sequence number there,
+   * which later sends can overtake, as they do one in a transaction.
    */
-  void sendAfterWait(Topic topic, ProducerBrokerExchange producer, StoreQuotas.Send send)
-      throws Exception {
+  void sendAfterWait(ProducerBrokerExchange producer, StoreQuotas.Send send) throws Exception {
     Boolean outer = gotRoom.get();
-    gotRoom.set(!holdsBackSend() || awaitRoom(topic, producer));
+    gotRoom.set(!holdsBackSend() || awaitRoom(producer));
     try {
       send.run();
     } finally {
@@ -111,29 +140,53 @@ final class QuotaUsage extends StoreUsage {
     }
   }
 
-  private boolean awaitRoom(Topic topic, ProducerBrokerExchange producer)
-      throws InterruptedException {
+  /** Applies the destination's flow control ahead of it. Returns false if the send must fail. */
+  boolean awaitRoom(ProducerBrokerExchange producer) throws InterruptedException {
     ConnectionContext context = producer.getConnectionContext();
     boolean mayRefuse = !context.isNetworkConnection();
-    if (mayRefuse && DestinationSettings.failsAtOnce(topic)) {
+    if (mayRefuse && DestinationSettings.failsAtOnce(destination)) {
       return false;
     }
-    long timeout = mayRefuse ? DestinationSettings.timeoutMillis(topic) : 0;
-    long begin = System.nanoTime();
-    topic.getDestinationStatistics().getBlockedSends().increment();
+    long timeout = mayRefuse ? DestinationSettings.timeoutMillis(destination) : 0;
+    destination.getDestinationStatistics().getBlockedSends().increment();
     producer.blockingOnFlowControl(true);
     try {
-      while (member.isAtQuota()) {
-        long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-        if (context.getStopping().get() || (timeout > 0 && waited >= timeout)) {
-          return false;
-        }
-        Thread.sleep(getPollingTime());
-      }
-      return true;
+      return waitWhile(() -> member.isAtQuota() && !context.getStopping().get(), timeout)
+          && !context.getStopping().get();
     } finally {
       producer.blockingOnFlowControl(false);
     }
+  }
+
+  /** Returns false at the timeout, which is 0 for none. */
+  private boolean waitWhile(BooleanSupplier blocked, long timeoutMillis)
+      throws InterruptedException {
+    long begin = System.nanoTime();
+    waitingSends.incrementAndGet();
+    try {
+      while (blocked.getAsBoolean()) {
+        if (timeoutMillis > 0
+            && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin) >= timeoutMillis) {
+          return false;
+        }
+        if (!holdsBackSend()) { // the broker's own limit
+          Thread.sleep(getPollingTime());
+        } else if (broker.isStopping()) { // the context of a concurrentSend is never told
+          throw new BrokerStoppedException(
+              "The broker stopped while a send was blocked by a store quota. Send it again.");
+        } else { // the scheduler and dead letters need a topic's lock
+          WaitingSends.sleepUnlocked(destination, getPollingTime());
+        }
+      }
+      return true;
+    } finally {
+      waitingSends.decrementAndGet();
+    }
+  }
+
+  /** A send notices room only at its next check, and the broker repeats its wait every second. */
+  boolean mayHaveWaitingSends() {
+    return member.isAtQuota() || waitingSends.get() > 0;
   }
 
   QuotaAccount.Member member() {

@@ -59,6 +59,13 @@ public final class StoreQuotas {
         .isPresent();
   }
 
+  /** Whether {@code destination} has a quota, and a send may be waiting in it for room. */
+  public static boolean mayHaveWaitingSends(Destination destination) {
+    return QuotaInterceptor.usageOf(destination)
+        .filter(QuotaUsage::mayHaveWaitingSends)
+        .isPresent();
+  }
+
   /** Returns for how long {@code destination} has been at its quota without a break. */
   public static long millisAtQuota(Destination destination) {
     return QuotaInterceptor.usageOf(destination)

@@ -19,8 +19,6 @@ import org.apache.activemq.command.Message;
  */
 final class VmCursorQueue extends DestinationFilter {
 
-  private static final long STOP_CHECK_MILLIS = 1_000;
-
   private final QuotaUsage usage;
 
   VmCursorQueue(Destination queue, QuotaUsage usage) {
@@ -34,11 +32,10 @@ final class VmCursorQueue extends DestinationFilter {
 
   @Override
   public void send(ProducerBrokerExchange producer, Message message) throws Exception {
-    ConnectionContext context = producer.getConnectionContext();
     if (message.isPersistent() && usage.member().isAtQuota()) {
       Optional<FiredJob> job = InternalSend.job();
       if (usage.holdsBackSend()) {
-        awaitRoom(context);
+        awaitRoom(producer);
       } else if (job.isPresent() && !InternalSend.isDeadLetter()) {
         job.get().requireRoom(); // now, because the queue's own check overwrites the quota's note
       }
@@ -55,19 +52,15 @@ final class VmCursorQueue extends DestinationFilter {
     super.dispose(context);
   }
 
-  private void awaitRoom(ConnectionContext context) throws Exception {
-    boolean mayRefuse = !context.isNetworkConnection();
-    long timeout = mayRefuse ? DestinationSettings.timeoutMillis(this) : 0;
-    if ((mayRefuse && DestinationSettings.failsAtOnce(this))
-        || (timeout > 0 && !usage.waitForSpace(timeout))) {
-      throw new ResourceAllocationException(
-          "Persistent store is Full: %s has reached its limit of %d bytes. Retry when its consumers have caught up."
-              .formatted(getActiveMQDestination(), usage.getLimit()));
+  private void awaitRoom(ProducerBrokerExchange producer) throws Exception {
+    if (usage.awaitRoom(producer)) {
+      return;
     }
-    while (timeout <= 0 && !usage.waitForSpace(STOP_CHECK_MILLIS)) {
-      if (context.getStopping().get()) {
-        throw new IOException("The connection closed while a send was blocked by a store quota.");
-      }
+    if (producer.getConnectionContext().getStopping().get()) {
+      throw new IOException("The connection closed while a send was blocked by a store quota.");
     }
+    throw new ResourceAllocationException(
+        "Persistent store is Full: %s has reached its limit of %d bytes. Retry when its consumers have caught up."
+            .formatted(getActiveMQDestination(), usage.getLimit()));
   }
 }

@@ -5,18 +5,22 @@ import static io.levee.activemq.quota.Quotas.oneMessageEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.levee.activemq.StoreQuota;
 import jakarta.jms.Message;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.apache.activemq.ScheduledMessage;
+import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.policy.SharedDeadLetterStrategy;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
 import org.apache.activemq.broker.region.virtual.CompositeQueue;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
+import org.apache.activemq.command.ActiveMQTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -68,6 +72,77 @@ final class QuotaFanOutTest extends FanOutCase {
     send.get();
     assertThat(drain(broker, HEALTHY)).containsExactly("m");
     assertThat(enqueued(FULL)).isEqualTo(2);
+  }
+
+  @Test
+  void postponedSendThatTheQuotaThenRefusesIsNotConfirmed() throws Exception {
+    startAndFill(false);
+
+    for (Publisher publisher :
+        List.of(Publisher.OPENWIRE, Publisher.AMQP, Publisher.STOMP, Publisher.MQTT)) {
+      broker.getSystemUsage().setSendFailIfNoSpace(false);
+      Destination queue = fill(FULL);
+      Future<Void> send = inBackground(() -> publish(publisher));
+      until(() -> blockedSends(queue) == 1);
+      broker.getSystemUsage().setSendFailIfNoSpace(true);
+      queue.getMemoryUsage().decreaseUsage(100_000);
+
+      assertThatThrownBy(send::get, "%s", publisher).isInstanceOf(ExecutionException.class);
+      until(() -> blockedSends(queue) == 0);
+    }
+
+    assertThat(drain(broker, FULL)).containsExactly("first");
+    until(() -> adapter.quotaUsage().containsValue(0L));
+    publish(Publisher.MQTT);
+    assertThat(List.of(stored(HEALTHY), stored(OTHER), stored(FULL))).containsOnly(1);
+  }
+
+  @Test
+  void copiesThatWaitInATopicDoNotHoldUpTheScheduler() throws Exception {
+    ActiveMQTopic topic = new ActiveMQTopic("news");
+    CompositeQueue composite = new CompositeQueue();
+    composite.setName(COMPOSITE.getQueueName());
+    composite.setForwardTo(List.of(topic));
+    virtuals.add(composite);
+    StoreQuota quota = oneMessageEach(null);
+    quota.setTopic("news");
+    adapter.setStoreQuotas(List.of(quota));
+    startWithQueues();
+    Session session = session();
+    session.createDurableSubscriber(topic, "s").close();
+    send(session, topic, "first");
+    Future<Void> forwarded =
+        inBackground(() -> inSession(own -> send(own, COMPOSITE, "forwarded")));
+    until(() -> blockedSends(broker.getDestination(topic)) == 1);
+
+    sendLater(session, topic, "job");
+    sendLater(session, QUEUE, "unrelated");
+    assertThat(session.createConsumer(QUEUE).receive()).isNotNull();
+    ActiveMQQueue list = new ActiveMQQueue("free,topic://news");
+    Future<Void> listed = inBackground(() -> inSession(own -> send(own, list, "listed")));
+    until(() -> blockedSends(broker.getDestination(topic)) == 2);
+
+    var reader = session.createDurableSubscriber(topic, "s");
+    assertThat(List.of(reader.receive(), reader.receive(), reader.receive(), reader.receive()))
+        .map(message -> message.getBody(String.class))
+        .containsExactlyInAnyOrder("first", "forwarded", "listed", "job");
+    forwarded.get();
+    listed.get();
+  }
+
+  @Test
+  void brokerStopsWhileACopyWaitsOnAnotherThread() throws Exception {
+    startAndFill(true);
+    var connection = connect();
+    connection.setUseAsyncSend(true);
+    send(connection.createSession(Session.AUTO_ACKNOWLEDGE), COMPOSITE, "blocked");
+    until(() -> blockedSends(broker.getDestination(FULL)) == 1);
+
+    stop();
+
+    until(connection::isTransportFailed);
+    start();
+    assertThat(drain(broker, FULL)).containsExactly("first");
   }
 
   @Test

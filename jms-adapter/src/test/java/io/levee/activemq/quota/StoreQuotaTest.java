@@ -6,6 +6,7 @@ import static io.levee.activemq.quota.Quotas.shared;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.levee.activemq.FaultCase;
 import io.levee.activemq.LeveePersistenceAdapter;
@@ -18,6 +19,7 @@ import io.levee.store.FlowControlReason;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.Session;
@@ -30,17 +32,20 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import javax.management.openmbean.CompositeData;
 import javax.management.openmbean.TabularData;
 import org.apache.activemq.ActiveMQConnectionFactory;
+import org.apache.activemq.ScheduledMessage;
 import org.apache.activemq.broker.BrokerPlugin;
 import org.apache.activemq.broker.region.Destination;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.broker.region.policy.PolicyEntry;
 import org.apache.activemq.broker.region.policy.PolicyMap;
 import org.apache.activemq.broker.region.policy.VMPendingQueueMessageStoragePolicy;
+import org.apache.activemq.broker.scheduler.memory.InMemoryJobSchedulerStore;
 import org.apache.activemq.command.ActiveMQDestination;
 import org.apache.activemq.command.ActiveMQQueue;
 import org.apache.activemq.command.ActiveMQTopic;
@@ -293,12 +298,17 @@ final class StoreQuotaTest extends FaultCase {
     send.get();
   }
 
+  private long sweepsThatKeptUs() {
+    return log.lines().stream().filter(line -> line.contains("orders.us is kept")).count();
+  }
+
   @Test
   void inactivitySweepKeepsAnEmptyQueueInWhichASendWaits() throws Exception {
     policy.setGcInactiveDestinations(true);
     policy.setInactiveTimeoutBeforeGC(1);
     broker.setSchedulePeriodForDestinationPurge(10);
     startWith(shared("orders.>", "1"));
+    broker.getSystemUsage().setSendFailIfNoSpaceAfterTimeout(Integer.MAX_VALUE);
     sendTo(EU, "first");
     Session session = session("", Session.AUTO_ACKNOWLEDGE);
     FutureTask<Void> send =
@@ -308,13 +318,76 @@ final class StoreQuotaTest extends FaultCase {
               return null;
             });
     new Thread(send).start();
-    until(
-        () -> log.lines().stream().filter(line -> line.contains("orders.us is kept")).count() > 1);
+    until(() -> sweepsThatKeptUs() > 1 && isAnyThreadWaitingForSpace());
 
-    var consumer = session("", Session.AUTO_ACKNOWLEDGE).createConsumer(US);
+    // The store's limit extends the time between the quota's end and the send's next check.
+    Destination queue = broker.getDestination(US);
+    broker.getSystemUsage().getStoreUsage().setLimit(1);
     assertThat(drain(broker, EU)).containsExactly("first");
+    awaitNoUse();
+    long sweeps = sweepsThatKeptUs();
+    until(() -> sweepsThatKeptUs() > sweeps + 1 || queue.isDisposed() || send.isDone());
+
+    session("", Session.AUTO_ACKNOWLEDGE).createConsumer(US);
+    broker.getSystemUsage().getStoreUsage().setLimit(Long.MAX_VALUE);
     send.get();
-    assertThat(consumer.receive().getBody(String.class)).isEqualTo("second");
+    assertThat(stored(US)).isEqualTo(1);
+  }
+
+  private static boolean isAnyThreadWaitingForSpace() {
+    return Thread.getAllStackTraces().values().stream()
+        .flatMap(Stream::of)
+        .anyMatch(
+            frame ->
+                frame.getClassName().equals(QuotaUsage.class.getName())
+                    && frame.getMethodName().equals("waitForSpace"));
+  }
+
+  @Test
+  void queueCachesAgainAfterRefusedAndBlockedSends() throws Exception {
+    startWith(oneMessageEach("orders.>"));
+    sendTo(EU, "first");
+    stop();
+    startWith(oneMessageEach("orders.>"));
+    Queue queue = (Queue) broker.getDestination(EU);
+    assertThat(queue.getMessages().isCacheEnabled()).isFalse();
+
+    Future<Void> send = blockedSend(EU, "second");
+    broker.getSystemUsage().setSendFailIfNoSpaceAfterTimeout(1);
+    assertRefused(EU);
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    assertRefused(EU);
+    assertThat(queue.getSystemUsage().getStoreUsage().isFull()).isTrue(); // not by a send
+    try (var consumer = session("", Session.AUTO_ACKNOWLEDGE).createConsumer(EU)) {
+      assertThat(consumer.receive().getBody(String.class)).isEqualTo("first");
+      assertThat(consumer.receive().getBody(String.class)).isEqualTo("second");
+    }
+    send.get();
+    awaitNoUse();
+    sendTo(EU, "third");
+
+    assertThat(queue.getMessages().isCacheEnabled()).isTrue();
+    await().untilAsserted(() -> assertThat(queue).extracting("pendingSends").hasToString("0"));
+  }
+
+  @Test
+  void jobOfAnotherSchedulerStoreEntersAFullQueue() throws Exception {
+    broker.setJobSchedulerStore(new InMemoryJobSchedulerStore());
+    broker.setSchedulerSupport(true);
+    startWith(oneMessageEach("orders.>"));
+    broker.getSystemUsage().setSendFailIfNoSpace(true);
+    sendTo(EU, "first");
+    Session session = session("", Session.AUTO_ACKNOWLEDGE);
+
+    long delay = 1;
+    for (ActiveMQQueue queue : List.of(EU, FREE)) {
+      Message message = session.createTextMessage("job");
+      message.setLongProperty(ScheduledMessage.AMQ_SCHEDULED_DELAY, delay++);
+      session.createProducer(queue).send(message);
+    }
+
+    assertThat(session.createConsumer(FREE).receive()).isNotNull();
+    assertThat(drain(broker, EU)).containsExactly("first", "job");
   }
 
   @Test
