@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Resolves dependencies through the POMs of this build. It does not follow those of other projects;
- * {@code scripts/aarch64} has Maven itself resolve the README's.
+ * {@code scripts/aarch64} has Maven itself resolve the manual's.
  *
  * @param modules the modules' directories by artifact id
  */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dependencies that the README and the manual state are enough on every platform. */
+/** The dependencies that the manual states are enough on every platform. */
 final class StatedDependenciesTest {
 
   private static final String STORE_ALONE =
@@ -24,12 +24,14 @@ final class StatedDependenciesTest {
 
   private final Poms poms;
   private final MarkdownPage readme;
+  private final MarkdownPage embed;
 
   @TempDir Path directory;
 
   StatedDependenciesTest() throws IOException {
     poms = Poms.read();
     readme = MarkdownPage.read(MarkdownPage.ROOT.resolve("README.md"));
+    embed = MarkdownPage.read(MarkdownPage.ROOT.resolve("docs/embed/embed.md"));
   }
 
   @Test
@@ -43,7 +45,7 @@ final class StatedDependenciesTest {
         checked.add(page.name());
       }
     }
-    assertThat(checked).contains("README.md", "docs/embed/embed.md", "docs/embed/spring-boot.md");
+    assertThat(checked).contains("docs/embed/embed.md", "docs/embed/spring-boot.md");
   }
 
   @Test
@@ -60,7 +62,7 @@ final class StatedDependenciesTest {
   @Test
   @Tag("smoke")
   void theReadmeExampleUsesRocksDbWhereLevelDbDoesNotLoad() throws IOException {
-    runReadmeExample(snippets(readme).get(0), withoutLevelDb());
+    runReadmeExample(snippets(embed).get(0), withoutLevelDb());
 
     assertThat(directory.resolve("example-data/store/FORMAT-2-ROCKSDB")).exists();
   }
@@ -69,7 +71,7 @@ final class StatedDependenciesTest {
   @Tag("slow")
   void theReadmeExamplePrefersLevelDbAndThenNeedsNoRocksDb() throws IOException {
     assumeTrue(Platform.hasLevelDb(), Platform.NEEDS_LEVELDB);
-    for (String dependencies : List.of(snippets(readme).get(0), STORE_ALONE)) {
+    for (String dependencies : List.of(snippets(embed).get(0), STORE_ALONE)) {
       runReadmeExample(dependencies, List.of());
 
       Path store = directory.resolve("example-data/store");
