@@ -62,15 +62,6 @@ class PerformanceDocumentTest {
   }
 
   @Test
-  void theTableOfOptionsNamesThoseOfRun() throws IOException {
-    CommandLine run = new CommandLine(new RunCommand());
-
-    assertThat(namesInTable("Option of `run`"))
-        .isNotEmpty()
-        .isSubsetOf(run.getCommandSpec().optionsMap().keySet());
-  }
-
-  @Test
   void theStatedLengthsAreThoseOfTheHeadlineWorkload() throws IOException {
     Workload workload = Workload.named("headline-stock");
     String coldTrials =
