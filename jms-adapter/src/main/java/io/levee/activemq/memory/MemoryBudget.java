@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.broker.region.Queue;
 import org.apache.activemq.usage.MemoryUsage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Divides the broker's {@code memoryUsage} among the copies of stored messages. ActiveMQ compares a
@@ -30,9 +32,9 @@ public final class MemoryBudget {
     /** It is dispatched next. */
     DISPATCH(85),
     /** It is beyond its queue's share, for a consumer that may wait for it before it commits. */
-    TRANSACTION(90),
+    TRANSACTION(95),
     /** It is for a consumer that has nothing, while others hold its queue's share. */
-    STARVED(95);
+    STARVED(97);
 
     /** The broker's usage from which such copies stop. */
     final int percent;
@@ -46,6 +48,10 @@ public final class MemoryBudget {
       return !isManaged(highWaterMark) || broker.getPercentUsage() < percent;
     }
   }
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemoryBudget.class);
+
+  private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final int DEFAULT_HIGH_WATER_MARK = 70;
 
@@ -70,6 +76,7 @@ public final class MemoryBudget {
   private final AtomicInteger subscriptions = new AtomicInteger();
   private final AtomicInteger backlogs = new AtomicInteger();
   private volatile long countedAt = System.nanoTime() - INTERVAL_NANOS;
+  private long warnedAt = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
   static boolean isManaged(int highWaterMark) {
     return highWaterMark <= DEFAULT_HIGH_WATER_MARK;
@@ -104,10 +111,22 @@ public final class MemoryBudget {
         // Removed first, because its next page may be refused at once.
         if (refused.remove(queue) && queues.contains(queue.queue()) && !queue.wakeIfItMayPage()) {
           refused.add(queue);
+          warnOfShortage(queue.queue());
         }
       }
     } finally {
       scheduleRetry();
+    }
+  }
+
+  /** ActiveMQ logs nothing until the memory is full, although a consumer may already wait. */
+  private synchronized void warnOfShortage(Queue queue) {
+    if (System.nanoTime() - warnedAt >= WARNING_INTERVAL_NANOS) {
+      warnedAt = System.nanoTime();
+      LOG.warn(
+          "The broker's memoryUsage is at {} %, so queues read only their share of messages from the store."
+              + " Raise memoryUsage, or lower the prefetch of slow consumers.",
+          queue.getMemoryUsage().getParent().getPercentUsage());
     }
   }
 

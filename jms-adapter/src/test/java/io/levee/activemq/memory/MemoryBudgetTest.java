@@ -28,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -89,6 +90,7 @@ final class MemoryBudgetTest extends FaultCase {
     }
 
     await(() -> memoryPercent() >= 85);
+    await(() -> log.has("queues read only their share"));
     assertFlows();
     for (int i = consumers.size() - 1; i >= 0; i--) { // those with the smallest share first
       expect(consumers.get(i), 0, 40);
@@ -115,8 +117,9 @@ final class MemoryBudgetTest extends FaultCase {
     assertThat(memoryPercent()).isLessThan(100);
   }
 
-  @Test
-  void aTransactionMayConsumeMoreThanItsQueuesShare() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"0, 6", "8, 4"})
+  void aTransactionMayConsumeMoreThanItsQueuesShare(int uncommitted, int batch) throws Exception {
     startBroker();
     Session stalled = connect("stalled").createSession(Session.AUTO_ACKNOWLEDGE);
     for (ActiveMQQueue queue : queues(2)) {
@@ -125,15 +128,18 @@ final class MemoryBudgetTest extends FaultCase {
       await(() -> region(queue).getDestinationStatistics().getInflight().getCount() == 42);
     }
     publish(QUEUE, 0, 12);
+    for (int number = 0; number < uncommitted; number++) {
+      send(new ActiveMQQueue("q0"), number, 0);
+    }
     Session batches = connect("batches").createSession(Session.SESSION_TRANSACTED);
     MessageConsumer consumer = batches.createConsumer(QUEUE);
 
-    for (int first = 0; first < 12; first += 6) { // the share is about 3 messages
-      expect(consumer, first, first + 6);
+    for (int first = 0; first < 12; first += batch) { // more than the share
+      expect(consumer, first, first + batch);
       batches.commit();
     }
 
-    assertThat(memoryPercent()).isBetween(80, 86);
+    assertThat(memoryPercent()).isBetween(80 + uncommitted, 86 + uncommitted);
   }
 
   @Test
