@@ -13,7 +13,7 @@ import java.nio.file.Path;
  * refused} with the reason, then writes numbered keys for ever and prints each one that is
  * acknowledged.
  */
-final class EngineProcess {
+public final class EngineProcess {
 
   private EngineProcess() {}
 
@@ -31,11 +31,11 @@ final class EngineProcess {
     }
   }
 
-  static int number(byte[] key) {
+  public static int number(byte[] key) {
     return Integer.parseInt(new String(key, UTF_8));
   }
 
-  static byte[] key(int number) {
+  public static byte[] key(int number) {
     return String.format("%08d", number).getBytes(UTF_8);
   }
 }

@@ -29,12 +29,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The files of a small store with sealed values, and a model of what it holds. */
-final class SalvageSample {
+public final class SalvageSample {
 
   /** What salvaging gave, and the keys in which that differs from the model. */
-  record Outcome(Findings findings, Set<String> lost, Set<String> back, Set<String> outdated) {
+  public record Outcome(Findings findings, Set<String> lost, Set<String> back, Set<String> outdated) {
 
-    boolean isExact() {
+    public boolean isExact() {
       return lost.isEmpty() && back.isEmpty() && outdated.isEmpty();
     }
   }
@@ -54,7 +54,7 @@ final class SalvageSample {
   }
 
   /** Runs {@code workload} in {@code directory}, then closes the store or copies it while open. */
-  static SalvageSample of(
+  public static SalvageSample of(
       Path directory, EngineOptions options, boolean closed, Consumer<SalvageSample> workload)
       throws IOException {
     SalvageSample sample = new SalvageSample(directory);
@@ -74,11 +74,11 @@ final class SalvageSample {
     return sample;
   }
 
-  static String key(String queue, int number) {
+  public static String key(String queue, int number) {
     return queue + (100_000 + number);
   }
 
-  void put(String name, int bytes) {
+  public void put(String name, int bytes) {
     byte[] value = new byte[bytes];
     random.nextBytes(value);
     byte[] key = name.getBytes(US_ASCII);
@@ -88,12 +88,12 @@ final class SalvageSample {
     everWritten.add(sealed);
   }
 
-  void delete(String name) {
+  public void delete(String name) {
     batch.delete(name.getBytes(US_ASCII));
     model.remove(name);
   }
 
-  void commit() {
+  public void commit() {
     engine.write(batch, Durability.BUFFERED);
     batch.clear();
     maintain();
@@ -108,22 +108,22 @@ final class SalvageSample {
     engine.advance(time);
   }
 
-  void checkpoint() {
+  public void checkpoint() {
     TestStore.checkpoint(engine);
   }
 
-  void reopen(Supplier<SteppedEngine> opening) {
+  public void reopen(Supplier<SteppedEngine> opening) {
     engine.close();
     engine = opening.get();
   }
 
-  void reclaimSpace() {
+  public void reclaimSpace() {
     checkpoint();
     engine.reclaimSpace();
     maintain();
   }
 
-  void compact() {
+  public void compact() {
     checkpoint();
     engine.compact(TestStore.ALL);
   }
@@ -134,12 +134,12 @@ final class SalvageSample {
   }
 
   /** A copy of the files, to be damaged. */
-  Map<String, ByteBuffer> files() {
+  public Map<String, ByteBuffer> files() {
     return new HashMap<>(files);
   }
 
   /** The names of the files that match {@code pattern} and are not empty, in order. */
-  List<String> names(String pattern) {
+  public List<String> names(String pattern) {
     return files.keySet().stream()
         .filter(name -> name.matches(pattern) && usedBytes(name) > 0)
         .sorted()
@@ -147,7 +147,7 @@ final class SalvageSample {
   }
 
   /** The length of a file without the zeros at its end. */
-  int usedBytes(String name) {
+  public int usedBytes(String name) {
     byte[] bytes = files.get(name).array();
     int length = bytes.length;
     while (length > 0 && bytes[length - 1] == 0) {
@@ -156,16 +156,16 @@ final class SalvageSample {
     return length;
   }
 
-  Map<String, ByteBuffer> flipped(String name, int at, int bits) {
+  public Map<String, ByteBuffer> flipped(String name, int at, int bits) {
     return changed(name, bytes -> bytes[at] ^= (byte) bits);
   }
 
-  Map<String, ByteBuffer> zeroed(String name, int at, int length) {
+  public Map<String, ByteBuffer> zeroed(String name, int at, int length) {
     return changed(
         name, bytes -> Arrays.fill(bytes, at, Math.min(bytes.length, at + length), (byte) 0));
   }
 
-  Map<String, ByteBuffer> without(String name) {
+  public Map<String, ByteBuffer> without(String name) {
     Map<String, ByteBuffer> damaged = files();
     damaged.remove(name);
     return damaged;
@@ -180,7 +180,7 @@ final class SalvageSample {
   }
 
   /** Salvages {@code damaged}. Fails if that invents a value, hides a loss or changes a file. */
-  Outcome salvage(Map<String, ByteBuffer> damaged, Path work) throws IOException {
+  public Outcome salvage(Map<String, ByteBuffer> damaged, Path work) throws IOException {
     Path store = StoreFiles.write(damaged, work.resolve("damaged"));
     Outcome outcome = salvage(store, work);
     try (var names = Files.list(store)) {
@@ -191,7 +191,7 @@ final class SalvageSample {
   }
 
   /** Salvages the files in {@code store}. Fails if that invents a value or hides a loss. */
-  Outcome salvage(Path store, Path work) throws IOException {
+  public Outcome salvage(Path store, Path work) throws IOException {
     Path scratch = StoreFiles.write(Map.of(), work.resolve("scratch"));
     Map<String, ByteBuffer> found = new HashMap<>();
     Findings findings;

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** The real index, with a hook before each write that can look, wait or throw. */
-final class ScriptedIndex implements Index {
+public final class ScriptedIndex implements Index {
 
-  volatile Consumer<Batch> beforeWrite = batch -> {};
+  public volatile Consumer<Batch> beforeWrite = batch -> {};
   volatile boolean losesWrites;
   volatile LongSupplier progress = () -> 0;
 
@@ -24,11 +24,11 @@ final class ScriptedIndex implements Index {
   private final CompletableFuture<Void> resumed = new CompletableFuture<>();
   private Index index;
 
-  SteppedEngine open(Path directory) {
+  public SteppedEngine open(Path directory) {
     return open(directory, TestStore.options());
   }
 
-  SteppedEngine open(Path directory, EngineOptions options) {
+  public SteppedEngine open(Path directory, EngineOptions options) {
     return SteppedEngine.open(directory, options, this::wrap);
   }
 

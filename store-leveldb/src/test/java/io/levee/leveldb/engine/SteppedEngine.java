@@ -14,7 +14,7 @@ import java.util.function.UnaryOperator;
  * An engine without a checkpointer or scrubber thread. The test runs their steps and moves their
  * clock. A writer still begins a checkpoint itself when the overlay is twice full.
  */
-final class SteppedEngine extends ForwardingEngine {
+public final class SteppedEngine extends ForwardingEngine {
 
   private static final Duration TICK = Duration.ofMillis(500);
 
@@ -31,15 +31,15 @@ final class SteppedEngine extends ForwardingEngine {
     this.scrubber = (BackgroundScrubber) opened.engine().service(Scrubber.class).orElseThrow();
   }
 
-  static SteppedEngine open(Path directory) {
+  public static SteppedEngine open(Path directory) {
     return open(directory, TestStore.options());
   }
 
-  static SteppedEngine open(Path directory, EngineOptions options) {
+  public static SteppedEngine open(Path directory, EngineOptions options) {
     return open(directory, options, UnaryOperator.identity());
   }
 
-  static SteppedEngine open(Path directory, EngineOptions options, UnaryOperator<Index> decorator) {
+  public static SteppedEngine open(Path directory, EngineOptions options, UnaryOperator<Index> decorator) {
     ManualScheduler scheduler = new ManualScheduler();
     Opening opening = new Opening(directory, options, decorator, Duration.ofSeconds(60), scheduler);
     return new SteppedEngine(opening.readWrite(true, view -> {}), scheduler);
@@ -55,7 +55,7 @@ final class SteppedEngine extends ForwardingEngine {
   }
 
   /** Checkpoints, collects and frees segments until nothing more is due. */
-  void maintain() {
+  public void maintain() {
     boolean more = true;
     while (more) {
       more = maintenance.tryStep();
@@ -63,7 +63,7 @@ final class SteppedEngine extends ForwardingEngine {
   }
 
   /** Moves the clock, with {@link #maintain} as often as the thread would run it. */
-  void advance(Duration time) {
+  public void advance(Duration time) {
     maintain();
     for (long left = time.toNanos(); left > 0; left -= TICK.toNanos()) {
       scheduler.nanos.addAndGet(Math.min(left, TICK.toNanos()));

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads, copies and damages the files of a store. */
-final class StoreFiles {
+public final class StoreFiles {
 
   private StoreFiles() {}
 
@@ -26,7 +26,7 @@ final class StoreFiles {
    * Returns the files that a kill of an open {@link SteppedEngine} would leave while its index is
    * idle. A read can also start a compaction, so two readings must agree.
    */
-  static Map<String, ByteBuffer> snapshot(Path store) {
+  public static Map<String, ByteBuffer> snapshot(Path store) {
     return eventually()
         .ignoreException(NoSuchFileException.class)
         .until(() -> readIfIdle(store), Optional::isPresent)
@@ -41,7 +41,7 @@ final class StoreFiles {
   }
 
   /** Returns the files of a store that is not open. Reading a lock file would release its lock. */
-  static Map<String, ByteBuffer> read(Path store) throws IOException {
+  public static Map<String, ByteBuffer> read(Path store) throws IOException {
     Map<String, ByteBuffer> files = new HashMap<>();
     try (Stream<Path> all = Files.list(store)) {
       for (Path file : all.filter(Files::isRegularFile).toList()) {
@@ -54,7 +54,7 @@ final class StoreFiles {
   }
 
   /** Makes {@code directory} hold exactly {@code files}: what a kill would have left. */
-  static Path write(Map<String, ByteBuffer> files, Path directory) throws IOException {
+  public static Path write(Map<String, ByteBuffer> files, Path directory) throws IOException {
     if (Files.exists(directory)) {
       try (Stream<Path> all = Files.walk(directory)) {
         for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
@@ -75,24 +75,24 @@ final class StoreFiles {
     return List.copyOf(NumberedFiles.in(store, NumberedFiles.SEGMENT).values());
   }
 
-  static Path newestSegment(Path store) throws IOException {
+  public static Path newestSegment(Path store) throws IOException {
     List<Path> segments = segments(store);
     return segments.get(segments.size() - 1);
   }
 
-  static void flip(Path file, int at) throws IOException {
+  public static void flip(Path file, int at) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     bytes[at] ^= (byte) (1 << (at % 8));
     Files.write(file, bytes);
   }
 
-  static void zero(Path file, int from, int to) throws IOException {
+  public static void zero(Path file, int from, int to) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     Arrays.fill(bytes, from, to, (byte) 0);
     Files.write(file, bytes);
   }
 
-  static void truncate(Path file, int length) throws IOException {
+  public static void truncate(Path file, int length) throws IOException {
     Files.write(file, Arrays.copyOf(Files.readAllBytes(file), length));
   }
 }

@@ -17,17 +17,17 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
 /** A small store to try things on: segments of 32 KiB, no reserve on the disk. */
-final class TestStore {
+public final class TestStore {
 
-  static final KeyRange ALL = KeyRange.closedOpen(new byte[0], new byte[] {-1, -1, -1});
+  public static final KeyRange ALL = KeyRange.closedOpen(new byte[0], new byte[] {-1, -1, -1});
   static final int SEGMENT_BYTES = 32 << 10;
 
   /** Long enough to stay in the log. A segment holds about 60. */
-  static final int VALUE_BYTES = 500;
+  public static final int VALUE_BYTES = 500;
 
   private TestStore() {}
 
-  static EngineOptions options() {
+  public static EngineOptions options() {
     return EngineOptions.defaults()
         .withWriteBufferBytes(2 * SEGMENT_BYTES)
         .withBlockCacheBytes(1 << 20)
@@ -35,11 +35,11 @@ final class TestStore {
   }
 
   /** Opens a {@link SteppedEngine}, so that no segment changes unless the test causes it. */
-  static OpenedEngine open(Path directory) {
+  public static OpenedEngine open(Path directory) {
     return open(directory, options());
   }
 
-  static OpenedEngine open(Path directory, EngineOptions options) {
+  public static OpenedEngine open(Path directory, EngineOptions options) {
     SteppedEngine engine = SteppedEngine.open(directory, options);
     return new OpenedEngine(engine, engine.report());
   }
@@ -49,14 +49,14 @@ final class TestStore {
     return LevelDbEngine.open(directory, options()).engine();
   }
 
-  static byte[] value(int number) {
+  public static byte[] value(int number) {
     byte[] value = new byte[VALUE_BYTES];
     new SplittableRandom(number).nextBytes(value);
     return value;
   }
 
   /** Puts the keys from {@code first} to {@code last}, each synced in a batch of its own. */
-  static void put(Engine engine, int first, int last) {
+  public static void put(Engine engine, int first, int last) {
     for (int number = first; number <= last; number++) {
       put(engine, number, Durability.SYNC);
     }
@@ -69,19 +69,19 @@ final class TestStore {
   }
 
   /** Like {@link #put(Engine, int, int)}, but buffered. */
-  static void fill(Engine engine, int first, int last) {
+  public static void fill(Engine engine, int first, int last) {
     IntStream.rangeClosed(first, last).forEach(number -> put(engine, number, Durability.BUFFERED));
   }
 
   /** Deletes the chosen keys from 1 to {@code last} in one synced batch. */
-  static void delete(Engine engine, int last, IntPredicate chosen) {
+  public static void delete(Engine engine, int last, IntPredicate chosen) {
     Batch batch = new Batch();
     IntStream.rangeClosed(1, last).filter(chosen).forEach(n -> batch.delete(EngineProcess.key(n)));
     engine.write(batch, Durability.SYNC);
   }
 
   /** Brings all writes into the index, and frees the segments that are dead. */
-  static void checkpoint(Engine engine) {
+  public static void checkpoint(Engine engine) {
     engine.compact(KeyRange.prefix(new byte[] {'~'}));
   }
 
@@ -90,7 +90,7 @@ final class TestStore {
   }
 
   /** The numbers of all keys. Asserts that each has its value. */
-  static List<Integer> numbers(Engine engine) {
+  public static List<Integer> numbers(Engine engine) {
     List<Integer> numbers = new ArrayList<>();
     engine.scan(
         ALL,
@@ -108,14 +108,14 @@ final class TestStore {
     }
   }
 
-  static List<Integer> range(int first, int last) {
+  public static List<Integer> range(int first, int last) {
     return IntStream.rangeClosed(first, last).boxed().toList();
   }
 
   /**
    * Asserts that {@code call} is refused with {@code code} and a message that holds {@code part}.
    */
-  static void assertRefused(Code code, String part, Runnable call) {
+  public static void assertRefused(Code code, String part, Runnable call) {
     assertThatThrownBy(call::run)
         .isInstanceOfSatisfying(
             EngineException.class, e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code))

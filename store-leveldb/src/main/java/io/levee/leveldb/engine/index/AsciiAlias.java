@@ -21,7 +21,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * all non-ASCII characters if the platform's encoding is not UTF-8. So does RocksDB, except on
  * Windows, where it decodes them correctly.
  */
-final class AsciiAlias implements AutoCloseable {
+public final class AsciiAlias implements AutoCloseable {
 
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
   private static final Path DESCRIPTOR_INFO = Path.of("/proc/self/fdinfo");
@@ -38,7 +38,7 @@ final class AsciiAlias implements AutoCloseable {
     this.release = release;
   }
 
-  static boolean isNeeded(Path path, IndexType type) {
+  public static boolean isNeeded(Path path, IndexType type) {
     return !(FileSystemSupport.WINDOWS && type == IndexType.ROCKSDB) && isNeeded(path);
   }
 
@@ -58,7 +58,7 @@ final class AsciiAlias implements AutoCloseable {
   }
 
   /** Prefers a file descriptor or a short name, which no cleaner of temporary files can remove. */
-  static AsciiAlias of(Path directory) throws IOException {
+  public static AsciiAlias of(Path directory) throws IOException {
     Optional<AsciiAlias> alias;
     if (FileSystemSupport.WINDOWS) {
       alias = ShortNames.asciiPath(directory).map(path -> new AsciiAlias(path, () -> {}));
@@ -100,7 +100,7 @@ final class AsciiAlias implements AutoCloseable {
             : "the index cannot open this non-ASCII path, and " + reason + "; use an ASCII path");
   }
 
-  Path path() {
+  public Path path() {
     return path;
   }
 

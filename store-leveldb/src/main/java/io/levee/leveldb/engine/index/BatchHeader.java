@@ -22,8 +22,8 @@ public record BatchHeader(long offset, long sequence, long operations, OptionalL
   public static final int OPERATIONS_OFFSET = Long.BYTES + Integer.BYTES;
 
   // The tags of the operations that follow the header.
-  static final int DELETE = 0;
-  static final int PUT = 1;
+  public static final int DELETE = 0;
+  public static final int PUT = 1;
 
   /** The deletion of an empty key: its type and a length. */
   private static final int MIN_OPERATION_BYTES = 2;

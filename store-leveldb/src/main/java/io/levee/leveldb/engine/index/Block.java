@@ -16,16 +16,16 @@ import java.util.zip.DataFormatException;
  *
  * <p>Entries are sorted by user key, newest first. An entry at a restart offset shares no prefix.
  */
-final class Block {
+public final class Block {
 
   /** The largest array that every JVM allocates. */
-  static final int MAX_BYTES = Integer.MAX_VALUE - 16;
+  public static final int MAX_BYTES = Integer.MAX_VALUE - 16;
 
   /** The compression type and checksum that follow a block in its file. */
-  static final int TRAILER_BYTES = 5;
+  public static final int TRAILER_BYTES = 5;
 
   /** The entry type and sequence number that follow a user key. */
-  static final int KEY_TRAILER_BYTES = 8;
+  public static final int KEY_TRAILER_BYTES = 8;
 
   private static final int UNCOMPRESSED = 0;
   private static final int SNAPPY = 1;
@@ -52,11 +52,11 @@ final class Block {
   /**
    * Whether the {@code length} stored bytes at {@code start} match the checksum in their trailer.
    */
-  static boolean checksumMatches(byte[] stored, int start, int length) {
+  public static boolean checksumMatches(byte[] stored, int start, int length) {
     return MaskedCrc.matches(stored, start, length + 1, start + length + 1);
   }
 
-  static boolean isCompressionType(int type) {
+  public static boolean isCompressionType(int type) {
     return type == UNCOMPRESSED || type == SNAPPY;
   }
 
@@ -65,7 +65,7 @@ final class Block {
    *
    * @throws EngineException {@code CORRUPT} if the contents are malformed
    */
-  static Block decode(Path table, long offset, byte[] stored) {
+  public static Block decode(Path table, long offset, byte[] stored) {
     int length = stored.length - TRAILER_BYTES;
     if (stored[length] == UNCOMPRESSED) {
       return new Block(table, offset, stored, length);
@@ -83,7 +83,7 @@ final class Block {
   }
 
   /** An iterator that is positioned before the first entry. */
-  Entries entries() {
+  public Entries entries() {
     return new Entries();
   }
 
@@ -92,7 +92,7 @@ final class Block {
   }
 
   /** Iterates over the block. The accessors require that the last move returned true. */
-  final class Entries {
+  public final class Entries {
     private final ByteReader in = new ByteReader(bytes, 0, entriesEnd);
     private byte[] key = new byte[64];
     private int keyLength;
@@ -120,7 +120,7 @@ final class Block {
       return false;
     }
 
-    boolean next() {
+    public boolean next() {
       if (in.remaining() == 0) {
         return false;
       }
@@ -151,24 +151,24 @@ final class Block {
       return Arrays.compareUnsigned(key, 0, keyLength - KEY_TRAILER_BYTES, other, 0, other.length);
     }
 
-    byte[] key() {
+    public byte[] key() {
       return Arrays.copyOf(key, keyLength - KEY_TRAILER_BYTES);
     }
 
-    long sequence() {
+    public long sequence() {
       return ByteReader.littleEndian(key, keyLength - 7, 7);
     }
 
-    boolean isTombstone() {
+    public boolean isTombstone() {
       return key[keyLength - KEY_TRAILER_BYTES] == 0;
     }
 
-    byte[] value() {
+    public byte[] value() {
       return Arrays.copyOfRange(bytes, valueStart, in.position());
     }
 
     /** The data block that this entry of an index block points to. */
-    TableFile.Handle handle() {
+    public TableFile.Handle handle() {
       TableFile.Handle handle =
           TableFile.Handle.read(new ByteReader(bytes, valueStart, in.position()));
       if (!handle.endsBy(offset)) {

@@ -3,20 +3,20 @@ package io.levee.leveldb.engine.index;
 import java.util.Arrays;
 
 /** Reads LevelDB's integer encodings from a part of an array. */
-final class ByteReader {
+public final class ByteReader {
 
   private final byte[] bytes;
   private final int limit;
   private int position;
 
-  ByteReader(byte[] bytes, int position, int limit) {
+  public ByteReader(byte[] bytes, int position, int limit) {
     this.bytes = bytes;
     this.position = position;
     this.limit = limit;
   }
 
   /** The unsigned little-endian number in {@code length} bytes at {@code offset}. */
-  static long littleEndian(byte[] bytes, int offset, int length) {
+  public static long littleEndian(byte[] bytes, int offset, int length) {
     long value = 0;
     for (int i = length - 1; i >= 0; i--) {
       value = value << 8 | (bytes[offset + i] & 0xFF);
@@ -25,7 +25,7 @@ final class ByteReader {
   }
 
   /** The next varint, or -1 if it is truncated or exceeds 63 bits. */
-  long varint() {
+  public long varint() {
     long value = 0;
     for (int shift = 0; shift < 63 && position < limit; shift += 7) {
       byte part = bytes[position++];
@@ -38,7 +38,7 @@ final class ByteReader {
   }
 
   /** Reads a varint length and that many bytes. Returns null if they are truncated. */
-  byte[] lengthPrefixed() {
+  public byte[] lengthPrefixed() {
     long length = varint();
     if (length < 0 || length > remaining()) {
       return null;
@@ -47,15 +47,15 @@ final class ByteReader {
     return Arrays.copyOfRange(bytes, position - (int) length, position);
   }
 
-  int position() {
+  public int position() {
     return position;
   }
 
-  void position(int newPosition) {
+  public void position(int newPosition) {
     position = newPosition;
   }
 
-  int remaining() {
+  public int remaining() {
     return limit - position;
   }
 }

@@ -25,9 +25,9 @@ import java.util.Optional;
  *
  * <p>{@link CloseMarkerContents} describes the format.
  */
-final class CloseMarker {
+public final class CloseMarker {
 
-  static final String FILE = "levee.closed";
+  public static final String FILE = "levee.closed";
 
   private static final String UNFINISHED_FILE = "levee.closed.new";
 

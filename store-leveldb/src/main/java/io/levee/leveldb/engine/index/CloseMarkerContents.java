@@ -31,7 +31,7 @@ import java.util.zip.CRC32C;
  * @param manifest the name of the manifest
  * @param lengths the length of each file in bytes, by name
  */
-record CloseMarkerContents(String manifest, SortedMap<String, Long> lengths) {
+public record CloseMarkerContents(String manifest, SortedMap<String, Long> lengths) {
 
   private static final String VERSION = "levee.closed 1";
   private static final Pattern FILE =
@@ -72,7 +72,7 @@ record CloseMarkerContents(String manifest, SortedMap<String, Long> lengths) {
   }
 
   /** Parses a marker; empty if it is truncated or damaged. */
-  static Optional<CloseMarkerContents> parse(byte[] bytes) {
+  public static Optional<CloseMarkerContents> parse(byte[] bytes) {
     byte[] content = Arrays.copyOf(bytes, Math.max(0, bytes.length - CHECKSUM_LINE_BYTES));
     String checksum = new String(bytes, content.length, bytes.length - content.length, ISO_8859_1);
     List<String> lines = new String(content, ISO_8859_1).lines().toList();

@@ -18,10 +18,10 @@ import java.nio.ByteBuffer;
  * reports where it begins, {@link LogRecordStream} streams a validated log and throws, and {@link
  * IndexLogSalvage} keeps damaged bytes to search them for operations.
  */
-final class LogFormat {
+public final class LogFormat {
 
-  static final int BLOCK_BYTES = 32 << 10;
-  static final int HEADER_BYTES = 7;
+  public static final int BLOCK_BYTES = 32 << 10;
+  public static final int HEADER_BYTES = 7;
 
   static final int FULL = 1;
   static final int FIRST = 2;
@@ -36,7 +36,7 @@ final class LogFormat {
   /**
    * Whether a fragment with a valid type and checksum begins at {@code at} and ends by {@code end}.
    */
-  static boolean isIntact(byte[] block, int at, int end) {
+  public static boolean isIntact(byte[] block, int at, int end) {
     if (end - at < HEADER_BYTES) {
       return false;
     }
@@ -48,19 +48,19 @@ final class LogFormat {
         && MaskedCrc.matches(block, at + TYPE_OFFSET, 1 + length, at);
   }
 
-  static int type(byte[] block, int at) {
+  public static int type(byte[] block, int at) {
     return block[at + TYPE_OFFSET];
   }
 
-  static int payloadLength(byte[] block, int at) {
+  public static int payloadLength(byte[] block, int at) {
     return (block[at + LENGTH_OFFSET] & 0xFF) | (block[at + LENGTH_OFFSET + 1] & 0xFF) << 8;
   }
 
-  static boolean beginsRecord(int type) {
+  public static boolean beginsRecord(int type) {
     return type == FULL || type == FIRST;
   }
 
-  static boolean endsRecord(int type) {
+  public static boolean endsRecord(int type) {
     return type == FULL || type == LAST;
   }
 

@@ -20,7 +20,7 @@ import java.util.List;
  *   operation = 1, key, value | 0, key          each with a varint length before it
  * </pre>
  */
-final class LogRun implements AutoCloseable {
+public final class LogRun implements AutoCloseable {
 
   private static final int SEQUENCE_BITS = 56;
 
@@ -33,7 +33,7 @@ final class LogRun implements AutoCloseable {
     this.logs = List.copyOf(logs);
   }
 
-  static LogRun read(List<Log> logs) throws IOException {
+  public static LogRun read(List<Log> logs) throws IOException {
     LogRun run = new LogRun(logs);
     try {
       for (int log = 0; log < logs.size(); log++) {
@@ -47,7 +47,7 @@ final class LogRun implements AutoCloseable {
     }
   }
 
-  RunIterator iterator() {
+  public RunIterator iterator() {
     return new LogIterator();
   }
 

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * {@link CloseMarker} detects that. After a crash, the lost operations are counted in {@link
  * Result#missingOperations} if the manifest was written after them.
  */
-final class LogScan {
+public final class LogScan {
 
   /**
    * The result of a scan.
@@ -39,7 +39,7 @@ final class LogScan {
    * @param hasTails whether a log has bytes after its last batch, even zeros. LevelDB refuses some
    *     of these tails and reads past others
    */
-  record Result(
+  public record Result(
       long droppedTailBytes,
       long missingOperations,
       SortedMap<Long, LogPrefix> logs,
@@ -53,7 +53,7 @@ final class LogScan {
   }
 
   /** Scans {@code logs}, which are the ones that {@code manifest} needs. */
-  static Result scan(Manifest manifest, SortedMap<Long, LogPrefix> logs) throws IOException {
+  public static Result scan(Manifest manifest, SortedMap<Long, LogPrefix> logs) throws IOException {
     LogScan scan = new LogScan(manifest.lastSequenceBeforeLog());
     SortedMap<Long, LogPrefix> valid = new TreeMap<>();
     long droppedBytes = 0;

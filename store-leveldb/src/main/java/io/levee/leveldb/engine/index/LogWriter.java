@@ -17,7 +17,7 @@ import java.util.List;
  * Writes a new log in {@link LogFormat}. A record is passed in parts, so a large one is never
  * copied whole. Not thread-safe, and unusable after a failure.
  */
-final class LogWriter {
+public final class LogWriter {
 
   /** Receives the bytes of the log in order. */
   interface Sink {
@@ -42,7 +42,7 @@ final class LogWriter {
   }
 
   /** Replaces {@code log} with a new file that holds {@code records}. Does not sync it. */
-  static void write(Path log, List<byte[]> records) throws IOException {
+  public static void write(Path log, List<byte[]> records) throws IOException {
     Files.deleteIfExists(log);
     try (PositionalFile file = PositionalFile.open(log, CREATE_NEW, WRITE)) {
       LogWriter writer = new LogWriter(file::write);

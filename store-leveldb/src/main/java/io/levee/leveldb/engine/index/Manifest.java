@@ -49,19 +49,19 @@ public final class Manifest {
   }
 
   /** Reads the manifest that {@code CURRENT} names, leaving out a torn last edit. */
-  static Manifest read(Path directory) throws IOException {
+  public static Manifest read(Path directory) throws IOException {
     return readFile(current(directory));
   }
 
   /** Reads the manifest {@code file}, whether or not {@code CURRENT} names it. */
-  static Manifest readFile(Path file) throws IOException {
+  public static Manifest readFile(Path file) throws IOException {
     Manifest manifest = new Manifest(file);
     manifest.read();
     return manifest;
   }
 
   /** This manifest without its {@link AbandonedEdits}; itself if it has none. */
-  Manifest withoutAbandonedEdits(Set<Long> tablesOnDisk) {
+  public Manifest withoutAbandonedEdits(Set<Long> tablesOnDisk) {
     if (type != IndexType.LEVELDB || tablesOnDisk.containsAll(tables.keySet())) {
       return this;
     }
@@ -76,7 +76,7 @@ public final class Manifest {
   }
 
   /** Whether its tables and its oldest log are among those with these numbers. */
-  boolean hasFiles(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
+  public boolean hasFiles(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
     return logsOnDisk.contains(logNumber) && tablesOnDisk.containsAll(tables.keySet());
   }
 
@@ -84,7 +84,7 @@ public final class Manifest {
    * Returns the earliest state that needs only these files. Later edits may depend on a failed
    * sync, and the logs hold what they added.
    */
-  Optional<Manifest> oldestStateWith(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
+  public Optional<Manifest> oldestStateWith(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
     Manifest older = new Manifest(file);
     older.end = end;
     for (byte[] edit : edits) {
@@ -97,7 +97,7 @@ public final class Manifest {
   }
 
   /** Rewrites the file so that the closed database numbers new files from {@code number} on. */
-  void raiseNextFile(long number) throws IOException {
+  public void raiseNextFile(long number) throws IOException {
     apply(0, VersionEdit.ofNextFile(Math.max(number, nextFile)));
     LogWriter.write(file, edits);
   }
@@ -107,7 +107,7 @@ public final class Manifest {
    * the files that those replaced are gone. One missing table is more likely a loss of that table,
    * unless the manifest ends in a damaged edit.
    */
-  boolean hasLostEdits(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
+  public boolean hasLostEdits(Set<Long> tablesOnDisk, Set<Long> logsOnDisk) {
     if (tables.keySet().containsAll(tablesOnDisk)) {
       return false;
     }
@@ -118,39 +118,39 @@ public final class Manifest {
   }
 
   /** Whether the oldest log that it needs is there. RocksDB records only a lower bound for it. */
-  boolean hasOldestLog(Set<Long> logsOnDisk) {
+  public boolean hasOldestLog(Set<Long> logsOnDisk) {
     return logNumber == 0
         || logsOnDisk.contains(logNumber)
         || (type() == IndexType.ROCKSDB && logsOnDisk.stream().anyMatch(log -> log > logNumber));
   }
 
   /** Whether the file ends in an incomplete or damaged edit. */
-  boolean isTorn() {
+  public boolean isTorn() {
     return end.droppedBytes() > 0;
   }
 
   /** Refuses a torn last edit, which a closed store cannot have. */
-  void requireWhole() {
+  public void requireWhole() {
     if (isTorn()) {
       throw damaged(end.gap());
     }
   }
 
-  Path file() {
+  public Path file() {
     return file;
   }
 
   /** The library that wrote this manifest. */
-  IndexType type() {
+  public IndexType type() {
     return type;
   }
 
   /** The records that this state was built from. */
-  List<byte[]> edits() {
+  public List<byte[]> edits() {
     return edits;
   }
 
-  int level(long table) {
+  public int level(long table) {
     return Math.toIntExact(levels.get(table));
   }
 
@@ -160,7 +160,7 @@ public final class Manifest {
   }
 
   /** The file that {@code CURRENT} names, which may be missing; empty if it is malformed. */
-  static Optional<Path> namedInCurrent(Path directory) throws IOException {
+  public static Optional<Path> namedInCurrent(Path directory) throws IOException {
     var name = CURRENT.matcher(Files.readString(directory.resolve("CURRENT"), ISO_8859_1));
     return name.matches() ? Optional.of(directory.resolve(name.group(1))) : Optional.empty();
   }
@@ -182,12 +182,12 @@ public final class Manifest {
   }
 
   /** The tables that belong to the database, by their numbers. */
-  NavigableMap<Long, TableSpan> tables() {
+  public NavigableMap<Long, TableSpan> tables() {
     return tables;
   }
 
   /** The size of levels 0 and 1, which an open may start to compact. */
-  long firstLevelsBytes() {
+  public long firstLevelsBytes() {
     return tables.entrySet().stream()
         .filter(table -> levels.get(table.getKey()) <= 1)
         .mapToLong(table -> table.getValue().bytes())
@@ -214,7 +214,7 @@ public final class Manifest {
     return lastSequenceBeforeLog;
   }
 
-  long bytes() {
+  public long bytes() {
     return end.validBytes();
   }
 

@@ -6,19 +6,19 @@ import java.util.zip.CRC32C;
  * The checksum of LevelDB's log fragments and table blocks: a CRC-32C, rotated right by 15 bits,
  * plus 0xA282EAD8, stored as a little-endian u32.
  */
-final class MaskedCrc {
+public final class MaskedCrc {
 
   private static final int DELTA = 0xA282EAD8;
 
   private MaskedCrc() {}
 
-  static int of(byte[] bytes, int offset, int length) {
+  public static int of(byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes, offset, length);
     return mask((int) crc.getValue());
   }
 
-  static int mask(int crc) {
+  public static int mask(int crc) {
     return Integer.rotateRight(crc, 15) + DELTA;
   }
 

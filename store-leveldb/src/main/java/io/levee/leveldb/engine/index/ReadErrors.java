@@ -7,7 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** The exceptions for failed reads, worded alike for the native and the Java reader. */
-final class ReadErrors {
+public final class ReadErrors {
 
   private ReadErrors() {}
 
@@ -17,7 +17,7 @@ final class ReadErrors {
   }
 
   /** A missing file or a media error is damage. Anything else, such as EMFILE, may pass. */
-  static EngineException of(Path file, IOException e) {
+  public static EngineException of(Path file, IOException e) {
     if (e instanceof NoSuchFileException) {
       return unreadable(file.toString(), "the file is missing", true, e);
     }
@@ -25,7 +25,7 @@ final class ReadErrors {
     return unreadable(file.toString(), reason, reason.endsWith("Input/output error"), e);
   }
 
-  static EngineException unreadable(String place, String reason, boolean damaged, Exception cause) {
+  public static EngineException unreadable(String place, String reason, boolean damaged, Exception cause) {
     return new EngineException(
         damaged ? Code.CORRUPT : Code.FAILED,
         place + " cannot be read: " + reason + (damaged ? "" : "; open the store again"),

@@ -13,13 +13,13 @@ import java.util.List;
  * Reads a LevelDB database in pure Java, without writing to it. The files must not change while it
  * is open. Tables are opened on demand, and a damaged block fails only the reads that need it.
  */
-final class ReadOnlyIndex implements IndexReader {
+public final class ReadOnlyIndex implements IndexReader {
 
   /** A table as the manifest describes it; {@code keys} spans its user keys. */
-  record Table(Path path, int level, long bytes, KeyRange keys) {}
+  public record Table(Path path, int level, long bytes, KeyRange keys) {}
 
   /** A log that has been validated up to byte {@code end}. The rest is ignored. */
-  record Log(Path path, long end) {}
+  public record Log(Path path, long end) {}
 
   private final TableCache cache = new TableCache();
   private final List<TableRun> runs = new ArrayList<>(); // by level

@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
  * power cut takes the manifest back to before files that LevelDB has deleted, the next opening
  * falls back to that state. Not thread-safe.
  */
-final class RetainedFiles {
+public final class RetainedFiles {
 
-  static final String DIRECTORY = "levee.retained";
+  public static final String DIRECTORY = "levee.retained";
 
   private static final String MANIFEST = "MANIFEST-";
   private static final String NEW_CURRENT = "levee.current";
@@ -153,12 +153,12 @@ final class RetainedFiles {
   }
 
   /** Whether {@code store} has links, which means that it was not closed cleanly. */
-  static boolean exist(Path store) {
+  public static boolean exist(Path store) {
     return Files.isDirectory(store.resolve(DIRECTORY));
   }
 
   /** The files named {@code name} in {@code store}, and the retained ones that it no longer has. */
-  static SortedMap<Long, Path> with(Path store, Pattern name) throws IOException {
+  public static SortedMap<Long, Path> with(Path store, Pattern name) throws IOException {
     SortedMap<Long, Path> files =
         exist(store) ? NumberedFiles.in(store.resolve(DIRECTORY), name) : new TreeMap<>();
     files.putAll(NumberedFiles.in(store, name));

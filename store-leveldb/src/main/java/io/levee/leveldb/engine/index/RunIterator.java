@@ -6,7 +6,7 @@ package io.levee.leveldb.engine.index;
  * <p>Only {@link #load} and {@link #value} read from disk. Until an iterator is loaded, its key is
  * a lower bound, which lets a merge postpone or avoid reading a block.
  */
-interface RunIterator {
+public interface RunIterator {
 
   /** Moves to the first key at or after {@code target}. */
   void seek(byte[] target);

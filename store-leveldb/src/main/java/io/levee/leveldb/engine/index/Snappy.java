@@ -3,7 +3,7 @@ package io.levee.leveldb.engine.index;
 import java.util.zip.DataFormatException;
 
 /** A bounds-checked decoder for the raw Snappy format. */
-final class Snappy {
+public final class Snappy {
 
   /** The densest element is a 3-byte copy that produces 64 bytes. */
   private static final int MAX_EXPANSION = 22;
@@ -29,7 +29,7 @@ final class Snappy {
    * Decompresses damaged or truncated input into at most {@code maxBytes}. A malformed copy and the
    * rest of the result are zeros.
    */
-  static byte[] decompressDamaged(byte[] in, int maxBytes) {
+  public static byte[] decompressDamaged(byte[] in, int maxBytes) {
     ByteReader header = new ByteReader(in, 0, in.length);
     header.varint(); // the length, which may be damaged too
     byte[] out = new byte[(int) Math.min((long) in.length * MAX_EXPANSION, maxBytes)];

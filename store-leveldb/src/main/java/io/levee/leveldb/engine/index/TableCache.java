@@ -11,9 +11,9 @@ import java.util.Map;
  * Reads table blocks through LRU caches of open files and of blocks. Thread-safe: reads hold the
  * lock, so that eviction never closes a file that is in use.
  */
-final class TableCache implements AutoCloseable {
+public final class TableCache implements AutoCloseable {
 
-  static final int MAX_OPEN_FILES = 32;
+  public static final int MAX_OPEN_FILES = 32;
 
   private static final long MAX_CACHED_BYTES = 8 << 20;
   private static final long INDEX_BLOCK = -1;

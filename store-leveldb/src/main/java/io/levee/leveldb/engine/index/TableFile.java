@@ -19,12 +19,12 @@ import java.util.List;
  *   handle = offset varint, length of the contents varint
  * </pre>
  */
-final class TableFile implements AutoCloseable {
+public final class TableFile implements AutoCloseable {
 
   /** The location of a block. */
-  record Handle(long offset, long length) {
+  public record Handle(long offset, long length) {
 
-    static Handle read(ByteReader in) {
+    public static Handle read(ByteReader in) {
       return new Handle(in.varint(), in.varint());
     }
 
@@ -42,7 +42,7 @@ final class TableFile implements AutoCloseable {
           && end() <= limit;
     }
 
-    long end() {
+    public long end() {
       return offset + length + TRAILER_BYTES;
     }
   }
@@ -52,7 +52,7 @@ final class TableFile implements AutoCloseable {
   private final PositionalFile file;
 
   /** Opens a table. {@code bytes} is its length in the manifest; the file may be longer. */
-  TableFile(Path path, long bytes) throws IOException {
+  public TableFile(Path path, long bytes) throws IOException {
     this.path = path;
     this.bytes = bytes;
     try {
@@ -69,7 +69,7 @@ final class TableFile implements AutoCloseable {
    * @throws io.levee.engine.EngineException {@code CORRUPT} if one is damaged or the file is
    *     missing
    */
-  static void verify(Path table, long bytes) throws IOException {
+  public static void verify(Path table, long bytes) throws IOException {
     try (TableFile file = new TableFile(table, bytes)) {
       List<Handle> blocks = file.footer().blocks();
       long start = blocks.get(0).offset();
@@ -81,7 +81,7 @@ final class TableFile implements AutoCloseable {
   }
 
   /** Like {@link #verify}, but for the index block and every data block. */
-  static void verifyData(Path table, long bytes) throws IOException {
+  public static void verifyData(Path table, long bytes) throws IOException {
     try (TableFile file = new TableFile(table, bytes)) {
       Block.Entries index = file.index().entries();
       while (index.next()) {
@@ -91,7 +91,7 @@ final class TableFile implements AutoCloseable {
   }
 
   /** The last block's checksum, which tells tables apart; -1 if the table is unfinished. */
-  static long fingerprint(Path table) throws IOException {
+  public static long fingerprint(Path table) throws IOException {
     try (PositionalFile file = PositionalFile.open(table, READ)) {
       byte[] tail = new byte[4 + TableFooter.MAX_BYTES];
       long start = file.size() - tail.length;
@@ -101,7 +101,7 @@ final class TableFile implements AutoCloseable {
     }
   }
 
-  Block index() throws IOException {
+  public Block index() throws IOException {
     return block(footer().index());
   }
 

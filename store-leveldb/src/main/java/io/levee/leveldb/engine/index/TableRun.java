@@ -6,25 +6,25 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Tables in key order that do not overlap: a level above 0, or a single table of level 0. */
-final class TableRun {
+public final class TableRun {
 
   private final List<Table> tables;
   private final TableCache cache;
 
-  TableRun(List<Table> tables, TableCache cache) {
+  public TableRun(List<Table> tables, TableCache cache) {
     this.tables = List.copyOf(tables);
     this.cache = cache;
   }
 
-  int level() {
+  public int level() {
     return tables.get(0).level();
   }
 
-  RunIterator iterator() {
+  public RunIterator iterator() {
     return new TableIterator();
   }
 
-  long approximateSizeBytes(KeyRange range) {
+  public long approximateSizeBytes(KeyRange range) {
     long bytes = 0;
     for (int i = firstEndingAfter(range.first()); i < tables.size(); i++) {
       Table table = tables.get(i);

@@ -9,10 +9,10 @@ import java.util.Arrays;
  * @param bytes its length
  * @param keys from its first to its last key
  */
-record TableSpan(long bytes, KeyRange keys) {
+public record TableSpan(long bytes, KeyRange keys) {
 
   /** Whether it may hold a key from {@code from} to {@code through}. */
-  boolean mayHold(byte[] from, byte[] through) {
+  public boolean mayHold(byte[] from, byte[] through) {
     return Arrays.compareUnsigned(keys.first(), through) <= 0
         && Arrays.compareUnsigned(from, keys.end()) < 0;
   }

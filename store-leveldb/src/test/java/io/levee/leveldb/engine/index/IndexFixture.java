@@ -75,7 +75,7 @@ public final class IndexFixture {
     return open(directory, 4 << 20);
   }
 
-  static Index open(Path directory, long writeBufferBytes) throws IOException {
+  public static Index open(Path directory, long writeBufferBytes) throws IOException {
     IndexFiles files = IndexFiles.validateWithOptionalLog(directory);
     Epoch epoch = Epoch.raise(directory);
     files.prepare(epoch);
@@ -130,7 +130,7 @@ public final class IndexFixture {
   }
 
   /** Writes each key from {@code first} to {@code last} in a batch of its own. */
-  static void put(Index index, int first, int last) {
+  public static void put(Index index, int first, int last) {
     for (int number = first; number <= last; number++) {
       Batch batch = new Batch();
       batch.put(key(number), VALUE);

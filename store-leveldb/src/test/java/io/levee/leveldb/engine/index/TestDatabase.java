@@ -19,11 +19,11 @@ import java.util.Locale;
 import java.util.Map;
 
 /** An index directory that tests write natively and read either way. */
-record TestDatabase(Path directory, boolean snappy, IndexType type) {
+public record TestDatabase(Path directory, boolean snappy, IndexType type) {
 
   static final KeyRange ALL = KeyRange.closedOpen(new byte[0], new byte[] {-1, -1, -1});
 
-  TestDatabase(Path directory, boolean snappy) {
+  public TestDatabase(Path directory, boolean snappy) {
     this(directory, snappy, IndexAssumptions.levelDb());
   }
 
@@ -60,7 +60,7 @@ record TestDatabase(Path directory, boolean snappy, IndexType type) {
   }
 
   /** Creates a database whose only table holds the first {@code keys} keys. */
-  Table createTable(int keys) throws IOException {
+  public Table createTable(int keys) throws IOException {
     try (NativeIndex index = open()) {
       index.write(puts(0, keys));
       index.compact(ALL);
