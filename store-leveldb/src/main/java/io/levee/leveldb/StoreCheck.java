@@ -2,11 +2,11 @@ package io.levee.leveldb;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
-import io.levee.leveldb.check.StoreScan;
 import io.levee.leveldb.damage.SurvivingRecords;
 import io.levee.leveldb.key.FormatRecord;
 import io.levee.leveldb.key.Keys;
 import io.levee.leveldb.recovery.Recovery;
+import io.levee.leveldb.tools.check.StoreScan;
 import io.levee.store.ProgressListener;
 import io.levee.store.StoreException;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.levee.leveldb;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
@@ -40,8 +42,6 @@ class LayeringTest {
   /** The packages that do the store's work, between the entry points and the planners. */
   private static final String[] JOBS =
       Stream.of(
-              "check",
-              "check.findings",
               "commit",
               "damage",
               "edit",
@@ -52,12 +52,8 @@ class LayeringTest {
               "monitor",
               "read",
               "recovery",
-              "repair",
-              "repair.context",
               "topic",
-              "topic.check",
               "topic.housekeeping",
-              "topic.repair",
               "transaction",
               "visible",
               "xa")
@@ -78,6 +74,8 @@ class LayeringTest {
         .definedBy("io.levee.leveldb.cluster")
         .layer("root")
         .definedBy("io.levee.leveldb")
+        .layer("tools")
+        .definedBy("io.levee.leveldb.tools..")
         .layer("jobs")
         .definedBy(JOBS)
         .layer("plan")
@@ -95,14 +93,16 @@ class LayeringTest {
         .mayNotBeAccessedByAnyLayer()
         .whereLayer("root")
         .mayOnlyBeAccessedByLayers("cluster")
-        .whereLayer("jobs")
+        .whereLayer("tools")
         .mayOnlyBeAccessedByLayers("root")
+        .whereLayer("jobs")
+        .mayOnlyBeAccessedByLayers("root", "tools")
         .whereLayer("plan")
-        .mayOnlyBeAccessedByLayers("root", "jobs")
+        .mayOnlyBeAccessedByLayers("root", "tools", "jobs")
         .whereLayer("change")
-        .mayOnlyBeAccessedByLayers("root", "jobs", "plan")
+        .mayOnlyBeAccessedByLayers("root", "tools", "jobs", "plan")
         .whereLayer("key")
-        .mayOnlyBeAccessedByLayers("root", "jobs", "plan", "change")
+        .mayOnlyBeAccessedByLayers("root", "tools", "jobs", "plan", "change")
         .whereLayer("engine")
         .mayOnlyBeAccessedByLayers("root")
         .whereLayer("measure")
@@ -112,18 +112,31 @@ class LayeringTest {
   }
 
   @Test
+  void theRunningStoreUsesNeitherCheckNorRepair() {
+    var tools =
+        resideInAnyPackage("io.levee.leveldb.tools..", "io.levee.leveldb.engine.salvage")
+            .or(belongToAnyOf(StoreCheck.class, StoreRepair.class, InPlaceRepair.class));
+    noClasses()
+        .that(not(tools))
+        .should()
+        .dependOnClassesThat(tools)
+        .because("a reader of the running store must be able to skip them")
+        .check(STORE);
+  }
+
+  @Test
   void eachPartOfLogTopicsIsUsedOnlyByItsCounterpartInTheCore() {
     assertUsedOnlyBy("topic.plan", "plan", "commit", "topic");
-    assertUsedOnlyBy("topic.check", "check");
-    assertUsedOnlyBy("topic.repair", "repair");
+    assertUsedOnlyBy("tools.check.topic", "tools.check");
+    assertUsedOnlyBy("tools.repair.topic", "tools.repair");
     assertUsedOnlyBy("topic.housekeeping", "StoreComponents");
   }
 
   /** These classes are public only because two packages share them. */
   @Test
   void sharedStateStaysInsideItsMechanism() {
-    assertUsedOnlyBy("check.findings", "check", "topic.check");
-    assertUsedOnlyBy("repair.context", "repair", "topic.repair");
+    assertUsedOnlyBy("tools.check.findings", "tools.check", "tools.check.topic");
+    assertUsedOnlyBy("tools.repair.context", "tools.repair", "tools.repair.topic");
     noClasses()
         .that()
         .resideOutsideOfPackages("io.levee.leveldb.plan..", "io.levee.leveldb.topic.plan")
@@ -227,7 +240,7 @@ class LayeringTest {
         .and() // hands on what the committer writes
         .doNotHaveFullyQualifiedName("io.levee.leveldb.measure.MeasuredEngine")
         .and() // fills a new store that nobody has open
-        .doNotHaveFullyQualifiedName("io.levee.leveldb.repair.context.TargetWriter")
+        .doNotHaveFullyQualifiedName("io.levee.leveldb.tools.repair.context.TargetWriter")
         .should()
         .callMethodWhere(
             JavaAccess.Predicates.target(name("write"))

@@ -1,8 +1,0 @@
-/**
- * What all consistency checks share: the list of findings, and the fingerprints that compare
- * records with their indexes.
- */
-@Internal
-package io.levee.leveldb.check.findings;
-
-import io.levee.store.Internal;

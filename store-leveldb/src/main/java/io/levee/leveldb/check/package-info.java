@@ -1,5 +1,0 @@
-/** The offline consistency checks behind {@code StoreCheck}, one class per group of records. */
-@Internal
-package io.levee.leveldb.check;
-
-import io.levee.store.Internal;

@@ -1,0 +1,203 @@
+package io.levee.leveldb.tools.check.topic;
+
+import static io.levee.leveldb.tools.check.findings.CheckFindings.topicName;
+
+import io.levee.leveldb.damage.SurvivingRecords;
+import io.levee.leveldb.key.GroupRecord;
+import io.levee.leveldb.key.KeyFamily;
+import io.levee.leveldb.key.Keys;
+import io.levee.leveldb.key.MessagePack;
+import io.levee.leveldb.key.PositionRecord;
+import io.levee.leveldb.key.RepetitionRecord;
+import io.levee.leveldb.key.TopicProducerRecord;
+import io.levee.leveldb.key.TopicRecord;
+import io.levee.leveldb.tools.check.findings.CheckFindings;
+import io.levee.store.topic.StoredTopicMessage;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/**
+ * Topics against their messages: positions without a gap from the first that is held to the last,
+ * exact bytes, each identity where its message lies, and readers and fences that belong to them.
+ */
+public final class TopicCheck {
+
+  /** Reads the messages of all topics again, with the ids of their topics. */
+  interface Messages {
+    void forEach(BiConsumer<Integer, StoredTopicMessage> visitor);
+  }
+
+  private final SurvivingRecords records;
+  private final CheckFindings findings;
+  private final Map<Integer, TopicRecord> topics = new TreeMap<>();
+  private final Map<Integer, MessagePack> lastPacks = new HashMap<>();
+  private final Map<List<Integer>, GroupRecord> groups = new HashMap<>();
+  private final TopicIdentityCheck identities;
+  private final CompactedTopicCheck compacted;
+
+  public TopicCheck(SurvivingRecords records, CheckFindings findings) {
+    this.records = records;
+    this.findings = findings;
+    this.compacted = new CompactedTopicCheck(records, findings, topics);
+    this.identities = new TopicIdentityCheck(records, findings, topics);
+  }
+
+  public void run() {
+    if (findings.isDamaged(KeyFamily.TOPIC)) {
+      return; // their messages would be blamed for it
+    }
+    records.scan(
+        Keys.family(KeyFamily.TOPIC),
+        (key, value) -> {
+          topics.put(Keys.idOf(key), TopicRecord.fromBytes(key, value));
+          return true;
+        });
+    if (!findings.isDamaged(KeyFamily.MESSAGE_PACK)) {
+      records.scan(Keys.family(KeyFamily.MESSAGE_PACK), this::checkPack);
+      topics.forEach(this::checkEnd);
+      compacted.run(this::forEachMessage);
+      identities.run(this::forEachMessage);
+      records.scan(Keys.family(KeyFamily.REPETITION), this::checkRepetition);
+    }
+    new DelayCheck(records, findings, topics).run();
+    records.scan(Keys.family(KeyFamily.READER), this::checkReader);
+    records.scan(Keys.family(KeyFamily.TOPIC_PRODUCER), this::checkProducer);
+    if (!findings.isDamaged(KeyFamily.GROUP)) {
+      records.scan(Keys.family(KeyFamily.GROUP), this::checkGroup);
+      records.scan(Keys.family(KeyFamily.IN_FLIGHT), this::checkFlight);
+    }
+  }
+
+  private boolean checkPack(byte[] key, byte[] value) {
+    int id = Keys.idOf(key);
+    if (Keys.lastOfPack(key) == Keys.FENCE) {
+      if (id != 0 && !topics.containsKey(id)) {
+        findings.add("%s belongs to no topic", key);
+      }
+      return !findings.isFull();
+    }
+    TopicRecord topic = topics.get(id);
+    MessagePack pack = MessagePack.fromBytes(key, value);
+    if (topic == null) {
+      findings.add("%s belongs to no topic", key);
+    } else {
+      checkFollows(id, topic, pack);
+      pack.read(
+          pack.first(),
+          message -> {
+            compacted.count(id, topic, message);
+            identities.note(id, message);
+            return true;
+          });
+    }
+    return !findings.isFull();
+  }
+
+  /**
+   * What lies before the first message that is held may be erased in part. Messages may be missing
+   * where compaction has been.
+   */
+  private void checkFollows(int id, TopicRecord topic, MessagePack pack) {
+    MessagePack before = lastPacks.put(id, pack);
+    long expected = before == null ? pack.first() : before.last() + 1;
+    boolean first = before == null && pack.first() > topic.first() && topic.count() > 0;
+    boolean follows = pack.first() == expected && !first;
+    if (!follows
+        && (pack.first() < expected || pack.first() > topic.compacted().sparseThrough() + 1)) {
+      findings.add("%s has a gap or overlap before position %d", topicName(id), pack.first());
+    } else if (follows && before != null && pack.bytesBefore() != before.bytesThrough()) {
+      findings.add(
+          "%s records %d bytes before position %d but %d were appended",
+          topicName(id), pack.bytesBefore(), pack.first(), before.bytesThrough());
+    }
+    boolean begins = topic.first() >= pack.first() && topic.first() <= pack.last();
+    boolean exact = topic.isCompacted() || !begins;
+    if (!exact && pack.bytesBefore(topic.first()) != topic.bytesGone()) {
+      findings.add("%s has a wrong byte count for its removed messages", topicName(id));
+    }
+  }
+
+  private void checkEnd(int id, TopicRecord topic) {
+    if (records.isMissing(Keys.packFence(id)) || records.isMissing(Keys.packFence(0))) {
+      findings.add("%s has no fence", topicName(id));
+    }
+    MessagePack last = lastPacks.get(id);
+    boolean ends =
+        last == null
+            ? topic.count() == 0
+            : last.last() == topic.last() && last.bytesThrough() == topic.bytesEver();
+    if (!ends && topic.last() > topic.compacted().sparseThrough()) {
+      findings.add(
+          "%s records last position %d and %d appended bytes, which its messages do not match",
+          topicName(id), topic.last(), topic.bytesEver());
+    }
+  }
+
+  private boolean checkRepetition(byte[] key, byte[] value) {
+    TopicRecord topic = topics.get(Keys.idOf(key));
+    long position = RepetitionRecord.fromBytes(key, value).position();
+    if (topic == null || position > topic.last()) {
+      findings.add("%s points to position %d, which its topic does not have", key, position);
+    }
+    return !findings.isFull();
+  }
+
+  private void forEachMessage(BiConsumer<Integer, StoredTopicMessage> visitor) {
+    records.scan(
+        Keys.family(KeyFamily.MESSAGE_PACK),
+        (key, value) -> {
+          if (Keys.lastOfPack(key) != Keys.FENCE && topics.containsKey(Keys.idOf(key))) {
+            MessagePack pack = MessagePack.fromBytes(key, value);
+            pack.read(
+                pack.first(),
+                message -> {
+                  visitor.accept(Keys.idOf(key), message);
+                  return true;
+                });
+          }
+          return !findings.isFull();
+        });
+  }
+
+  private boolean checkGroup(byte[] key, byte[] value) {
+    GroupRecord group = GroupRecord.fromBytes(key, value);
+    TopicRecord topic = topics.get(Keys.idOf(key));
+    if (topic == null || topic.removed() || group.position() > topic.last()) {
+      findings.add("%s is at position %d, which its topic does not have", key, group.position());
+    }
+    groups.put(List.of(Keys.idOf(key), group.id()), group);
+    return !findings.isFull();
+  }
+
+  private boolean checkFlight(byte[] key, byte[] value) {
+    GroupRecord group = groups.get(List.of(Keys.idOf(key), Keys.groupOf(key)));
+    boolean fence = Arrays.equals(key, Keys.inFlightFence());
+    if (!fence && (group == null || Keys.positionOfFlight(key) > group.position())) {
+      findings.add("%s is in flight but no group delivered it", key);
+    }
+    return !findings.isFull();
+  }
+
+  private boolean checkProducer(byte[] key, byte[] value) {
+    TopicProducerRecord producer = TopicProducerRecord.fromBytes(key, value);
+    TopicRecord topic = topics.get(Keys.idOf(key));
+    long position = producer.position(producer.lastSequence());
+    if (topic == null || topic.removed() || position > topic.last()) {
+      findings.add("%s has appended position %d, which its topic does not have", key, position);
+    }
+    return !findings.isFull();
+  }
+
+  private boolean checkReader(byte[] key, byte[] value) {
+    TopicRecord topic = topics.get(Keys.idOf(key));
+    long position = PositionRecord.fromBytes(key, value).position();
+    if (topic == null || topic.removed() || position > topic.last()) {
+      findings.add("%s is at position %d, which its topic does not have", key, position);
+    }
+    return !findings.isFull();
+  }
+}
