@@ -1,6 +1,6 @@
 package io.levee.leveldb.engine;
 
-import static io.levee.leveldb.engine.SalvageSample.key;
+import static io.levee.leveldb.engine.salvage.SalvageSample.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +12,7 @@ import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.log.KeptFiles;
 import io.levee.leveldb.engine.salvage.Salvage;
+import io.levee.leveldb.engine.salvage.SalvageSample;
 import io.levee.leveldb.key.Seal;
 import java.io.IOException;
 import java.io.UncheckedIOException;

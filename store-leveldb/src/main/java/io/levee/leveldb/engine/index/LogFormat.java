@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * <p>Three readers share this framing and differ in how they treat damage: {@link LogReader}
- * reports where it begins, {@link LogRecordStream} streams a validated log and throws, and {@link
+ * reports where it begins, {@link LogRecordStream} streams a validated log and throws, and {@code
  * IndexLogSalvage} keeps damaged bytes to search them for operations.
  */
 public final class LogFormat {

@@ -1,10 +1,8 @@
 package io.levee.leveldb.engine.salvage;
 
 import io.levee.engine.KeyRange;
-import io.levee.leveldb.engine.index.EntryCursor;
 import io.levee.leveldb.engine.index.IndexEntry;
-import io.levee.leveldb.engine.index.IndexInventory.Table;
-import io.levee.leveldb.engine.index.TableSalvage;
+import io.levee.leveldb.engine.salvage.IndexInventory.Table;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

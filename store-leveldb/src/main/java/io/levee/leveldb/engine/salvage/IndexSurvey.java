@@ -1,21 +1,18 @@
 package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.index.IndexLogSalvage.NO_LOSS;
+import static io.levee.leveldb.engine.salvage.IndexLogSalvage.NO_LOSS;
 
 import io.levee.leveldb.engine.CheckpointHistory;
 import io.levee.leveldb.engine.StoredValues;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexEntry;
-import io.levee.leveldb.engine.index.IndexInventory;
-import io.levee.leveldb.engine.index.IndexInventory.Table;
-import io.levee.leveldb.engine.index.IndexLogSalvage;
-import io.levee.leveldb.engine.index.IndexLogSalvage.Result;
-import io.levee.leveldb.engine.index.IndexLogSalvage.Tail;
-import io.levee.leveldb.engine.index.TableSalvage;
 import io.levee.leveldb.engine.log.KeptFiles;
 import io.levee.leveldb.engine.migration.Format1Values;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.Verdict;
+import io.levee.leveldb.engine.salvage.IndexInventory.Table;
+import io.levee.leveldb.engine.salvage.IndexLogSalvage.Result;
+import io.levee.leveldb.engine.salvage.IndexLogSalvage.Tail;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.levee.leveldb.engine.salvage;
 
-import io.levee.leveldb.engine.index.EntryCursor;
 import io.levee.leveldb.engine.index.IndexEntry;
 import java.io.IOException;
 

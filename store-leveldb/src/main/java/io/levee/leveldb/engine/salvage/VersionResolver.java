@@ -2,7 +2,6 @@ package io.levee.leveldb.engine.salvage;
 
 import io.levee.leveldb.engine.CheckpointHistory;
 import io.levee.leveldb.engine.StoredValues;
-import io.levee.leveldb.engine.index.EntryCursor;
 import io.levee.leveldb.engine.index.IndexEntry;
 import io.levee.leveldb.engine.log.ValuePointer;
 import java.io.IOException;

@@ -1,10 +1,15 @@
-package io.levee.leveldb.engine.index;
+package io.levee.leveldb.engine.salvage;
 
 import static io.levee.leveldb.engine.index.BatchHeader.DELETE;
 import static io.levee.leveldb.engine.index.BatchHeader.PUT;
 import static io.levee.leveldb.engine.index.LogFormat.BLOCK_BYTES;
 import static io.levee.leveldb.engine.index.LogFormat.HEADER_BYTES;
 
+import io.levee.leveldb.engine.index.BatchHeader;
+import io.levee.leveldb.engine.index.ByteReader;
+import io.levee.leveldb.engine.index.IndexEntry;
+import io.levee.leveldb.engine.index.LogFormat;
+import io.levee.leveldb.engine.index.LogReader;
 import io.levee.leveldb.engine.resync.BatchScavenger;
 import io.levee.leveldb.engine.resync.BatchScavenger.Operation;
 import io.levee.leveldb.engine.resync.Bytes;
@@ -20,12 +25,12 @@ import java.util.function.Consumer;
 
 /**
  * Reads every readable operation of one of LevelDB's logs. The payload from a damaged batch up to
- * the next intact one is scavenged. {@link LogFormat} and {@link LogRun} describe the format.
+ * the next intact one is scavenged. {@link LogFormat} and {@code LogRun} describe the format.
  */
-public final class IndexLogSalvage {
+final class IndexLogSalvage {
 
   /** What an incomplete batch at the end of a log means. */
-  public enum Tail {
+  enum Tail {
     /** The store was closed, so it is damage. */
     DAMAGE,
     /** It may be a torn write, and it does no harm to apply a part of it. */
@@ -41,10 +46,10 @@ public final class IndexLogSalvage {
    * @param firstLost no operation with a lower sequence number is missing; {@link #NO_LOSS} if none
    * @param lastLost no operation with a higher sequence number is missing
    */
-  public record Result(long lastSequence, long firstLost, long lastLost) {}
+  record Result(long lastSequence, long firstLost, long lastLost) {}
 
   /** The {@link Result#firstLost} of an intact log. */
-  public static final long NO_LOSS = Long.MAX_VALUE;
+  static final long NO_LOSS = Long.MAX_VALUE;
 
   private final Path path;
   private final Verdict.Judge judge;
@@ -64,7 +69,7 @@ public final class IndexLogSalvage {
   private boolean intactAfterDamage;
 
   /** A reader for one pass over {@code path}. */
-  public IndexLogSalvage(
+  IndexLogSalvage(
       Path path, Verdict.Judge judge, DamageNotes notes, Consumer<IndexEntry> sink) {
     this.path = path;
     this.judge = judge;
@@ -78,7 +83,7 @@ public final class IndexLogSalvage {
    * @param before the highest sequence number that was found in older files
    * @param bound an upper bound for the sequence numbers before this log
    */
-  public Result read(long before, long bound, Tail tail) throws IOException {
+  Result read(long before, long bound, Tail tail) throws IOException {
     lastSequence = before;
     lastSequenceBound = bound;
     try (TolerantFile file = new TolerantFile(path)) {

@@ -1,15 +1,20 @@
-package io.levee.leveldb.engine;
+package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.SalvageSample.key;
+import static io.levee.leveldb.engine.salvage.SalvageSample.key;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
-import io.levee.leveldb.engine.SalvageSample.Outcome;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.LevelDbEngine;
+import io.levee.leveldb.engine.ScriptedIndex;
+import io.levee.leveldb.engine.SteppedEngine;
+import io.levee.leveldb.engine.StoreFiles;
+import io.levee.leveldb.engine.TestStore;
 import io.levee.leveldb.engine.index.IndexAssumptions;
-import io.levee.leveldb.engine.salvage.Salvage;
+import io.levee.leveldb.engine.salvage.SalvageSample.Outcome;
 import io.levee.leveldb.key.Seal;
 import io.levee.store.ProgressListener;
 import java.io.IOException;

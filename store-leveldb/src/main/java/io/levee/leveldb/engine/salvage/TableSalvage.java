@@ -1,14 +1,18 @@
-package io.levee.leveldb.engine.index;
+package io.levee.leveldb.engine.salvage;
 
 import static io.levee.leveldb.engine.index.Block.TRAILER_BYTES;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
-import io.levee.leveldb.engine.index.IndexInventory.Table;
+import io.levee.leveldb.engine.index.Block;
+import io.levee.leveldb.engine.index.IndexEntry;
+import io.levee.leveldb.engine.index.Snappy;
+import io.levee.leveldb.engine.index.TableFile;
 import io.levee.leveldb.engine.index.TableFile.Handle;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import io.levee.leveldb.engine.resync.Verdict;
+import io.levee.leveldb.engine.salvage.IndexInventory.Table;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Reads every readable entry of a table in order, whatever is damaged. */
-public final class TableSalvage implements EntryCursor {
+final class TableSalvage implements EntryCursor {
 
   /** How much of a damaged block is searched for intact entries. */
   private static final int MAX_SCAVENGED_BYTES = 4 << 20;
@@ -41,7 +45,7 @@ public final class TableSalvage implements EntryCursor {
   private boolean ended;
 
   /** Opens {@code table}. {@code judge} recognizes the keys and stored values of a store. */
-  public TableSalvage(Table table, Verdict.Judge judge, DamageNotes notes) throws IOException {
+  TableSalvage(Table table, Verdict.Judge judge, DamageNotes notes) throws IOException {
     this.table = table;
     this.judge = judge;
     this.notes = notes;
@@ -62,7 +66,7 @@ public final class TableSalvage implements EntryCursor {
   }
 
   /** The ranges in which entries were lost. Complete once {@link #next} has returned null. */
-  public List<KeyRange> lostRanges() {
+  List<KeyRange> lostRanges() {
     return lostRanges;
   }
 

@@ -1,13 +1,16 @@
-package io.levee.leveldb.engine;
+package io.levee.leveldb.engine.salvage;
 
 import static io.levee.leveldb.engine.TestStore.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.Engine;
 import io.levee.engine.IndexType;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.EngineProcess;
+import io.levee.leveldb.engine.StoreFiles;
+import io.levee.leveldb.engine.TestStore;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexAssumptions;
-import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,9 @@
-package io.levee.leveldb.engine.index;
+package io.levee.leveldb.engine.salvage;
 
 import static io.levee.leveldb.engine.index.Block.KEY_TRAILER_BYTES;
 
+import io.levee.leveldb.engine.index.ByteReader;
+import io.levee.leveldb.engine.index.IndexEntry;
 import io.levee.leveldb.engine.resync.Verdict;
 import java.util.Arrays;
 import java.util.Collection;
@@ -10,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Finds the entries of damaged {@link Block}s whose own checksum, over key and value, matches.
+ * Finds the entries of damaged {@code Block}s whose own checksum, over key and value, matches.
  *
  * <p>An entry may begin at any offset. The prefix that it shares with the entry before it may be
  * damaged, so the prefixes of the nearest intact keys are tried too. No checksum covers a sequence

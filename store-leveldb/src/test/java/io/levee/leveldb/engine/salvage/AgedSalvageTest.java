@@ -1,18 +1,19 @@
-package io.levee.leveldb.engine;
+package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.SalvageSample.key;
+import static io.levee.leveldb.engine.salvage.SalvageSample.key;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
-import io.levee.leveldb.engine.SalvageSample.Outcome;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.SteppedEngine;
+import io.levee.leveldb.engine.TestStore;
 import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.leveldb.engine.index.IndexEntry;
-import io.levee.leveldb.engine.index.IndexInventory;
-import io.levee.leveldb.engine.index.TableSalvage;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.Verdict;
+import io.levee.leveldb.engine.salvage.SalvageSample.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.index;
+package io.levee.leveldb.engine.salvage;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -6,6 +6,12 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.CloseMarker;
+import io.levee.leveldb.engine.index.CloseMarkerContents;
+import io.levee.leveldb.engine.index.Manifest;
+import io.levee.leveldb.engine.index.ReadErrors;
+import io.levee.leveldb.engine.index.RetainedFiles;
+import io.levee.leveldb.engine.index.TableSpan;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import java.io.IOException;
@@ -27,10 +33,10 @@ import java.util.regex.Pattern;
  * Chooses the tables and logs of a damaged index. If the manifest matches the directory, it
  * decides. Otherwise all files count, although some may be obsolete.
  */
-public final class IndexInventory {
+final class IndexInventory {
 
   /** A table file, the length of its contents, and a range that contains its keys. */
-  public record Table(Path path, long bytes, KeyRange keys) {}
+  record Table(Path path, long bytes, KeyRange keys) {}
 
   private final Path directory;
   private final DamageNotes notes;
@@ -52,7 +58,7 @@ public final class IndexInventory {
   }
 
   /** Reads {@code directory}. {@code allKeys} is the range of a table that no manifest lists. */
-  public static IndexInventory of(Path directory, KeyRange allKeys, DamageNotes notes)
+  static IndexInventory of(Path directory, KeyRange allKeys, DamageNotes notes)
       throws IOException {
     IndexInventory inventory = new IndexInventory(directory, notes);
     inventory.readCloseMarker();
@@ -60,52 +66,52 @@ public final class IndexInventory {
     return inventory;
   }
 
-  public List<Table> tables() {
+  List<Table> tables() {
     return tables;
   }
 
   /** Tables that are not part of the index: replaced, not yet installed, or retained copies. */
-  public List<Table> obsoleteTables() {
+  List<Table> obsoleteTables() {
     return obsoleteTables;
   }
 
   /** The file of the log {@code number}; null if there is none. */
-  public Path logFile(long number) {
+  Path logFile(long number) {
     return logFiles.get(number);
   }
 
   /** Logs whose contents are already in tables, and retained copies. */
-  public List<Path> obsoleteLogs() {
+  List<Path> obsoleteLogs() {
     return obsoleteLogs;
   }
 
   /** The key ranges of the tables that are missing. */
-  public List<KeyRange> lostRanges() {
+  List<KeyRange> lostRanges() {
     return lostRanges;
   }
 
   /** The numbers of the logs to read. Format 1 may have a mirror in place of a log. */
-  public SortedSet<Long> logs() {
+  SortedSet<Long> logs() {
     return logs;
   }
 
   /** Whether a manifest vouches that no table is obsolete, and that none is missing unnoticed. */
-  public boolean isListed() {
+  boolean isListed() {
     return listed;
   }
 
   /** Whether the store was closed, so that no log ends in a torn write. */
-  public boolean wasClosed() {
+  boolean wasClosed() {
     return closed;
   }
 
   /** Whether a log is known to be missing or to have lost its end. */
-  public boolean isLogMissing() {
+  boolean isLogMissing() {
     return logMissing;
   }
 
   /** An upper bound for the sequence numbers before the first log; 0 if it is unknown. */
-  public long lastSequenceBeforeLogs() {
+  long lastSequenceBeforeLogs() {
     return lastSequence;
   }
 

@@ -1,13 +1,15 @@
-package io.levee.leveldb.engine;
+package io.levee.leveldb.engine.salvage;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.levee.engine.Batch;
 import io.levee.engine.Durability;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.EngineOptions;
+import io.levee.leveldb.engine.SteppedEngine;
+import io.levee.leveldb.engine.StoreFiles;
+import io.levee.leveldb.engine.TestStore;
 import io.levee.leveldb.engine.index.IndexFixture;
-import io.levee.leveldb.engine.salvage.Findings;
-import io.levee.leveldb.engine.salvage.Salvage;
 import io.levee.leveldb.key.Seal;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
