@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.IndexType;
-import io.levee.leveldb.engine.index.IndexLibraries;
+import io.levee.leveldb.engine.index.jni.IndexLibraries;
 import io.levee.testkit.process.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

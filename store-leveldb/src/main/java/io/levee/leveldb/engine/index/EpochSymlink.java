@@ -7,6 +7,7 @@ import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.FileSystemSupport;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.jni.AsciiAlias;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;

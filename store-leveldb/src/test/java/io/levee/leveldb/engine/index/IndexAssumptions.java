@@ -3,6 +3,7 @@ package io.levee.leveldb.engine.index;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.levee.engine.IndexType;
+import io.levee.leveldb.engine.index.jni.IndexLibraries;
 import io.levee.testkit.process.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.levee.engine.IndexType;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.jni.IndexLibraries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,7 +119,7 @@ final class ManifestGuardTest {
     ManifestGuard guard = new ManifestGuard(Epoch.raise(directory));
     DatabaseSettings settings =
         new DatabaseSettings(64 << 10, 1 << 20, 100, 1024, true, IndexAssumptions.LIBRARIES);
-    new LevelDbDatabase.Provider().open(directory.toFile(), settings, false).close();
+    IndexLibraries.load(IndexType.LEVELDB, IndexAssumptions.LIBRARIES).open(directory.toFile(), settings, false).close();
     logFailedSync();
 
     assertThatThrownBy(guard::start).hasMessageContaining(STOPPED);

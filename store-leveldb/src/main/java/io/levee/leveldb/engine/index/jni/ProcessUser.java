@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.index;
+package io.levee.leveldb.engine.index.jni;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;

@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.index;
+package io.levee.leveldb.engine.index.jni;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +9,7 @@ import io.levee.engine.IndexType;
 import io.levee.engine.spi.Database;
 import io.levee.engine.spi.DatabaseProvider;
 import io.levee.engine.spi.DatabaseSettings;
+import io.levee.leveldb.engine.index.IndexAssumptions;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.process.Platform;
 import java.io.File;

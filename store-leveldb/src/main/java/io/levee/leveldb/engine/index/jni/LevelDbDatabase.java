@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.index;
+package io.levee.leveldb.engine.index.jni;
 
 import io.levee.engine.Batch;
 import io.levee.engine.IndexType;

@@ -1,4 +1,4 @@
-package io.levee.leveldb.engine.index;
+package io.levee.leveldb.engine.index.jni;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
