@@ -209,6 +209,12 @@ class LayeringTest {
   }
 
   @Test
+  void onlyTheIndexAndItsReadersKnowItsFilesAndItsLibrary() {
+    assertUsedOnlyBy("engine.index.format", "engine.index", "engine.migration", "engine.salvage");
+    assertUsedOnlyBy("engine.index.jni", "engine.index", "engine");
+  }
+
+  @Test
   void onlyOneClassNamesTheStorageLibrary() {
     noClasses()
         .that()

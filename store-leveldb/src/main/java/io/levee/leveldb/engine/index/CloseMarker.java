@@ -6,6 +6,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.UninterruptibleIo;
+import io.levee.leveldb.engine.index.format.LogScan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -96,7 +97,7 @@ public final class CloseMarker {
 
   /**
    * Refuses logs and values that are missing, and files that are shorter than they were when the
-   * store was closed. A manifest that is missing is left to {@link Manifest}, which needs no marker
+   * store was closed. A manifest that is missing is left to {@code Manifest}, which needs no marker
    * for it.
    */
   void requireLengths() throws IOException {

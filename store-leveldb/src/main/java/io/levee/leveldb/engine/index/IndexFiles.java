@@ -5,6 +5,13 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.format.LogPrefix;
+import io.levee.leveldb.engine.index.format.LogRun;
+import io.levee.leveldb.engine.index.format.LogScan;
+import io.levee.leveldb.engine.index.format.Manifest;
+import io.levee.leveldb.engine.index.format.TableFile;
+import io.levee.leveldb.engine.index.format.TableRun;
+import io.levee.leveldb.engine.index.format.TableSpan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -38,7 +45,7 @@ public final class IndexFiles {
   private final Manifest manifest;
   private final boolean manifestRepaired;
   private final boolean retained;
-  private final List<ReadOnlyIndex.Table> tables;
+  private final List<TableRun.Table> tables;
   private final LogScan.Result scan;
 
   private IndexFiles(
@@ -46,7 +53,7 @@ public final class IndexFiles {
       Manifest manifest,
       boolean manifestRepaired,
       boolean retained,
-      List<ReadOnlyIndex.Table> tables,
+      List<TableRun.Table> tables,
       LogScan.Result scan) {
     this.marker = marker;
     this.manifest = manifest;
@@ -116,7 +123,7 @@ public final class IndexFiles {
       Map<Long, Path> onDisk,
       LogSelector afterCrash)
       throws IOException {
-    List<ReadOnlyIndex.Table> tables = verifyTables(directory, manifest, onDisk);
+    List<TableRun.Table> tables = verifyTables(directory, manifest, onDisk);
 
     SortedMap<Long, LogPrefix> logs =
         marker.isValid() ? logsOrEmpty(directory, manifest) : afterCrash.select(manifest);
@@ -130,7 +137,7 @@ public final class IndexFiles {
 
   private static IndexFiles validateRetained(Path directory, CloseMarker marker, Manifest manifest)
       throws IOException {
-    List<ReadOnlyIndex.Table> tables =
+    List<TableRun.Table> tables =
         verifyTables(directory, manifest, RetainedFiles.with(directory, NumberedFiles.TABLE));
     SortedMap<Long, LogPrefix> logs =
         needed(RetainedFiles.with(directory, NumberedFiles.LOG), manifest);
@@ -159,9 +166,9 @@ public final class IndexFiles {
     return logs;
   }
 
-  private static List<ReadOnlyIndex.Table> verifyTables(
+  private static List<TableRun.Table> verifyTables(
       Path directory, Manifest manifest, Map<Long, Path> onDisk) throws IOException {
-    List<ReadOnlyIndex.Table> tables = new ArrayList<>();
+    List<TableRun.Table> tables = new ArrayList<>();
     for (Map.Entry<Long, TableSpan> entry : manifest.tables().entrySet()) {
       long number = entry.getKey();
       TableSpan span = entry.getValue();
@@ -177,7 +184,7 @@ public final class IndexFiles {
             Code.CORRUPT, file + " has " + size + " bytes instead of " + span.bytes());
       }
       TableFile.verify(file, span.bytes());
-      tables.add(new ReadOnlyIndex.Table(file, manifest.level(number), span.bytes(), span.keys()));
+      tables.add(new TableRun.Table(file, manifest.level(number), span.bytes(), span.keys()));
     }
     return List.copyOf(tables);
   }
@@ -251,7 +258,7 @@ public final class IndexFiles {
   public Optional<String> findDamagedBlock(long maxBytes) throws IOException {
     long bytes = 0;
     for (int i = tables.size() - 1; i >= 0 && bytes < maxBytes; i--) {
-      ReadOnlyIndex.Table table = tables.get(i);
+      TableRun.Table table = tables.get(i);
       bytes += table.bytes();
       try {
         TableFile.verifyData(table.path(), table.bytes());
@@ -289,7 +296,7 @@ public final class IndexFiles {
 
   /** The size of the tables and logs. */
   public long bytes() {
-    return tables.stream().mapToLong(ReadOnlyIndex.Table::bytes).sum() + logBytes();
+    return tables.stream().mapToLong(TableRun.Table::bytes).sum() + logBytes();
   }
 
   private long logBytes() {
@@ -300,7 +307,7 @@ public final class IndexFiles {
   public IndexReader openReader() throws IOException {
     return ReadOnlyIndex.open(
         tables,
-        nonEmptyLogs().stream().map(l -> new ReadOnlyIndex.Log(l.file(), l.end())).toList());
+        nonEmptyLogs().stream().map(l -> new LogRun.Log(l.file(), l.end())).toList());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine.index;
 
+import io.levee.leveldb.engine.index.format.RunIterator;
 import java.util.Arrays;
 
 /**

@@ -3,8 +3,13 @@ package io.levee.leveldb.engine.index;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
+import io.levee.leveldb.engine.index.format.LogRun;
+import io.levee.leveldb.engine.index.format.LogRun.Log;
+import io.levee.leveldb.engine.index.format.RunIterator;
+import io.levee.leveldb.engine.index.format.TableCache;
+import io.levee.leveldb.engine.index.format.TableRun;
+import io.levee.leveldb.engine.index.format.TableRun.Table;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,13 +18,7 @@ import java.util.List;
  * Reads a LevelDB database in pure Java, without writing to it. The files must not change while it
  * is open. Tables are opened on demand, and a damaged block fails only the reads that need it.
  */
-public final class ReadOnlyIndex implements IndexReader {
-
-  /** A table as the manifest describes it; {@code keys} spans its user keys. */
-  public record Table(Path path, int level, long bytes, KeyRange keys) {}
-
-  /** A log that has been validated up to byte {@code end}. The rest is ignored. */
-  public record Log(Path path, long end) {}
+final class ReadOnlyIndex implements IndexReader {
 
   private final TableCache cache = new TableCache();
   private final List<TableRun> runs = new ArrayList<>(); // by level

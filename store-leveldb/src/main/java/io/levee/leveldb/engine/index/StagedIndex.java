@@ -7,6 +7,7 @@ import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.format.Manifest;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;

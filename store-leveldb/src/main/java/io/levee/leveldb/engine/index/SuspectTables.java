@@ -2,6 +2,9 @@ package io.levee.leveldb.engine.index;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.format.Manifest;
+import io.levee.leveldb.engine.index.format.TableFile;
+import io.levee.leveldb.engine.index.format.TableSpan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.levee.leveldb.engine.migration;
 
-import io.levee.leveldb.engine.index.BatchHeader;
-import io.levee.leveldb.engine.index.LogPrefix;
-import io.levee.leveldb.engine.index.LogReader;
+import io.levee.leveldb.engine.index.format.BatchHeader;
+import io.levee.leveldb.engine.index.format.LogPrefix;
+import io.levee.leveldb.engine.index.format.LogReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.migration;
 
-import io.levee.leveldb.engine.index.BatchHeader;
-import io.levee.leveldb.engine.index.LogReader;
+import io.levee.leveldb.engine.index.format.BatchHeader;
+import io.levee.leveldb.engine.index.format.LogReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.index.Block.KEY_TRAILER_BYTES;
-import static io.levee.leveldb.engine.index.Block.TRAILER_BYTES;
+import static io.levee.leveldb.engine.index.format.Block.KEY_TRAILER_BYTES;
+import static io.levee.leveldb.engine.index.format.Block.TRAILER_BYTES;
 
-import io.levee.leveldb.engine.index.Block;
-import io.levee.leveldb.engine.index.MaskedCrc;
-import io.levee.leveldb.engine.index.TableFile.Handle;
+import io.levee.leveldb.engine.index.format.Block;
+import io.levee.leveldb.engine.index.format.MaskedCrc;
+import io.levee.leveldb.engine.index.format.TableFile.Handle;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import java.util.Optional;
 import java.util.zip.CRC32C;

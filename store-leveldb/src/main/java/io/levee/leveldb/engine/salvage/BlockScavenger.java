@@ -1,9 +1,9 @@
 package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.index.Block.KEY_TRAILER_BYTES;
+import static io.levee.leveldb.engine.index.format.Block.KEY_TRAILER_BYTES;
 
-import io.levee.leveldb.engine.index.ByteReader;
 import io.levee.leveldb.engine.index.IndexEntry;
+import io.levee.leveldb.engine.index.format.ByteReader;
 import io.levee.leveldb.engine.resync.Verdict;
 import java.util.Arrays;
 import java.util.Collection;

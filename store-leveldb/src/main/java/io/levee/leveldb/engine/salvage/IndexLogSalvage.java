@@ -1,15 +1,15 @@
 package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.index.BatchHeader.DELETE;
-import static io.levee.leveldb.engine.index.BatchHeader.PUT;
-import static io.levee.leveldb.engine.index.LogFormat.BLOCK_BYTES;
-import static io.levee.leveldb.engine.index.LogFormat.HEADER_BYTES;
+import static io.levee.leveldb.engine.index.format.BatchHeader.DELETE;
+import static io.levee.leveldb.engine.index.format.BatchHeader.PUT;
+import static io.levee.leveldb.engine.index.format.LogFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.format.LogFormat.HEADER_BYTES;
 
-import io.levee.leveldb.engine.index.BatchHeader;
-import io.levee.leveldb.engine.index.ByteReader;
 import io.levee.leveldb.engine.index.IndexEntry;
-import io.levee.leveldb.engine.index.LogFormat;
-import io.levee.leveldb.engine.index.LogReader;
+import io.levee.leveldb.engine.index.format.BatchHeader;
+import io.levee.leveldb.engine.index.format.ByteReader;
+import io.levee.leveldb.engine.index.format.LogFormat;
+import io.levee.leveldb.engine.index.format.LogReader;
 import io.levee.leveldb.engine.resync.BatchScavenger;
 import io.levee.leveldb.engine.resync.BatchScavenger.Operation;
 import io.levee.leveldb.engine.resync.Bytes;

@@ -1,14 +1,14 @@
 package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.index.Block.TRAILER_BYTES;
+import static io.levee.leveldb.engine.index.format.Block.TRAILER_BYTES;
 
 import io.levee.engine.EngineException;
 import io.levee.engine.KeyRange;
-import io.levee.leveldb.engine.index.Block;
 import io.levee.leveldb.engine.index.IndexEntry;
-import io.levee.leveldb.engine.index.Snappy;
-import io.levee.leveldb.engine.index.TableFile;
-import io.levee.leveldb.engine.index.TableFile.Handle;
+import io.levee.leveldb.engine.index.format.Block;
+import io.levee.leveldb.engine.index.format.Snappy;
+import io.levee.leveldb.engine.index.format.TableFile;
+import io.levee.leveldb.engine.index.format.TableFile.Handle;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.TolerantFile;
 import io.levee.leveldb.engine.resync.Verdict;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.format.LogReader;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -13,6 +13,8 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
+import io.levee.leveldb.engine.index.format.LogWriter;
+import io.levee.leveldb.engine.index.format.Manifest;
 import io.levee.leveldb.engine.index.jni.IndexLibraries;
 import java.io.IOException;
 import java.io.RandomAccessFile;

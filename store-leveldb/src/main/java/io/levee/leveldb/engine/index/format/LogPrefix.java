@@ -1,0 +1,17 @@
+package io.levee.leveldb.engine.index.format;
+
+import java.nio.file.Path;
+
+/**
+ * The first bytes of a file in LevelDB's log format.
+ *
+ * @param file the file, which need not exist if {@code end} is 0
+ * @param end the offset at which reading stops
+ */
+public record LogPrefix(Path file, long end) {
+
+  /** All of {@code file}. */
+  public static LogPrefix whole(Path file) {
+    return new LogPrefix(file, Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,114 @@
+package io.levee.leveldb.engine.index.format;
+
+import static io.levee.leveldb.engine.index.format.LogFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.format.LogFormat.HEADER_BYTES;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.levee.leveldb.engine.directory.PositionalFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Writes a new log in {@link LogFormat}. A record is passed in parts, so a large one is never
+ * copied whole. Not thread-safe, and unusable after a failure.
+ */
+public final class LogWriter {
+
+  /** Receives the bytes of the log in order. */
+  interface Sink {
+    void write(ByteBuffer bytes, long offset) throws IOException;
+  }
+
+  /** Supplies the bytes of a record through {@link #put}. */
+  interface Payload {
+    void writeTo(LogWriter out) throws IOException;
+  }
+
+  private final Sink sink;
+  private final ByteBuffer buffer =
+      ByteBuffer.allocate(8 * BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  private long endOffset; // of the bytes passed to the sink
+  private int fragmentAt; // in the buffer
+  private int room; // for more payload in this fragment
+  private boolean first; // whether this fragment begins its record
+
+  LogWriter(Sink sink) {
+    this.sink = sink;
+  }
+
+  /** Replaces {@code log} with a new file that holds {@code records}. Does not sync it. */
+  public static void write(Path log, List<byte[]> records) throws IOException {
+    Files.deleteIfExists(log);
+    try (PositionalFile file = PositionalFile.open(log, CREATE_NEW, WRITE)) {
+      LogWriter writer = new LogWriter(file::write);
+      for (byte[] record : records) {
+        writer.append(payload -> payload.put(record));
+      }
+    }
+  }
+
+  /** Writes one record; the sink has all of it when this returns. */
+  void append(Payload payload) throws IOException {
+    first = true;
+    beginFragment();
+    payload.writeTo(this);
+    LogFormat.putHeader(buffer, fragmentAt, first ? LogFormat.FULL : LogFormat.LAST);
+    flush();
+  }
+
+  /** Where the last record ends. */
+  long endOffset() {
+    return endOffset;
+  }
+
+  /** Adds a byte to the record that is being appended. */
+  void put(byte one) throws IOException {
+    makeRoom();
+    buffer.put(one);
+    room--;
+  }
+
+  /** Adds bytes to the record that is being appended. */
+  void put(byte[] bytes) throws IOException {
+    for (int at = 0; at < bytes.length; ) {
+      makeRoom();
+      int length = Math.min(room, bytes.length - at);
+      buffer.put(bytes, at, length);
+      room -= length;
+      at += length;
+    }
+  }
+
+  private void makeRoom() throws IOException {
+    if (room == 0) {
+      LogFormat.putHeader(buffer, fragmentAt, first ? LogFormat.FIRST : LogFormat.MIDDLE);
+      first = false;
+      beginFragment();
+    }
+  }
+
+  private void beginFragment() throws IOException {
+    if (buffer.remaining() < BLOCK_BYTES + HEADER_BYTES) {
+      flush();
+    }
+    int left = (int) (BLOCK_BYTES - (endOffset + buffer.position()) % BLOCK_BYTES);
+    if (left < HEADER_BYTES) {
+      buffer.put(new byte[left]);
+      left = BLOCK_BYTES;
+    }
+    fragmentAt = buffer.position();
+    buffer.position(fragmentAt + HEADER_BYTES);
+    room = left - HEADER_BYTES;
+  }
+
+  private void flush() throws IOException {
+    sink.write(buffer.flip(), endOffset);
+    endOffset += buffer.limit();
+    buffer.clear();
+  }
+}
