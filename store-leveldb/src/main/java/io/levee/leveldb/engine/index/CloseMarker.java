@@ -6,7 +6,7 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.UninterruptibleIo;
-import io.levee.leveldb.engine.index.format.LogScan;
+import io.levee.leveldb.engine.index.format.WalScan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import java.util.Optional;
 /**
  * The file {@value #FILE}, written as the last step of a clean close. It records the lengths of the
  * manifest and the logs. Only this detects a file that was truncated between two records, which
- * looks intact to LevelDB and to {@link LogScan}.
+ * looks intact to LevelDB and to {@link WalScan}.
  *
  * <p>The marker is durably deleted before LevelDB may write again, so there is none after a crash.
  * It is valid only while {@code CURRENT} names the same manifest. LevelDB starts a new manifest at
@@ -136,7 +136,7 @@ public final class CloseMarker {
   }
 
   /** Throws {@code CORRUPT} for a torn log tail, which a closed store cannot have. */
-  void requireWhole(LogScan.Result found) {
+  void requireWhole(WalScan.Result found) {
     if (note.isPresent() && found.droppedTailBytes() > 0) {
       throw damaged(
           directory.resolve(note.get().newest()),

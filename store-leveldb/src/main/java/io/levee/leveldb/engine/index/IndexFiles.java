@@ -5,13 +5,13 @@ import io.levee.engine.EngineException.Code;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
-import io.levee.leveldb.engine.index.format.LogPrefix;
-import io.levee.leveldb.engine.index.format.LogRun;
-import io.levee.leveldb.engine.index.format.LogScan;
 import io.levee.leveldb.engine.index.format.Manifest;
 import io.levee.leveldb.engine.index.format.TableFile;
 import io.levee.leveldb.engine.index.format.TableRun;
 import io.levee.leveldb.engine.index.format.TableSpan;
+import io.levee.leveldb.engine.index.format.WalPrefix;
+import io.levee.leveldb.engine.index.format.WalRun;
+import io.levee.leveldb.engine.index.format.WalScan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -38,7 +38,7 @@ public final class IndexFiles {
   public interface LogSelector {
 
     /** Returns the contents of each log that {@code manifest} needs, by log number. */
-    SortedMap<Long, LogPrefix> select(Manifest manifest) throws IOException;
+    SortedMap<Long, WalPrefix> select(Manifest manifest) throws IOException;
   }
 
   private final CloseMarker marker;
@@ -46,7 +46,7 @@ public final class IndexFiles {
   private final boolean manifestRepaired;
   private final boolean retained;
   private final List<TableRun.Table> tables;
-  private final LogScan.Result scan;
+  private final WalScan.Result scan;
 
   private IndexFiles(
       CloseMarker marker,
@@ -54,7 +54,7 @@ public final class IndexFiles {
       boolean manifestRepaired,
       boolean retained,
       List<TableRun.Table> tables,
-      LogScan.Result scan) {
+      WalScan.Result scan) {
     this.marker = marker;
     this.manifest = manifest;
     this.manifestRepaired = manifestRepaired;
@@ -125,12 +125,12 @@ public final class IndexFiles {
       throws IOException {
     List<TableRun.Table> tables = verifyTables(directory, manifest, onDisk);
 
-    SortedMap<Long, LogPrefix> logs =
+    SortedMap<Long, WalPrefix> logs =
         marker.isValid() ? logsOrEmpty(directory, manifest) : afterCrash.select(manifest);
     if (manifest.logNumber() != 0 && !logs.containsKey(manifest.logNumber())) {
       throw missing(directory.resolve(NumberedFiles.logName(manifest.logNumber())));
     }
-    LogScan.Result scan = LogScan.scan(manifest, logs);
+    WalScan.Result scan = WalScan.scan(manifest, logs);
     marker.requireWhole(scan);
     return new IndexFiles(marker, manifest, repaired, false, tables, scan);
   }
@@ -139,29 +139,29 @@ public final class IndexFiles {
       throws IOException {
     List<TableRun.Table> tables =
         verifyTables(directory, manifest, RetainedFiles.with(directory, NumberedFiles.TABLE));
-    SortedMap<Long, LogPrefix> logs =
+    SortedMap<Long, WalPrefix> logs =
         needed(RetainedFiles.with(directory, NumberedFiles.LOG), manifest);
-    return new IndexFiles(marker, manifest, true, true, tables, LogScan.scan(manifest, logs));
+    return new IndexFiles(marker, manifest, true, true, tables, WalScan.scan(manifest, logs));
   }
 
-  private static SortedMap<Long, LogPrefix> logsOrEmpty(Path directory, Manifest manifest)
+  private static SortedMap<Long, WalPrefix> logsOrEmpty(Path directory, Manifest manifest)
       throws IOException {
-    SortedMap<Long, LogPrefix> logs = neededLogs(directory, manifest);
+    SortedMap<Long, WalPrefix> logs = neededLogs(directory, manifest);
     long number = manifest.logNumber();
     if (number != 0) {
-      logs.putIfAbsent(number, new LogPrefix(directory.resolve(NumberedFiles.logName(number)), 0));
+      logs.putIfAbsent(number, new WalPrefix(directory.resolve(NumberedFiles.logName(number)), 0));
     }
     return logs;
   }
 
-  private static SortedMap<Long, LogPrefix> neededLogs(Path directory, Manifest manifest)
+  private static SortedMap<Long, WalPrefix> neededLogs(Path directory, Manifest manifest)
       throws IOException {
     return needed(NumberedFiles.in(directory, NumberedFiles.LOG), manifest);
   }
 
-  private static SortedMap<Long, LogPrefix> needed(Map<Long, Path> files, Manifest manifest) {
-    SortedMap<Long, LogPrefix> logs = new TreeMap<>();
-    files.forEach((number, file) -> logs.put(number, LogPrefix.whole(file)));
+  private static SortedMap<Long, WalPrefix> needed(Map<Long, Path> files, Manifest manifest) {
+    SortedMap<Long, WalPrefix> logs = new TreeMap<>();
+    files.forEach((number, file) -> logs.put(number, WalPrefix.whole(file)));
     logs.keySet().removeIf(number -> !manifest.needsLog(number));
     return logs;
   }
@@ -300,14 +300,14 @@ public final class IndexFiles {
   }
 
   private long logBytes() {
-    return scan.logs().values().stream().mapToLong(LogPrefix::end).sum();
+    return scan.logs().values().stream().mapToLong(WalPrefix::end).sum();
   }
 
   /** Opens exactly what was validated, without the native library. Use before {@link #prepare}. */
   public IndexReader openReader() throws IOException {
     return ReadOnlyIndex.open(
         tables,
-        nonEmptyLogs().stream().map(l -> new LogRun.Log(l.file(), l.end())).toList());
+        nonEmptyLogs().stream().map(l -> new WalRun.Wal(l.file(), l.end())).toList());
   }
 
   /**
@@ -347,7 +347,7 @@ public final class IndexFiles {
     return files;
   }
 
-  private List<LogPrefix> nonEmptyLogs() {
+  private List<WalPrefix> nonEmptyLogs() {
     return scan.logs().values().stream().filter(log -> log.end() > 0).toList();
   }
 

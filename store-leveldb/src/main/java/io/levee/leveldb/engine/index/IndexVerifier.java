@@ -4,11 +4,11 @@ import io.levee.engine.EngineException;
 import io.levee.engine.IndexType;
 import io.levee.leveldb.engine.directory.FileDamage;
 import io.levee.leveldb.engine.directory.NumberedFiles;
-import io.levee.leveldb.engine.index.format.LogReader;
 import io.levee.leveldb.engine.index.format.Manifest;
 import io.levee.leveldb.engine.index.format.TableFile;
 import io.levee.leveldb.engine.index.format.TableSpan;
 import io.levee.leveldb.engine.index.format.TableVerifier;
+import io.levee.leveldb.engine.index.format.WalReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -189,11 +189,11 @@ public final class IndexVerifier {
   /** A parse that an append has overlapped proves nothing. */
   private Optional<FileDamage> verifyEdits(Path file) throws IOException {
     try {
-      LogReader.End before = LogReader.read(file, 0, (offset, head, gap) -> {});
+      WalReader.End before = WalReader.read(file, 0, (offset, head, gap) -> {});
       boolean invalid =
           parse(file).isEmpty()
               && before.droppedBytes() == 0
-              && before.equals(LogReader.read(file, 0, (offset, head, gap) -> {}));
+              && before.equals(WalReader.read(file, 0, (offset, head, gap) -> {}));
       return invalid
           ? Optional.of(FileDamage.at(file, 0, "its edits are incomplete or invalid"))
           : Optional.empty();
@@ -215,9 +215,9 @@ public final class IndexVerifier {
   /** Zeros at the end are no gap: LevelDB maps its files ahead of what it writes. */
   private Optional<Gap> findGap(Path file) throws IOException {
     AtomicBoolean followed = new AtomicBoolean();
-    LogReader.End end;
+    WalReader.End end;
     try {
-      end = LogReader.read(file, 0, (offset, head, gap) -> followed.set(gap != LogReader.NONE));
+      end = WalReader.read(file, 0, (offset, head, gap) -> followed.set(gap != WalReader.NONE));
     } catch (IOException e) {
       return Optional.of(new Gap(FileDamage.unreadable(file, 0, e), true));
     }

@@ -9,9 +9,9 @@ import io.levee.leveldb.engine.directory.DurableFiles;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.directory.PositionalFile;
-import io.levee.leveldb.engine.index.format.LogPrefix;
-import io.levee.leveldb.engine.index.format.LogWriter;
 import io.levee.leveldb.engine.index.format.Manifest;
+import io.levee.leveldb.engine.index.format.WalPrefix;
+import io.levee.leveldb.engine.index.format.WalWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,10 +53,10 @@ final class OpenFileFencing {
    * since validation may name files that are deleted here. Logs go newest first, because shortening
    * an older one first would leave a hole in the sequence numbers.
    */
-  static void replace(Path fencedPath, Manifest manifest, SortedMap<Long, LogPrefix> logs)
+  static void replace(Path fencedPath, Manifest manifest, SortedMap<Long, WalPrefix> logs)
       throws IOException {
     Path manifestFile = fencedPath.resolve(manifest.file().getFileName());
-    LogWriter.write(fencedPath.resolve(COPY), manifest.edits());
+    WalWriter.write(fencedPath.resolve(COPY), manifest.edits());
     install(fencedPath.resolve(COPY), manifestFile);
 
     TreeMap<Long, Path> onDisk = new TreeMap<>(NumberedFiles.in(fencedPath, NumberedFiles.LOG));
@@ -66,8 +66,8 @@ final class OpenFileFencing {
         DurableFiles.force(fencedPath);
       }
     }
-    for (Map.Entry<Long, LogPrefix> log : new TreeMap<>(logs).descendingMap().entrySet()) {
-      LogPrefix source = log.getValue();
+    for (Map.Entry<Long, WalPrefix> log : new TreeMap<>(logs).descendingMap().entrySet()) {
+      WalPrefix source = log.getValue();
       copy(fencedPath.resolve(source.file().getFileName()), source.end(), fencedPath.resolve(CUT));
       install(fencedPath.resolve(CUT), fencedPath.resolve(NumberedFiles.logName(log.getKey())));
     }

@@ -3,12 +3,12 @@ package io.levee.leveldb.engine.index;
 import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.engine.KeyRange;
-import io.levee.leveldb.engine.index.format.LogRun;
-import io.levee.leveldb.engine.index.format.LogRun.Log;
 import io.levee.leveldb.engine.index.format.RunIterator;
 import io.levee.leveldb.engine.index.format.TableCache;
 import io.levee.leveldb.engine.index.format.TableRun;
 import io.levee.leveldb.engine.index.format.TableRun.Table;
+import io.levee.leveldb.engine.index.format.WalRun;
+import io.levee.leveldb.engine.index.format.WalRun.Wal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,9 +22,9 @@ final class ReadOnlyIndex implements IndexReader {
 
   private final TableCache cache = new TableCache();
   private final List<TableRun> runs = new ArrayList<>(); // by level
-  private final LogRun logs;
+  private final WalRun logs;
 
-  private ReadOnlyIndex(List<Table> tables, LogRun logs) {
+  private ReadOnlyIndex(List<Table> tables, WalRun logs) {
     this.logs = logs;
     List<Table> sorted = new ArrayList<>(tables);
     sorted.sort(ReadOnlyIndex::compare);
@@ -39,8 +39,8 @@ final class ReadOnlyIndex implements IndexReader {
   }
 
   /** Reads the keys in {@code logs}, which are ordered oldest first. Opens no table. */
-  static ReadOnlyIndex open(List<Table> tables, List<Log> logs) throws IOException {
-    return new ReadOnlyIndex(tables, LogRun.read(logs));
+  static ReadOnlyIndex open(List<Table> tables, List<Wal> logs) throws IOException {
+    return new ReadOnlyIndex(tables, WalRun.read(logs));
   }
 
   @Override

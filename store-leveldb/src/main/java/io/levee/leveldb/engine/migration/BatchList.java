@@ -1,8 +1,8 @@
 package io.levee.leveldb.engine.migration;
 
 import io.levee.leveldb.engine.index.format.BatchHeader;
-import io.levee.leveldb.engine.index.format.LogPrefix;
-import io.levee.leveldb.engine.index.format.LogReader;
+import io.levee.leveldb.engine.index.format.WalPrefix;
+import io.levee.leveldb.engine.index.format.WalReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,21 +18,21 @@ import java.util.stream.Stream;
  * @param end how the file ends
  */
 record BatchList(
-    Path file, List<BatchHeader> valid, List<BatchHeader> afterGap, LogReader.End end) {
+    Path file, List<BatchHeader> valid, List<BatchHeader> afterGap, WalReader.End end) {
 
   /** Reads {@code file}; {@code before} is an upper bound for the sequence number before it. */
   static BatchList read(Path file, long before) throws IOException {
     List<BatchHeader> valid = new ArrayList<>();
     List<BatchHeader> afterGap = new ArrayList<>();
-    LogReader.End end =
-        LogReader.read(
+    WalReader.End end =
+        WalReader.read(
             file,
             BatchHeader.BYTES,
             (offset, head, gap) -> {
               long last = valid.isEmpty() ? before : valid.get(valid.size() - 1).lastSequence();
               BatchHeader.parse(offset, head)
-                  .filter(b -> gap == LogReader.NONE || b.canFollowGap(gap, last, !valid.isEmpty()))
-                  .ifPresent(gap == LogReader.NONE ? valid::add : afterGap::add);
+                  .filter(b -> gap == WalReader.NONE || b.canFollowGap(gap, last, !valid.isEmpty()))
+                  .ifPresent(gap == WalReader.NONE ? valid::add : afterGap::add);
             });
     return new BatchList(file, valid, afterGap, end);
   }
@@ -60,7 +60,7 @@ record BatchList(
         .orElse(0);
   }
 
-  LogPrefix validPrefix() {
-    return new LogPrefix(file, end.validBytes());
+  WalPrefix validPrefix() {
+    return new WalPrefix(file, end.validBytes());
   }
 }

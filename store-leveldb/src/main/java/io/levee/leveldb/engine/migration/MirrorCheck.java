@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.migration;
 
 import io.levee.leveldb.engine.index.format.BatchHeader;
-import io.levee.leveldb.engine.index.format.LogReader;
+import io.levee.leveldb.engine.index.format.WalReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
@@ -116,7 +116,7 @@ final class MirrorCheck {
         .map(BatchHeader::offset)
         .filter(offset -> offset >= first.offset())
         .forEach(offsets::add);
-    LogReader.read(
+    WalReader.read(
         log.file(),
         Integer.MAX_VALUE,
         (offset, record, gap) -> {

@@ -4,8 +4,8 @@ import io.levee.engine.EngineException;
 import io.levee.engine.EngineException.Code;
 import io.levee.leveldb.engine.directory.NumberedFiles;
 import io.levee.leveldb.engine.index.IndexFiles;
-import io.levee.leveldb.engine.index.format.LogPrefix;
 import io.levee.leveldb.engine.index.format.Manifest;
+import io.levee.leveldb.engine.index.format.WalPrefix;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,19 +43,19 @@ final class MirrorSelector implements IndexFiles.LogSelector {
   }
 
   @Override
-  public SortedMap<Long, LogPrefix> select(Manifest manifest) throws IOException {
+  public SortedMap<Long, WalPrefix> select(Manifest manifest) throws IOException {
     lastSequence = manifest.lastSequenceBeforeLog();
     SortedSet<Long> numbers = new TreeSet<>(logs.keySet());
     numbers.addAll(mirrors.keySet());
     numbers.removeIf(number -> !manifest.needsLog(number));
-    SortedMap<Long, LogPrefix> selected = new TreeMap<>();
+    SortedMap<Long, WalPrefix> selected = new TreeMap<>();
     for (long number : numbers) {
       selected.put(number, select(number, manifest));
     }
     if (isAfterMirrors(manifest.logNumber())) {
       // A power cut can take the name of a log that no confirmed write has reached.
       Path log = directory.resolve(NumberedFiles.logName(manifest.logNumber()));
-      selected.putIfAbsent(manifest.logNumber(), new LogPrefix(log, 0));
+      selected.putIfAbsent(manifest.logNumber(), new WalPrefix(log, 0));
     }
     return selected;
   }
@@ -64,7 +64,7 @@ final class MirrorSelector implements IndexFiles.LogSelector {
     return hasMirrors() && number > mirrors.lastKey();
   }
 
-  private LogPrefix select(long number, Manifest manifest) throws IOException {
+  private WalPrefix select(long number, Manifest manifest) throws IOException {
     Path log = logs.get(number);
     Path mirror = mirrors.get(number);
     if (log != null && mirror != null) {
@@ -72,10 +72,10 @@ final class MirrorSelector implements IndexFiles.LogSelector {
     }
     // A log without a mirror that is older than one was restored by an interrupted open.
     BatchList only = BatchList.read(log != null ? log : mirror, lastSequence);
-    return isAfterMirrors(number) ? unmirrored(only) : use(only, LogPrefix.whole(only.file()));
+    return isAfterMirrors(number) ? unmirrored(only) : use(only, WalPrefix.whole(only.file()));
   }
 
-  private LogPrefix better(long number, BatchList mirror, BatchList log, Manifest manifest)
+  private WalPrefix better(long number, BatchList mirror, BatchList log, Manifest manifest)
       throws IOException {
     boolean logIsAhead = log.lastSequence() > mirror.lastSequence();
     // A mirror was complete and synced before the next one was created.
@@ -95,11 +95,11 @@ final class MirrorSelector implements IndexFiles.LogSelector {
               mirror.file(), mirror.end().validBytes(), log.file()));
     }
     // The log was never synced, so whatever follows its first gap is no sign of damage.
-    return logIsAhead ? use(log, log.validPrefix()) : use(mirror, LogPrefix.whole(mirror.file()));
+    return logIsAhead ? use(log, log.validPrefix()) : use(mirror, WalPrefix.whole(mirror.file()));
   }
 
   /** A mirror was created before the first write to its log returned. */
-  private LogPrefix unmirrored(BatchList log) {
+  private WalPrefix unmirrored(BatchList log) {
     unmirroredBatches += log.all().size();
     if (unmirroredBatches > 1) {
       warnings.add(
@@ -107,14 +107,14 @@ final class MirrorSelector implements IndexFiles.LogSelector {
               "The mirror of %s is missing, so the log is used instead. The last confirmed commits"
                   + " may be missing; compare with a backup.",
               log.file()));
-      return use(log, LogPrefix.whole(log.file()));
+      return use(log, WalPrefix.whole(log.file()));
     }
     // The write in progress. A power cut may have taken unsynced writes before it.
     boolean follows = !log.valid().isEmpty() && log.valid().get(0).sequence() <= lastSequence + 1;
-    return follows ? use(log, log.validPrefix()) : new LogPrefix(log.file(), 0);
+    return follows ? use(log, log.validPrefix()) : new WalPrefix(log.file(), 0);
   }
 
-  private LogPrefix use(BatchList batches, LogPrefix prefix) {
+  private WalPrefix use(BatchList batches, WalPrefix prefix) {
     if (batches.lastSequence() > 0) {
       lastSequence = batches.lastSequence();
     }

@@ -1,6 +1,6 @@
 package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.salvage.IndexLogSalvage.NO_LOSS;
+import static io.levee.leveldb.engine.salvage.WalSalvage.NO_LOSS;
 
 import io.levee.leveldb.engine.CheckpointHistory;
 import io.levee.leveldb.engine.StoredValues;
@@ -11,8 +11,8 @@ import io.levee.leveldb.engine.migration.Format1Values;
 import io.levee.leveldb.engine.resync.DamageNotes;
 import io.levee.leveldb.engine.resync.Verdict;
 import io.levee.leveldb.engine.salvage.IndexInventory.Table;
-import io.levee.leveldb.engine.salvage.IndexLogSalvage.Result;
-import io.levee.leveldb.engine.salvage.IndexLogSalvage.Tail;
+import io.levee.leveldb.engine.salvage.WalSalvage.Result;
+import io.levee.leveldb.engine.salvage.WalSalvage.Tail;
 import io.levee.store.ProgressListener;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,7 +119,7 @@ final class IndexSurvey {
         };
     if (newestBatch > 0) {
       for (Path log : NumberedFiles.in(directory, NumberedFiles.LOG).values()) {
-        new IndexLogSalvage(log, this::judge, new DamageNotes(), next).read(0, 0, Tail.DROP);
+        new WalSalvage(log, this::judge, new DamageNotes(), next).read(0, 0, Tail.DROP);
       }
     }
     return bound[0];
@@ -165,7 +165,7 @@ final class IndexSurvey {
       }
     }
     for (Path log : logs) {
-      new IndexLogSalvage(log, this::judge, ignored, sink).read(0, 0, Tail.DROP);
+      new WalSalvage(log, this::judge, ignored, sink).read(0, 0, Tail.DROP);
     }
   }
 
@@ -236,7 +236,7 @@ final class IndexSurvey {
 
   private Result read(Path log, long before, Tail tail, Consumer<IndexEntry> sink)
       throws IOException {
-    return new IndexLogSalvage(log, this::judge, notes, sink)
+    return new WalSalvage(log, this::judge, notes, sink)
         .read(Math.max(0, before), sequenceBound, tail);
   }
 

@@ -1,6 +1,6 @@
 package io.levee.leveldb.engine.salvage;
 
-import static io.levee.leveldb.engine.salvage.IndexLogSalvage.NO_LOSS;
+import static io.levee.leveldb.engine.salvage.WalSalvage.NO_LOSS;
 
 import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.CheckpointHistory;

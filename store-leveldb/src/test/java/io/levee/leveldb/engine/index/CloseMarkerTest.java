@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
-import io.levee.leveldb.engine.index.format.LogReader;
+import io.levee.leveldb.engine.index.format.WalReader;
 import io.levee.testkit.ForkedJvm;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -272,7 +272,7 @@ final class CloseMarkerTest {
 
   private static List<Long> recordEnds(Path file) throws IOException {
     List<Long> begins = new ArrayList<>();
-    LogReader.read(file, 1, (offset, head, gap) -> begins.add(offset));
+    WalReader.read(file, 1, (offset, head, gap) -> begins.add(offset));
     return begins;
   }
 

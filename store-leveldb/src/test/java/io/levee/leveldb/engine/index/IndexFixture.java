@@ -13,8 +13,8 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
-import io.levee.leveldb.engine.index.format.LogWriter;
 import io.levee.leveldb.engine.index.format.Manifest;
+import io.levee.leveldb.engine.index.format.WalWriter;
 import io.levee.leveldb.engine.index.jni.IndexLibraries;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -189,7 +189,7 @@ public final class IndexFixture {
 
   /** Replaces {@code file} with a log of {@code records}. */
   public static void writeLog(Path file, List<byte[]> records) throws IOException {
-    LogWriter.write(file, records);
+    WalWriter.write(file, records);
   }
 
   /** Copies the regular files of {@code directory} to the new directory {@code target}. */

@@ -17,11 +17,11 @@ import io.levee.engine.KeyRange;
 import io.levee.leveldb.engine.index.IndexReader.Cursor;
 import io.levee.leveldb.engine.index.format.Block;
 import io.levee.leveldb.engine.index.format.ByteReader;
-import io.levee.leveldb.engine.index.format.LogRun.Log;
 import io.levee.leveldb.engine.index.format.MaskedCrc;
 import io.levee.leveldb.engine.index.format.TableCache;
 import io.levee.leveldb.engine.index.format.TableFile;
 import io.levee.leveldb.engine.index.format.TableRun.Table;
+import io.levee.leveldb.engine.index.format.WalRun.Wal;
 import io.levee.testkit.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -141,11 +141,11 @@ final class ReadOnlyIndexTest {
       index.write(puts(0, 10));
       index.write(puts(10, 500));
     }
-    Log log = database.logs().get(0);
+    Wal log = database.logs().get(0);
     long firstEnd = 7 + ByteReader.littleEndian(Files.readAllBytes(log.path()), 4, 2);
 
     for (long end : new long[] {0, firstEnd - 1, firstEnd, firstEnd + 3, 32768, log.end() - 1}) {
-      try (ReadOnlyIndex index = ReadOnlyIndex.open(List.of(), List.of(new Log(log.path(), end)))) {
+      try (ReadOnlyIndex index = ReadOnlyIndex.open(List.of(), List.of(new Wal(log.path(), end)))) {
         assertThat(count(index, ALL)).as("end %d", end).isEqualTo(end < firstEnd ? 0 : 10);
       }
     }
@@ -205,7 +205,7 @@ final class ReadOnlyIndexTest {
       index.write(puts(0, 2));
       index.write(puts(1, 4));
     }
-    List<Log> logs = database.logs();
+    List<Wal> logs = database.logs();
     byte[] original = Files.readAllBytes(logs.get(0).path());
 
     for (int round = 0; round < Seeds.operations(1000); round++) {
@@ -304,7 +304,7 @@ final class ReadOnlyIndexTest {
     return bytes;
   }
 
-  private void assertReadableOrCorrupt(List<Table> tables, List<Log> logs) {
+  private void assertReadableOrCorrupt(List<Table> tables, List<Wal> logs) {
     assertThatCode(
             () -> {
               try (ReadOnlyIndex index = ReadOnlyIndex.open(tables, logs)) {

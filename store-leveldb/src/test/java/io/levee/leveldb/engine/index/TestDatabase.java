@@ -8,9 +8,9 @@ import io.levee.engine.KeyRange;
 import io.levee.engine.spi.DatabaseSettings;
 import io.levee.leveldb.engine.directory.Epoch;
 import io.levee.leveldb.engine.directory.NumberedFiles;
-import io.levee.leveldb.engine.index.format.LogRun.Log;
 import io.levee.leveldb.engine.index.format.Manifest;
 import io.levee.leveldb.engine.index.format.TableRun.Table;
+import io.levee.leveldb.engine.index.format.WalRun.Wal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,11 +87,11 @@ public record TestDatabase(Path directory, boolean snappy, IndexType type) {
     return tables;
   }
 
-  List<Log> logs() throws IOException {
+  List<Wal> logs() throws IOException {
     long first = Manifest.read(directory).logNumber();
-    List<Log> logs = new ArrayList<>();
+    List<Wal> logs = new ArrayList<>();
     for (Path log : NumberedFiles.in(directory, NumberedFiles.LOG).tailMap(first).values()) {
-      logs.add(new Log(log, Files.size(log)));
+      logs.add(new Wal(log, Files.size(log)));
     }
     return logs;
   }

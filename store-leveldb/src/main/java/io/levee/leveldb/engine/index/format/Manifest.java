@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /**
  * The state of an index according to its manifest: the live tables and the logs to replay. A
- * manifest is a {@linkplain LogFormat log} whose records are {@link VersionEdit}s. The file {@code
+ * manifest is a {@linkplain WalFormat log} whose records are {@link VersionEdit}s. The file {@code
  * CURRENT} holds the manifest's name and a line feed.
  */
 public final class Manifest {
@@ -35,7 +35,7 @@ public final class Manifest {
   private final NavigableMap<Long, TableSpan> tables = new TreeMap<>();
   private final Map<Long, Long> levels = new HashMap<>();
   private final List<byte[]> edits = new ArrayList<>();
-  private LogReader.End end;
+  private WalReader.End end;
   private IndexType type = IndexType.LEVELDB;
   private long nextFile;
   private long firstLogNumber;
@@ -99,7 +99,7 @@ public final class Manifest {
   /** Rewrites the file so that the closed database numbers new files from {@code number} on. */
   public void raiseNextFile(long number) throws IOException {
     apply(0, VersionEdit.ofNextFile(Math.max(number, nextFile)));
-    LogWriter.write(file, edits);
+    WalWriter.write(file, edits);
   }
 
   /**
@@ -220,11 +220,11 @@ public final class Manifest {
 
   private void read() throws IOException {
     end =
-        LogReader.read(
+        WalReader.read(
             file,
             Integer.MAX_VALUE,
             (offset, edit, gap) -> {
-              if (gap != LogReader.NONE) {
+              if (gap != WalReader.NONE) {
                 throw damaged(gap);
               }
               apply(offset, edit);

@@ -26,8 +26,8 @@ final class FuzzFiles {
   /** A LevelDB log of these records, with valid checksums. */
   static byte[] log(byte[]... records) {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
-    LogWriter writer =
-        new LogWriter(
+    WalWriter writer =
+        new WalWriter(
             (bytes, offset) -> {
               byte[] copy = new byte[bytes.remaining()];
               bytes.get(copy);

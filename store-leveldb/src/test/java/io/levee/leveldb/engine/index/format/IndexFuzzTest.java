@@ -17,7 +17,7 @@ class IndexFuzzTest {
 
   @Test
   void readsOrRejectsMutatedLogs() {
-    Mutations.run(LevelDbLogFuzzer.seeds(), 50, LevelDbLogFuzzer::fuzzerTestOneInput);
+    Mutations.run(WalFuzzer.seeds(), 50, WalFuzzer::fuzzerTestOneInput);
   }
 
   @Test

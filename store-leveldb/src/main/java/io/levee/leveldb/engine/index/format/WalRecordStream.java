@@ -1,27 +1,27 @@
 package io.levee.leveldb.engine.index.format;
 
-import static io.levee.leveldb.engine.index.format.LogFormat.BLOCK_BYTES;
-import static io.levee.leveldb.engine.index.format.LogFormat.FIRST;
-import static io.levee.leveldb.engine.index.format.LogFormat.FULL;
-import static io.levee.leveldb.engine.index.format.LogFormat.HEADER_BYTES;
-import static io.levee.leveldb.engine.index.format.LogFormat.LAST;
-import static io.levee.leveldb.engine.index.format.LogFormat.MIDDLE;
+import static io.levee.leveldb.engine.index.format.WalFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.format.WalFormat.FIRST;
+import static io.levee.leveldb.engine.index.format.WalFormat.FULL;
+import static io.levee.leveldb.engine.index.format.WalFormat.HEADER_BYTES;
+import static io.levee.leveldb.engine.index.format.WalFormat.LAST;
+import static io.levee.leveldb.engine.index.format.WalFormat.MIDDLE;
 
 import io.levee.engine.EngineException;
 import io.levee.leveldb.engine.directory.PositionalFile;
-import io.levee.leveldb.engine.index.format.LogRun.Log;
+import io.levee.leveldb.engine.index.format.WalRun.Wal;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
  * Streams the records of a validated log, without buffering a whole record or checking checksums
- * again. {@link LogFormat} describes the format. Reading from a record that extends past the log's
+ * again. {@link WalFormat} describes the format. Reading from a record that extends past the log's
  * end throws {@link EOFException}.
  */
-final class LogRecordStream {
+final class WalRecordStream {
 
-  private final Log log;
+  private final Wal log;
   private final PositionalFile file;
   private final byte[] block = new byte[BLOCK_BYTES];
   private long blockOffset = -BLOCK_BYTES;
@@ -29,13 +29,13 @@ final class LogRecordStream {
   private int fragmentEnd = BLOCK_BYTES;
   private boolean lastFragment;
 
-  LogRecordStream(Log log, PositionalFile file) {
+  WalRecordStream(Wal log, PositionalFile file) {
     this.log = log;
     this.file = file;
   }
 
   /** Reads {@code length} bytes of a record from an earlier {@link #position}. */
-  static byte[] readAt(Log log, PositionalFile file, long position, int length) throws IOException {
+  static byte[] readAt(Wal log, PositionalFile file, long position, int length) throws IOException {
     byte[] bytes = new byte[length];
     long offset = position;
     for (int done = 0; done < length; ) {
@@ -147,8 +147,8 @@ final class LogRecordStream {
       int length = (int) Math.min(BLOCK_BYTES, log.end() - blockOffset);
       fill(log, file, ByteBuffer.wrap(block, 0, length), blockOffset);
     }
-    int type = LogFormat.type(block, at);
-    fragmentEnd = at + HEADER_BYTES + LogFormat.payloadLength(block, at);
+    int type = WalFormat.type(block, at);
+    fragmentEnd = at + HEADER_BYTES + WalFormat.payloadLength(block, at);
     lastFragment = type == finalType;
     // readAt relies on a continued fragment filling its block.
     if (lastFragment
@@ -162,7 +162,7 @@ final class LogRecordStream {
     at += HEADER_BYTES;
   }
 
-  private static void fill(Log log, PositionalFile file, ByteBuffer buffer, long offset)
+  private static void fill(Wal log, PositionalFile file, ByteBuffer buffer, long offset)
       throws IOException {
     if (!file.read(buffer, offset)) {
       throw ReadErrors.corrupt(log.path(), "log is truncated", file.size());

@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.index.format;
 
-import static io.levee.leveldb.engine.index.format.LogFormat.BLOCK_BYTES;
-import static io.levee.leveldb.engine.index.format.LogFormat.HEADER_BYTES;
+import static io.levee.leveldb.engine.index.format.WalFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.format.WalFormat.HEADER_BYTES;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -11,13 +11,13 @@ import java.nio.file.Path;
 
 /**
  * Reads the intact records of a LevelDB log or manifest, and distinguishes a torn tail from damage
- * that intact records follow. {@link LogFormat} describes the framing.
+ * that intact records follow. {@link WalFormat} describes the framing.
  *
  * <p>Bytes that are not an intact fragment are a <i>gap</i>. That includes the zeros at the end of
  * a log whose writer was killed, because LevelDB extends the file before it writes. After a gap
  * this reader tries every offset, whereas LevelDB would silently skip to the next block.
  */
-public final class LogReader {
+public final class WalReader {
 
   /** Receives the whole records of a log. */
   public interface Visitor {
@@ -53,22 +53,22 @@ public final class LogReader {
   private long gap = NONE;
   private long writtenEnd;
 
-  private LogReader(Visitor visitor, int keptBytes) {
+  private WalReader(Visitor visitor, int keptBytes) {
     this.visitor = visitor;
     this.keptBytes = keptBytes;
   }
 
   /** Passes the first {@code keptBytes} of every record of {@code log} to {@code visitor}. */
   public static End read(Path log, int keptBytes, Visitor visitor) throws IOException {
-    return read(LogPrefix.whole(log), keptBytes, visitor);
+    return read(WalPrefix.whole(log), keptBytes, visitor);
   }
 
   /** Reads as if the file ended where {@code log} does. */
-  static End read(LogPrefix log, int keptBytes, Visitor visitor) throws IOException {
+  static End read(WalPrefix log, int keptBytes, Visitor visitor) throws IOException {
     if (log.end() == 0) {
       return new End(NONE, 0, 0);
     }
-    LogReader records = new LogReader(visitor, keptBytes);
+    WalReader records = new WalReader(visitor, keptBytes);
     try (InputStream in = Files.newInputStream(log.file())) {
       while (records.nextBlock(in, log.end())) {
         records.readBlock();
@@ -97,14 +97,14 @@ public final class LogReader {
   private void readBlock() throws IOException {
     int at = 0;
     while (blockLength - at >= HEADER_BYTES) {
-      if (LogFormat.isIntact(block, at, blockLength)) {
+      if (WalFormat.isIntact(block, at, blockLength)) {
         fragment(at);
-        at += HEADER_BYTES + LogFormat.payloadLength(block, at);
+        at += HEADER_BYTES + WalFormat.payloadLength(block, at);
       } else {
         interrupt(begunAt == NONE ? blockOffset + at : begunAt);
         do {
           at++;
-        } while (blockLength - at >= HEADER_BYTES && !LogFormat.isIntact(block, at, blockLength));
+        } while (blockLength - at >= HEADER_BYTES && !WalFormat.isIntact(block, at, blockLength));
       }
     }
     if (at < blockLength && blockLength < BLOCK_BYTES) {
@@ -113,9 +113,9 @@ public final class LogReader {
   }
 
   private void fragment(int at) throws IOException {
-    int type = LogFormat.type(block, at);
+    int type = WalFormat.type(block, at);
     long offset = blockOffset + at;
-    boolean begins = LogFormat.beginsRecord(type);
+    boolean begins = WalFormat.beginsRecord(type);
     if (begins == (begunAt != NONE)) {
       interrupt(begins ? begunAt : offset); // a first part without its last, or the reverse
     }
@@ -127,8 +127,8 @@ public final class LogReader {
       head.write(
           block,
           at + HEADER_BYTES,
-          Math.min(LogFormat.payloadLength(block, at), keptBytes - head.size()));
-      if (LogFormat.endsRecord(type)) {
+          Math.min(WalFormat.payloadLength(block, at), keptBytes - head.size()));
+      if (WalFormat.endsRecord(type)) {
         long began = begunAt;
         begunAt = NONE;
         visitor.record(began, head.toByteArray(), gap);

@@ -14,11 +14,11 @@ import java.nio.ByteBuffer;
  *   type     = 1 a whole record, 2 its first part, 3 a middle part, 4 its last part
  * </pre>
  *
- * <p>Three readers share this framing and differ in how they treat damage: {@link LogReader}
- * reports where it begins, {@link LogRecordStream} streams a validated log and throws, and {@code
- * IndexLogSalvage} keeps damaged bytes to search them for operations.
+ * <p>Three readers share this framing and differ in how they treat damage: {@link WalReader}
+ * reports where it begins, {@link WalRecordStream} streams a validated log and throws, and {@code
+ * WalSalvage} keeps damaged bytes to search them for operations.
  */
-public final class LogFormat {
+public final class WalFormat {
 
   public static final int BLOCK_BYTES = 32 << 10;
   public static final int HEADER_BYTES = 7;
@@ -31,7 +31,7 @@ public final class LogFormat {
   private static final int LENGTH_OFFSET = 4;
   private static final int TYPE_OFFSET = 6;
 
-  private LogFormat() {}
+  private WalFormat() {}
 
   /**
    * Whether a fragment with a valid type and checksum begins at {@code at} and ends by {@code end}.

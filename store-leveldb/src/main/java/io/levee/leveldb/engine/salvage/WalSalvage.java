@@ -2,14 +2,14 @@ package io.levee.leveldb.engine.salvage;
 
 import static io.levee.leveldb.engine.index.format.BatchHeader.DELETE;
 import static io.levee.leveldb.engine.index.format.BatchHeader.PUT;
-import static io.levee.leveldb.engine.index.format.LogFormat.BLOCK_BYTES;
-import static io.levee.leveldb.engine.index.format.LogFormat.HEADER_BYTES;
+import static io.levee.leveldb.engine.index.format.WalFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.format.WalFormat.HEADER_BYTES;
 
 import io.levee.leveldb.engine.index.IndexEntry;
 import io.levee.leveldb.engine.index.format.BatchHeader;
 import io.levee.leveldb.engine.index.format.ByteReader;
-import io.levee.leveldb.engine.index.format.LogFormat;
-import io.levee.leveldb.engine.index.format.LogReader;
+import io.levee.leveldb.engine.index.format.WalFormat;
+import io.levee.leveldb.engine.index.format.WalReader;
 import io.levee.leveldb.engine.resync.BatchScavenger;
 import io.levee.leveldb.engine.resync.BatchScavenger.Operation;
 import io.levee.leveldb.engine.resync.Bytes;
@@ -25,9 +25,9 @@ import java.util.function.Consumer;
 
 /**
  * Reads every readable operation of one of LevelDB's logs. The payload from a damaged batch up to
- * the next intact one is scavenged. {@link LogFormat} and {@code LogRun} describe the format.
+ * the next intact one is scavenged. {@link WalFormat} and {@code WalRun} describe the format.
  */
-final class IndexLogSalvage {
+final class WalSalvage {
 
   /** What an incomplete batch at the end of a log means. */
   enum Tail {
@@ -65,11 +65,11 @@ final class IndexLogSalvage {
   private long firstLost = NO_LOSS;
   private long lastLost;
   private boolean inRecord;
-  private long damagedAt = LogReader.NONE;
+  private long damagedAt = WalReader.NONE;
   private boolean intactAfterDamage;
 
   /** A reader for one pass over {@code path}. */
-  IndexLogSalvage(
+  WalSalvage(
       Path path, Verdict.Judge judge, DamageNotes notes, Consumer<IndexEntry> sink) {
     this.path = path;
     this.judge = judge;
@@ -94,7 +94,7 @@ final class IndexLogSalvage {
         damage(file.size());
       }
     }
-    if (intactAfterDamage || (tail == Tail.DAMAGE && damagedAt != LogReader.NONE)) {
+    if (intactAfterDamage || (tail == Tail.DAMAGE && damagedAt != WalReader.NONE)) {
       endDamage();
     } else if (tail == Tail.SCAVENGE && !isZeros(payload.toByteArray())) {
       scavenge();
@@ -105,15 +105,15 @@ final class IndexLogSalvage {
   private void readBlock(byte[] block, long blockOffset) {
     int at = 0;
     while (at < block.length && BLOCK_BYTES - at >= HEADER_BYTES) {
-      if (LogFormat.isIntact(block, at, block.length)) {
+      if (WalFormat.isIntact(block, at, block.length)) {
         fragment(block, at, blockOffset);
-        at += HEADER_BYTES + LogFormat.payloadLength(block, at);
+        at += HEADER_BYTES + WalFormat.payloadLength(block, at);
       } else {
         damage(blockOffset + at);
         int start = Math.min(at + HEADER_BYTES, block.length);
         do {
           at++;
-        } while (at < block.length && !LogFormat.isIntact(block, at, block.length));
+        } while (at < block.length && !WalFormat.isIntact(block, at, block.length));
         int length = Math.max(0, at - start);
         unverified.set(payload.size(), payload.size() + length);
         payload.write(block, start, length);
@@ -122,18 +122,18 @@ final class IndexLogSalvage {
   }
 
   private void fragment(byte[] block, int at, long blockOffset) {
-    int type = LogFormat.type(block, at);
-    boolean begins = LogFormat.beginsRecord(type);
+    int type = WalFormat.type(block, at);
+    boolean begins = WalFormat.beginsRecord(type);
     if (begins == inRecord) {
       damage(blockOffset + at); // a first part without its last, or the reverse
     }
-    if (begins && damagedAt != LogReader.NONE) {
+    if (begins && damagedAt != WalReader.NONE) {
       endDamage();
     }
-    intactAfterDamage = damagedAt != LogReader.NONE;
-    payload.write(block, at + HEADER_BYTES, LogFormat.payloadLength(block, at));
-    inRecord = !LogFormat.endsRecord(type);
-    if (!inRecord && damagedAt == LogReader.NONE) {
+    intactAfterDamage = damagedAt != WalReader.NONE;
+    payload.write(block, at + HEADER_BYTES, WalFormat.payloadLength(block, at));
+    inRecord = !WalFormat.endsRecord(type);
+    if (!inRecord && damagedAt == WalReader.NONE) {
       if (readBatch(payload.toByteArray())) {
         payload.reset();
       } else {
@@ -143,7 +143,7 @@ final class IndexLogSalvage {
   }
 
   private void damage(long offset) {
-    if (damagedAt == LogReader.NONE) {
+    if (damagedAt == WalReader.NONE) {
       damagedAt = offset;
     }
   }
@@ -153,7 +153,7 @@ final class IndexLogSalvage {
     scavenge();
     payload.reset();
     unverified.clear();
-    damagedAt = LogReader.NONE;
+    damagedAt = WalReader.NONE;
   }
 
   /** Returns false if the batch is malformed. */

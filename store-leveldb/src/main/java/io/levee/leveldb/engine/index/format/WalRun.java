@@ -20,24 +20,24 @@ import java.util.List;
  *   operation = 1, key, value | 0, key          each with a varint length before it
  * </pre>
  */
-public final class LogRun implements AutoCloseable {
+public final class WalRun implements AutoCloseable {
 
   /** A log that has been validated up to byte {@code end}. The rest is ignored. */
-  public record Log(Path path, long end) {}
+  public record Wal(Path path, long end) {}
 
   private static final int SEQUENCE_BITS = 56;
 
-  private final List<Log> logs;
+  private final List<Wal> logs;
   private final List<PositionalFile> files = new ArrayList<>();
   private final PackedEntries entries = new PackedEntries();
   private byte[] keyBuffer = new byte[256];
 
-  private LogRun(List<Log> logs) {
+  private WalRun(List<Wal> logs) {
     this.logs = List.copyOf(logs);
   }
 
-  public static LogRun read(List<Log> logs) throws IOException {
-    LogRun run = new LogRun(logs);
+  public static WalRun read(List<Wal> logs) throws IOException {
+    WalRun run = new WalRun(logs);
     try {
       for (int log = 0; log < logs.size(); log++) {
         run.readLog(log);
@@ -63,7 +63,7 @@ public final class LogRun implements AutoCloseable {
 
   private void readLog(int log) throws IOException {
     files.add(PositionalFile.open(logs.get(log).path(), READ));
-    LogRecordStream in = new LogRecordStream(logs.get(log), files.get(log));
+    WalRecordStream in = new WalRecordStream(logs.get(log), files.get(log));
     int complete = entries.size();
     try {
       while (in.nextRecord()) {
@@ -75,7 +75,7 @@ public final class LogRun implements AutoCloseable {
     }
   }
 
-  private void readBatch(LogRecordStream in, int log) throws IOException {
+  private void readBatch(WalRecordStream in, int log) throws IOException {
     long sequence = in.readLittleEndian(8);
     long count = in.readLittleEndian(4);
     if (sequence >>> SEQUENCE_BITS != 0) {
@@ -89,7 +89,7 @@ public final class LogRun implements AutoCloseable {
     }
   }
 
-  private void readOperation(LogRecordStream in, int log, long sequence) throws IOException {
+  private void readOperation(WalRecordStream in, int log, long sequence) throws IOException {
     int type = in.readByte();
     if (type != PUT && type != DELETE) {
       throw in.corrupt("unknown operation in write batch");
@@ -112,7 +112,7 @@ public final class LogRun implements AutoCloseable {
     int log = (int) (entry.location() % logs.size());
     long position = entry.location() / logs.size();
     try {
-      return LogRecordStream.readAt(logs.get(log), files.get(log), position, entry.valueLength());
+      return WalRecordStream.readAt(logs.get(log), files.get(log), position, entry.valueLength());
     } catch (IOException e) {
       throw ReadErrors.of(logs.get(log).path(), e);
     }

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  * {@code CloseMarker} detects that. After a crash, the lost operations are counted in {@link
  * Result#missingOperations} if the manifest was written after them.
  */
-public final class LogScan {
+public final class WalScan {
 
   /**
    * The result of a scan.
@@ -42,32 +42,32 @@ public final class LogScan {
   public record Result(
       long droppedTailBytes,
       long missingOperations,
-      SortedMap<Long, LogPrefix> logs,
+      SortedMap<Long, WalPrefix> logs,
       boolean hasTails) {}
 
   private long lastSequence;
   private boolean anyBatch;
 
-  private LogScan(long lastSequence) {
+  private WalScan(long lastSequence) {
     this.lastSequence = lastSequence;
   }
 
   /** Scans {@code logs}, which are the ones that {@code manifest} needs. */
-  public static Result scan(Manifest manifest, SortedMap<Long, LogPrefix> logs) throws IOException {
-    LogScan scan = new LogScan(manifest.lastSequenceBeforeLog());
-    SortedMap<Long, LogPrefix> valid = new TreeMap<>();
+  public static Result scan(Manifest manifest, SortedMap<Long, WalPrefix> logs) throws IOException {
+    WalScan scan = new WalScan(manifest.lastSequenceBeforeLog());
+    SortedMap<Long, WalPrefix> valid = new TreeMap<>();
     long droppedBytes = 0;
     boolean hasTails = false;
-    for (Map.Entry<Long, LogPrefix> log : logs.entrySet()) {
+    for (Map.Entry<Long, WalPrefix> log : logs.entrySet()) {
       Path file = log.getValue().file();
-      LogReader.End end =
-          LogReader.read(
+      WalReader.End end =
+          WalReader.read(
               log.getValue(),
               BatchHeader.BYTES,
               (offset, head, gap) -> scan.batch(file, offset, head, gap));
-      valid.put(log.getKey(), new LogPrefix(file, end.validBytes()));
+      valid.put(log.getKey(), new WalPrefix(file, end.validBytes()));
       droppedBytes += end.droppedBytes();
-      hasTails |= end.gap() != LogReader.NONE;
+      hasTails |= end.gap() != WalReader.NONE;
     }
     long missing = Math.max(0, manifest.lastSequence() - scan.lastSequence);
     return new Result(droppedBytes, missing, valid, hasTails);
@@ -77,7 +77,7 @@ public final class LogScan {
     BatchHeader batch =
         BatchHeader.parse(offset, head)
             .orElseThrow(() -> damaged(log, offset, "holds a record that is not a write batch"));
-    if (gap == LogReader.NONE) {
+    if (gap == WalReader.NONE) {
       requireDense(log, offset, batch.sequence());
       lastSequence = batch.lastSequence();
       anyBatch = true;

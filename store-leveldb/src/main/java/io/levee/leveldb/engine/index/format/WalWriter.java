@@ -1,7 +1,7 @@
 package io.levee.leveldb.engine.index.format;
 
-import static io.levee.leveldb.engine.index.format.LogFormat.BLOCK_BYTES;
-import static io.levee.leveldb.engine.index.format.LogFormat.HEADER_BYTES;
+import static io.levee.leveldb.engine.index.format.WalFormat.BLOCK_BYTES;
+import static io.levee.leveldb.engine.index.format.WalFormat.HEADER_BYTES;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -14,10 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Writes a new log in {@link LogFormat}. A record is passed in parts, so a large one is never
+ * Writes a new log in {@link WalFormat}. A record is passed in parts, so a large one is never
  * copied whole. Not thread-safe, and unusable after a failure.
  */
-public final class LogWriter {
+public final class WalWriter {
 
   /** Receives the bytes of the log in order. */
   interface Sink {
@@ -26,7 +26,7 @@ public final class LogWriter {
 
   /** Supplies the bytes of a record through {@link #put}. */
   interface Payload {
-    void writeTo(LogWriter out) throws IOException;
+    void writeTo(WalWriter out) throws IOException;
   }
 
   private final Sink sink;
@@ -37,7 +37,7 @@ public final class LogWriter {
   private int room; // for more payload in this fragment
   private boolean first; // whether this fragment begins its record
 
-  LogWriter(Sink sink) {
+  WalWriter(Sink sink) {
     this.sink = sink;
   }
 
@@ -45,7 +45,7 @@ public final class LogWriter {
   public static void write(Path log, List<byte[]> records) throws IOException {
     Files.deleteIfExists(log);
     try (PositionalFile file = PositionalFile.open(log, CREATE_NEW, WRITE)) {
-      LogWriter writer = new LogWriter(file::write);
+      WalWriter writer = new WalWriter(file::write);
       for (byte[] record : records) {
         writer.append(payload -> payload.put(record));
       }
@@ -57,7 +57,7 @@ public final class LogWriter {
     first = true;
     beginFragment();
     payload.writeTo(this);
-    LogFormat.putHeader(buffer, fragmentAt, first ? LogFormat.FULL : LogFormat.LAST);
+    WalFormat.putHeader(buffer, fragmentAt, first ? WalFormat.FULL : WalFormat.LAST);
     flush();
   }
 
@@ -86,7 +86,7 @@ public final class LogWriter {
 
   private void makeRoom() throws IOException {
     if (room == 0) {
-      LogFormat.putHeader(buffer, fragmentAt, first ? LogFormat.FIRST : LogFormat.MIDDLE);
+      WalFormat.putHeader(buffer, fragmentAt, first ? WalFormat.FIRST : WalFormat.MIDDLE);
       first = false;
       beginFragment();
     }

@@ -11,12 +11,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Fuzzes {@link LogReader}, {@link BatchHeader} and {@link LogRun}. The input is read as a log
+ * Fuzzes {@link WalReader}, {@link BatchHeader} and {@link WalRun}. The input is read as a log
  * file, and as one write batch in a log with valid checksums.
  */
-public final class LevelDbLogFuzzer {
+public final class WalFuzzer {
 
-  private LevelDbLogFuzzer() {}
+  private WalFuzzer() {}
 
   public static void fuzzerTestOneInput(byte[] input) {
     allowCorrupt(() -> read(input));
@@ -34,7 +34,7 @@ public final class LevelDbLogFuzzer {
 
   /** A batch with one put that leaves 16 bytes of payload in its block. */
   private static byte[] filler() {
-    ByteBuffer out = ByteBuffer.allocate(LogFormat.BLOCK_BYTES - 2 * LogFormat.HEADER_BYTES - 16);
+    ByteBuffer out = ByteBuffer.allocate(WalFormat.BLOCK_BYTES - 2 * WalFormat.HEADER_BYTES - 16);
     out.order(ByteOrder.LITTLE_ENDIAN).putLong(0).putInt(1).put((byte) 1).put((byte) 0);
     int length = out.remaining() - 3;
     out.put((byte) (length | 0x80)).put((byte) ((length >>> 7) | 0x80)).put((byte) (length >>> 14));
@@ -43,8 +43,8 @@ public final class LevelDbLogFuzzer {
 
   private static void read(byte[] bytes) throws IOException {
     Path file = FuzzFiles.write("000003.log", bytes);
-    LogReader.End end =
-        LogReader.read(
+    WalReader.End end =
+        WalReader.read(
             file,
             BatchHeader.BYTES,
             (offset, head, gap) -> {
@@ -53,7 +53,7 @@ public final class LevelDbLogFuzzer {
                   .ifPresent(batch -> check(batch.operations() >= 0, "negative count"));
             });
     check(end.validBytes() + end.droppedBytes() <= bytes.length, "end outside the log");
-    try (LogRun run = LogRun.read(List.of(new LogRun.Log(file, end.validBytes())))) {
+    try (WalRun run = WalRun.read(List.of(new WalRun.Wal(file, end.validBytes())))) {
       RunIterator entries = run.iterator();
       byte[] previous = null;
       for (entries.seek(new byte[0]); entries.key() != null; entries.next()) {

@@ -8,10 +8,10 @@ import java.nio.file.Path;
  * @param file the file, which need not exist if {@code end} is 0
  * @param end the offset at which reading stops
  */
-public record LogPrefix(Path file, long end) {
+public record WalPrefix(Path file, long end) {
 
   /** All of {@code file}. */
-  public static LogPrefix whole(Path file) {
-    return new LogPrefix(file, Long.MAX_VALUE);
+  public static WalPrefix whole(Path file) {
+    return new WalPrefix(file, Long.MAX_VALUE);
   }
 }

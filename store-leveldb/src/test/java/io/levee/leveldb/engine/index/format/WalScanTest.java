@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Damage of every kind to files as a kill leaves them, without a {@code CloseMarker}: it is named,
  * or it is a torn tail that is reported; it is never silent.
  */
-final class LogScanTest {
+final class WalScanTest {
 
   private static final int RECORDS = 20;
 
@@ -72,9 +72,9 @@ final class LogScanTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 6, 7, 8, 5_000})
   void aLogMayEndInAnyNumberOfZeros(int zeros) throws IOException {
-    LogReader.End end = LogReader.read(log, 1, (offset, head, gap) -> {});
+    WalReader.End end = WalReader.read(log, 1, (offset, head, gap) -> {});
     byte[] bytes = Files.readAllBytes(log);
-    int records = end.gap() == LogReader.NONE ? bytes.length : (int) end.gap();
+    int records = end.gap() == WalReader.NONE ? bytes.length : (int) end.gap();
     Files.write(log, Arrays.copyOf(Arrays.copyOf(bytes, records), records + zeros));
 
     assertThat(reopenExpecting(30 + RECORDS).droppedTailBytes()).isZero();
@@ -173,7 +173,7 @@ final class LogScanTest {
     ByteBuffer batch = ByteBuffer.allocate(100).order(ByteOrder.LITTLE_ENDIAN);
     Arrays.fill(batch.array(), (byte) 1); // zeros at the end would count as space that is reserved
     batch.putLong(1_000_000).putInt(1);
-    LogWriter.write(other, List.of(batch.array()));
+    WalWriter.write(other, List.of(batch.array()));
     byte[] later = Files.readAllBytes(other);
     Files.delete(other);
     assertIsAValue(later);
@@ -231,7 +231,7 @@ final class LogScanTest {
 
   private List<byte[]> edits() throws IOException {
     List<byte[]> edits = new ArrayList<>();
-    LogReader.read(
+    WalReader.read(
         newest(NumberedFiles.MANIFEST),
         Integer.MAX_VALUE,
         (offset, edit, gap) -> edits.add(edit.clone()));
@@ -256,11 +256,11 @@ final class LogScanTest {
     Path file = store.resolve("log");
     for (int left = 0; left < 20; left++) {
       int first = (32 << 10) - 7 - left;
-      LogWriter.write(file, List.of(new byte[first], new byte[100], new byte[9]));
+      WalWriter.write(file, List.of(new byte[first], new byte[100], new byte[9]));
       List<Integer> read = new ArrayList<>();
-      LogReader.End end =
-          LogReader.read(file, Integer.MAX_VALUE, (offset, record, gap) -> read.add(record.length));
-      assertThat(end.gap()).as("with %d bytes left in a block", left).isEqualTo(LogReader.NONE);
+      WalReader.End end =
+          WalReader.read(file, Integer.MAX_VALUE, (offset, record, gap) -> read.add(record.length));
+      assertThat(end.gap()).as("with %d bytes left in a block", left).isEqualTo(WalReader.NONE);
       assertThat(read).containsExactly(first, 100, 9);
     }
     Files.delete(file);
@@ -272,7 +272,7 @@ final class LogScanTest {
     List<byte[]> edits = edits();
     int last = edits.size() - 1;
     edits.add(last, flushOfAnotherTable(edits.get(last), 77));
-    LogWriter.write(newest(NumberedFiles.MANIFEST), edits);
+    WalWriter.write(newest(NumberedFiles.MANIFEST), edits);
 
     reopenExpecting(30 + RECORDS);
   }
@@ -286,7 +286,7 @@ final class LogScanTest {
     merge.write(edit(6, 0, table));
     merge.write(flush);
     edits.add(merge.toByteArray());
-    LogWriter.write(newest(NumberedFiles.MANIFEST), edits);
+    WalWriter.write(newest(NumberedFiles.MANIFEST), edits);
 
     reopenExpecting(30 + RECORDS);
   }
@@ -336,7 +336,7 @@ final class LogScanTest {
     Path manifest = newest(NumberedFiles.MANIFEST);
     List<byte[]> edits = edits();
     edits.add(flushOfAnotherTable(edits.get(edits.size() - 1), 77));
-    LogWriter.write(manifest, edits);
+    WalWriter.write(manifest, edits);
     resize(manifest, Files.size(manifest) - 5);
 
     reopenExpecting(30 + RECORDS);
@@ -393,7 +393,7 @@ final class LogScanTest {
       throws IOException {
     List<byte[]> edits = edits();
     edits.add(edits.size() - 1, flushOfAnotherTable(edits.get(edits.size() - 1), 77));
-    LogWriter.write(newest(NumberedFiles.MANIFEST), edits);
+    WalWriter.write(newest(NumberedFiles.MANIFEST), edits);
     resize(log, Files.size(log) + 100);
     assertThat(closed && IndexFiles.markClosed(store)).isEqualTo(closed);
     IndexFiles files = scan();
@@ -465,7 +465,7 @@ final class LogScanTest {
     for (Path file : NumberedFiles.in(store, NumberedFiles.LOG).values()) {
       Path target = copy.resolve(file.getFileName());
       if (copied(file, target)) {
-        LogReader.End end = LogReader.read(target, 12, (offset, head, gap) -> assertNoGap(gap));
+        WalReader.End end = WalReader.read(target, 12, (offset, head, gap) -> assertNoGap(gap));
         assertThat(end.droppedBytes()).isZero();
         Files.delete(target);
       }
@@ -483,7 +483,7 @@ final class LogScanTest {
   }
 
   private static void assertNoGap(long gap) {
-    assertThat(gap).isEqualTo(LogReader.NONE);
+    assertThat(gap).isEqualTo(WalReader.NONE);
   }
 
   /** Checks that the reader and LevelDB agree, and that the highest key is {@code last}. */
