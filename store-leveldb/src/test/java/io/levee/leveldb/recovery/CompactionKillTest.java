@@ -12,7 +12,6 @@ import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.Topic;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.Seeds;
-import io.levee.testkit.Statement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +32,6 @@ class CompactionKillTest {
   @TempDir private Path directory;
 
   @Test
-  @Statement(77)
   void theNewestMessageOfEachKeyIsThereWheneverTheProcessDies() throws IOException {
     Random random = new Random(Seeds.next());
     for (int round = 0; round < KILLS; round++) {

@@ -17,7 +17,6 @@ import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicPage;
 import io.levee.testkit.ForkedJvm;
 import io.levee.testkit.Seeds;
-import io.levee.testkit.Statement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -43,7 +42,6 @@ class TopicKillTest {
   private long answered;
 
   @Test
-  @Statement({14, 22, 32, 60, 96, 118, 123})
   void positionsAreDenseAndEffectsHappenOnceWheneverTheProcessDies() throws IOException {
     Random random = new Random(Seeds.next());
     for (int round = 0; round < KILLS; round++) {

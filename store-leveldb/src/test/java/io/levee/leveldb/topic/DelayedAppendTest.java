@@ -28,7 +28,6 @@ import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -98,7 +97,6 @@ class DelayedAppendTest {
   }
 
   @Test
-  @Statement(127)
   void whatIsDueCostsTheSameHoweverMuchIsDelayed() {
     assertThat(visitedForOne(10_000)).isEqualTo(visitedForOne(10)).isLessThan(10);
   }
@@ -191,7 +189,6 @@ class DelayedAppendTest {
   }
 
   @Test
-  @Statement(126)
   void ofADroppedTopicNothingIsLeftOnDisk() {
     try (LevelDbMessageStore store = open()) {
       store.topics().create("events", TopicOptions.KEEP_ALL);

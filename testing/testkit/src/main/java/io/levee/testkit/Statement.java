@@ -6,9 +6,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a test with the statements about log topics that it checks. They are listed in {@code
- * log-topic-statements.md}, a test resource of {@code levee-store-leveldb}.
+ * Marks a test with the numbers of the statements about log topics that it checks.
+ *
+ * @deprecated Nothing reads this annotation. Remove it from your tests.
  */
+@Deprecated(since = "1.1.0")
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface Statement {

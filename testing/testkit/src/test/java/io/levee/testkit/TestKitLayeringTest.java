@@ -38,7 +38,6 @@ class TestKitLayeringTest {
     var fixtureTypes =
         belongToAnyOf(
             ManualClock.class,
-            Statement.class,
             StoreFixture.class,
             StoreLimits.class,
             StoreText.class);

@@ -31,7 +31,6 @@ import io.levee.store.topic.TopicOptions;
 import io.levee.testkit.ManualClock;
 import io.levee.testkit.MemoryDisk;
 import io.levee.testkit.MemoryEngine;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -79,7 +78,6 @@ class TopicUpkeepTest {
   }
 
   @Test
-  @Statement(119)
   void theProducerThatWasSilentForLongestIsForgotten() {
     StoreOptions two = OPTIONS.withMaxProducers(2);
     try (LevelDbMessageStore store = open(two)) {

@@ -20,7 +20,6 @@ import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
 import io.levee.store.topic.TopicSubscription;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,7 +77,6 @@ public abstract class CompactionContract extends LogContractCase {
   }
 
   @Test
-  @Statement(77)
   void ofEachKeyTheNewestMessageStaysWhereItIs() {
     Topic prices = create(NEWEST);
     say(prices, "tea 1", "milk 2", "tea 3");
@@ -98,7 +96,6 @@ public abstract class CompactionContract extends LogContractCase {
   }
 
   @Test
-  @Statement(77)
   void whoIsNotFurtherBehindThanTheLagSeesEveryMessage() {
     Topic prices = create(TopicOptions.KEEP_ALL.compacting(AFTER_A_SECOND));
     say(prices, "tea 1");
@@ -131,7 +128,6 @@ public abstract class CompactionContract extends LogContractCase {
   }
 
   @Test
-  @Statement(77)
   void aTombstoneGoesAfterTheMessagesOfItsKey() {
     Topic prices = create(TopicOptions.KEEP_ALL.compacting(AT_ONCE.keepingTombstonesMillis(1000)));
     say(prices, "tea 1", "milk 2", "tea");

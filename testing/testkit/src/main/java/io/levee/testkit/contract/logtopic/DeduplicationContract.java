@@ -12,7 +12,6 @@ import io.levee.store.topic.Appended;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -38,7 +37,6 @@ public abstract class DeduplicationContract extends LogContractCase {
   }
 
   @Test
-  @Statement(98)
   void aRepetitionIsLeftOutAndSpendsNoPosition() {
     assertThat(payments.append(payment("p1", "10"))).isEqualTo(1);
     assertThat(payments.append(payment("p1", "20"))).isEqualTo(1);
@@ -94,7 +92,6 @@ public abstract class DeduplicationContract extends LogContractCase {
   }
 
   @Test
-  @Statement({99, 100})
   void ofSeveralTheOthersAreAppended() {
     payments.append(payment("p1", "a"));
 
@@ -117,7 +114,6 @@ public abstract class DeduplicationContract extends LogContractCase {
   }
 
   @Test
-  @Statement(102)
   void theTimeIsCountedFromTheOneThatStands() {
     payments.append(payment("p1", "a"));
     clock.advance(Duration.ofMillis(299_999));
@@ -130,7 +126,6 @@ public abstract class DeduplicationContract extends LogContractCase {
   }
 
   @Test
-  @Statement(105)
   void aMessageThatWentStillKeepsOutItsRepetitions() {
     store.topics().alter(PAYMENTS, FIVE_MINUTES.retainingMessages(1));
     payments.append(payment("p1", "a"));
@@ -143,7 +138,6 @@ public abstract class DeduplicationContract extends LogContractCase {
   }
 
   @Test
-  @Statement(106)
   void ofTwoTransactionsOnlyTheFirstAppends() {
     StoreTransaction one = store.begin();
     StoreTransaction other = store.begin();

@@ -24,7 +24,6 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +71,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(121)
   void aDelayedMessageGetsItsPositionWhenItIsDue() {
     append(events, "a");
     delay("later", 10_000);
@@ -88,7 +86,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(122)
   void delayedMessagesComeInTheOrderOfTheirDueTimesAndBeforeWhatIsAppendedFromThenOn() {
     delay("third", 300);
     delay("first", 100);
@@ -105,7 +102,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(123)
   void aRestartNeitherLosesNorRepeatsThem() {
     delay("due while it was closed", 100);
     delay("due later", 200);
@@ -123,7 +119,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(124)
   void aDelayedMessageIsCancelledByWhatItWasGivenAlsoAfterARestart() {
     DelayedAppend one = delay("one", 100);
     DelayedAppend other = delay("other", 100);
@@ -139,7 +134,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(125)
   void delayingAndCancellingArePartOfATransaction() {
     StoreTransaction cancelled = store.begin();
     cancelled.appendAt(EVENTS, event("never"), clock.millis());
@@ -206,7 +200,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(126)
   void theyAreCountedApartAndGoWithTheirTopic() {
     events.append(event("held").withKey(Bytes.utf8("k")));
     delay("later", 100);
@@ -258,7 +251,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(128)
   void whetherItIsARepetitionIsFoundOutWhenItIsDue() {
     store.topics().alter(EVENTS, TopicOptions.KEEP_ALL.deduplicatingMillis(100));
     delayOnce("first", "k", 10);
@@ -347,7 +339,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(129)
   void aBranchAppendsLaterAndTakesBackWhenItIsCommitted() {
     prepareBoth(delay("reminder", 100));
     assertThat(store.dtx().operations(BRANCH, -1, 9).items())
@@ -373,7 +364,6 @@ public abstract class DelayedAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(129)
   void rolledBackADelayedMessageComesWhenItIsDueOrAtOnce() {
     DelayedAppend early = events.appendAt(event("early").withIdentity("e"), clock.millis() + 100);
     DelayedAppend late = delay("late", 300);

@@ -22,7 +22,6 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,7 +59,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({43, 44, 45, 55})
   void aGroupHandsOutOneMessageUntilItIsSettled() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
 
@@ -74,7 +72,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({46, 50})
   void aMessageThatIsGivenBackComesAgainAfterItsDelay() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
     poll(mailer);
@@ -89,7 +86,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({47, 48, 49, 56})
   void severalAreSettledAtOnceAndNothingTwice() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(10));
     assertThat(poll(mailer)).containsExactly("1*1", "2*1", "3*1");
@@ -101,7 +97,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({51, 64})
   void whatNobodySettlesComesAgainAfterItsDeadline() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
     poll(mailer);
@@ -117,7 +112,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement(52)
   void pollingForNothingWritesNothing() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
     poll(mailer);
@@ -131,7 +125,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({53, 54, 58})
   void optionsThatMakeNoSenseAreMistakesOfTheirCaller() {
     assertThat(ONE.holding(10_000).maxInFlight()).isEqualTo(10_000);
     assertThatIllegalArgumentException().isThrownBy(() -> ONE.holding(10_001));
@@ -141,7 +134,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({57, 60})
   void aMessageThatFailsTooOftenBecomesADeadLetterAndTheNextOneComes() {
     Topic dead = store.topics().create("dead", TopicOptions.KEEP_ALL);
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.givingUpAfter(2).deadLetteringTo("dead"));
@@ -165,7 +157,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement(59)
   void withoutADeadLetterTopicItIsOnlyCounted() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.givingUpAfter(1));
     poll(mailer);
@@ -176,7 +167,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({65, 117})
   void whatOneGroupHasSettledStaysForAllOthers() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(3));
     mailer.poll(3).messages().forEach(mailer::acknowledge);
@@ -241,7 +231,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({32, 73})
   void anEffectAndItsAcknowledgementCommitTogetherOrNotAtAll() {
     store.collections().declare("sent");
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
@@ -271,7 +260,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({47, 49, 73})
   void messagesAreSettledByTheirPositionsTogetherWithAnEffect() {
     store.collections().declare("sent");
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(2));
@@ -294,7 +282,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({93, 95})
   void committedIsTheLastBelowWhichAllIsSettled() {
     append(events, "d", "e", "f");
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(5));
@@ -309,7 +296,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement(62)
   void aGroupStartsElsewhereAndForgetsWhatIsInFlight() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(3));
     poll(mailer);
@@ -322,7 +308,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({63, 67, 71})
   void aDroppedGroupLeavesAReaderWhereItWas() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(2));
     poll(mailer);
@@ -336,7 +321,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement({68, 69, 70})
   void aGroupTakesTheNameAndThePlaceOfAReader() {
     events.reader(MAILER).read(2);
     ConsumerGroup mailer = events.createGroup(MAILER, ONE);
@@ -363,7 +347,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement(86)
   void whatTheTopicLetsGoLapsesAndIsCounted() {
     ConsumerGroup mailer = events.createGroup(MAILER, ONE.holding(2));
     poll(mailer);
@@ -388,7 +371,6 @@ public abstract class GroupContract extends LogContractCase {
   }
 
   @Test
-  @Statement(61)
   void workersSideBySideAreGivenEachMessageOnce() {
     events.append(
         IntStream.range(3, 1000).mapToObj(i -> event("m" + i)).toList(), CommitDurability.SYNC);

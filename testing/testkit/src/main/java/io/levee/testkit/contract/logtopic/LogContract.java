@@ -22,7 +22,6 @@ import io.levee.store.topic.TopicInfo;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.Test;
 public abstract class LogContract extends LogContractCase {
 
   @Test
-  @Statement({1, 5})
   void aNewTopicIsEmptyAndIsMadeOnce() {
     assertThat(events.info())
         .isEqualTo(
@@ -61,7 +59,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement({2, 7, 12})
   void messagesAreKeptInTheirOrderWithoutAGapAlsoAfterReopening() {
     assertThat(append(events, "a")).isEqualTo(1);
     assertThat(append(events, "b", "c")).isEqualTo(3);
@@ -73,7 +70,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(4)
   void aDroppedTopicIsGoneAndItsNameBeginsAnew() {
     append(events, "a", "b");
     events.reader(BILLING).read(1);
@@ -90,7 +86,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(6)
   void whatIsNoTopicIsRefused() {
     assertThat(refusal(() -> store.topics().get("unknown"))).isEqualTo(NOT_A_TOPIC);
     assertThat(refusalOf(tx -> tx.append("unknown", event("a")))).isEqualTo(NOT_A_TOPIC);
@@ -100,7 +95,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(8)
   void aMessageIsGivenBackAsItWas() {
     TopicMessage full =
         event("value")
@@ -120,7 +114,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement({13, 14})
   void aSecondMessageOfAnIdentityIsRefusedAndSpendsNoPosition() {
     events.append(event("first").withIdentity("evt"));
 
@@ -139,7 +132,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(15)
   void anIdentityBelongsToItsTopic() {
     Topic other = store.topics().create("other", TopicOptions.KEEP_ALL);
     events.append(event("a").withIdentity("evt"));
@@ -149,7 +141,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(18)
   void positionsFollowTheOrderOfTheCommits() {
     StoreTransaction slow = store.begin();
     Appended late = slow.append(EVENTS, event("asked for first"));
@@ -167,7 +158,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(21)
   void oneTransactionAppendsToSeveralTopicsAndSeveralTimes() {
     Topic other = store.topics().create("other", TopicOptions.KEEP_ALL);
 
@@ -183,7 +173,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(22)
   void whatIsRolledBackOrRefusedSpendsNoPosition() {
     StoreTransaction rolledBack = store.begin();
     Appended never = rolledBack.append(EVENTS, event("a"));
@@ -201,7 +190,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement({25, 26, 28, 29})
   void aReadBeginsBehindItsPlaceAndEndsWithTheTopic() {
     append(events, "a", "b");
     append(events, "c");
@@ -293,7 +281,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(20)
   void writersSideBySideLeaveNoGap() {
     List<CompletableFuture<Appended>> answers = new ArrayList<>();
     IntStream.range(0, 160)
@@ -312,7 +299,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(87)
   void theLargestMessageIsTakenAndALargerOneRefused() {
     Topic small = store.topics().create("small", TopicOptions.KEEP_ALL.takingMessagesUpTo(10));
 
@@ -369,7 +355,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement(17)
   void ofTwoTransactionsWithOneIdentityTheFirstCommits() {
     StoreTransaction one = store.begin();
     StoreTransaction other = store.begin();
@@ -382,7 +367,6 @@ public abstract class LogContract extends LogContractCase {
   }
 
   @Test
-  @Statement({19, 24, 115})
   void whoReadsWhileOthersWriteSeesEverythingBeforeWhatHeIsGiven() {
     List<CompletableFuture<Void>> writers =
         IntStream.range(0, 3)

@@ -10,7 +10,6 @@ import io.levee.store.topic.Seek;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,7 +23,6 @@ public abstract class LogRetentionContract extends LogContractCase {
   }
 
   @Test
-  @Statement({74, 75, 85, 86, 88})
   void aMessageIsKeptForItsTimeAndThenTold() {
     Topic bounded = create(TopicOptions.KEEP_ALL.retainingMillis(1000));
     append(bounded, "a", "b");
@@ -47,7 +45,6 @@ public abstract class LogRetentionContract extends LogContractCase {
   }
 
   @Test
-  @Statement({78, 79, 84})
   void theOldestGoInTheCommitThatExceedsTheBytes() {
     Topic bounded = create(TopicOptions.KEEP_ALL.retainingBytes(10));
     append(bounded, "aaaa", "bb");
@@ -68,7 +65,6 @@ public abstract class LogRetentionContract extends LogContractCase {
   }
 
   @Test
-  @Statement(81)
   void theOldestGoInTheCommitThatExceedsTheNumber() {
     Topic bounded = create(TopicOptions.KEEP_ALL.retainingMessages(3).retainingBytes(10));
     for (int i = 1; i <= 20; i++) {
@@ -81,7 +77,6 @@ public abstract class LogRetentionContract extends LogContractCase {
   }
 
   @Test
-  @Statement({82, 83})
   void aTransactionNeverLosesItsOwnMessages() {
     Topic bounded = create(TopicOptions.KEEP_ALL.retainingBytes(10).retainingMessages(4));
     append(bounded, "old");
@@ -104,7 +99,6 @@ public abstract class LogRetentionContract extends LogContractCase {
   }
 
   @Test
-  @Statement(80)
   void theBytesAreExactHoweverManyAppendAtOnce() {
     Topic bounded = create(TopicOptions.KEEP_ALL.retainingBytes(100));
 
@@ -119,7 +113,6 @@ public abstract class LogRetentionContract extends LogContractCase {
   }
 
   @Test
-  @Statement(16)
   void theIdentityOfAMessageThatWentIsFree() {
     Topic bounded = create(TopicOptions.KEEP_ALL.retainingMessages(1));
     bounded.append(event("a").withIdentity("evt"));
@@ -144,7 +137,6 @@ public abstract class LogRetentionContract extends LogContractCase {
   }
 
   @Test
-  @Statement({76, 89, 90, 91})
   void allBeforeAPositionIsRemovedAtOnce() {
     append(events, "a", "b", "c");
     append(events, "d");

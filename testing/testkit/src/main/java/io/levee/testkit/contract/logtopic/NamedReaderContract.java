@@ -11,7 +11,6 @@ import io.levee.store.StoreTransaction;
 import io.levee.store.topic.Seek;
 import io.levee.store.topic.StoredTopicMessage;
 import io.levee.store.topic.TopicInfo.ReaderInfo;
-import io.levee.testkit.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +36,6 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
-  @Statement({30, 34, 92})
   void thePlaceAndTheEffectCommitTogether() {
     commit(
         tx -> {
@@ -62,7 +60,6 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
-  @Statement(31)
   void rolledBackTheNextReadIsGivenTheSame() {
     StoreTransaction transaction = store.begin();
     transaction.read(EVENTS, BILLING, 2);
@@ -74,7 +71,6 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
-  @Statement({3, 35, 37, 41})
   void eachNameReadsAtItsOwnPace() {
     assertThat(text(events.reader(BILLING).read(2))).containsExactly("1 a", "2 b");
     assertThat(text(events.reader("audit").read(10))).containsExactly("1 a", "2 b", "3 c");
@@ -85,7 +81,6 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
-  @Statement(41)
   void aReadSeesWhatWasReadBeforeInItsTransaction() {
     commit(
         tx -> {
@@ -99,7 +94,6 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
-  @Statement({23, 39, 40})
   void aReaderIsSetBackAndForth() {
     events.reader(BILLING).read(3);
     events.reader(BILLING).seek(Seek.after(0));
@@ -112,7 +106,6 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
-  @Statement({39, 40})
   void aReaderIsMovedInTheTransactionThatReadsOn() {
     events.reader(BILLING).read(3);
     commit(tx -> tx.put(INVOICES, key(1), Bytes.utf8("of the first run")));
@@ -148,7 +141,6 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
-  @Statement(42)
   void aRemovedReaderBeginsAnew() {
     events.reader(BILLING).read(3);
 
@@ -202,7 +194,6 @@ public abstract class NamedReaderContract extends LogContractCase {
   }
 
   @Test
-  @Statement({36, 38})
   void thoseWhoReadUnderOneNameAreGivenEachMessageOnce() {
     events.append(
         IntStream.range(3, 400).mapToObj(i -> event("m" + i)).toList(), CommitDurability.SYNC);

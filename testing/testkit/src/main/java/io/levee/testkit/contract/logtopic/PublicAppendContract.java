@@ -14,7 +14,6 @@ import io.levee.store.topic.PublicAppender;
 import io.levee.store.topic.PublicRate;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicOptions;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,7 +46,6 @@ public abstract class PublicAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(112)
   void aQuietTopicTakesAllAtOnceAndThenOneAfterTheOther() {
     comes("1", "2", "3");
     assertThat(refused("x").retryAfterMillis()).hasValue(20_000);
@@ -68,14 +66,12 @@ public abstract class PublicAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement(113)
   void moreThanTheRateAtOnceIsNeverTaken() {
     assertThat(refused("1", "2", "3", "4").retryAfterMillis()).isEmpty();
     comes("1", "2", "3");
   }
 
   @Test
-  @Statement(114)
   void theRateIsKeptAndWhatWasCountedIsForgotten() {
     comes("1", "2", "3");
     signups.append(event("known"));
@@ -120,7 +116,6 @@ public abstract class PublicAppendContract extends LogContractCase {
   }
 
   @Test
-  @Statement({103, 107})
   void anOpenDoorHasABoundAndTellsNothing() {
     PublicRate rate = new PublicRate(1, 1);
     assertThatIllegalArgumentException().isThrownBy(() -> TopicOptions.KEEP_ALL.openToAnyone(rate));

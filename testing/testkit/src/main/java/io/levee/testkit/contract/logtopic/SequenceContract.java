@@ -16,7 +16,6 @@ import io.levee.store.topic.Appended;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicMessage;
 import io.levee.store.topic.TopicOptions;
-import io.levee.testkit.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -55,7 +54,6 @@ public abstract class SequenceContract extends LogContractCase {
   }
 
   @Test
-  @Statement(118)
   void aRepetitionIsLeftOutAndAnsweredWithThePositionThatItGot() {
     append(events, "a");
     assertThat(events.append(numbered(41))).isEqualTo(2);
@@ -71,7 +69,6 @@ public abstract class SequenceContract extends LogContractCase {
   }
 
   @Test
-  @Statement(118)
   void ofABatchThatIsSentAgainOnlyWhatIsMissingIsAppended() {
     appendNumbered(1, 3);
     append(events, "a");
@@ -86,7 +83,6 @@ public abstract class SequenceContract extends LogContractCase {
   }
 
   @Test
-  @Statement(119)
   void aProducerThatWasStartedAgainGoesOnBehindItsLastMessage() {
     assertThat(events.lastProducerSequence(TILL)).isEmpty();
     appendNumbered(7, 9);
@@ -100,7 +96,6 @@ public abstract class SequenceContract extends LogContractCase {
   }
 
   @Test
-  @Statement(120)
   void nothingIsLostThatWasRefusedBefore() {
     store.topics().alter(EVENTS, TopicOptions.KEEP_ALL.takingMessagesUpTo(9));
     TopicMessage large = event("more than nine").withSequence(TILL, 2);

@@ -15,7 +15,6 @@ import io.levee.store.topic.TopicOptions;
 import io.levee.store.topic.TopicPage;
 import io.levee.store.topic.TopicSubscription;
 import io.levee.store.topic.Visibility;
-import io.levee.testkit.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +55,6 @@ public abstract class TailContract extends LogContractCase {
   }
 
   @Test
-  @Statement(116)
   void aListenerIsGivenWhatIsThereAndThenEachMessageAsItComes() {
     append(events, "a", "b");
     TopicSubscription tail = follow(Seek.after(1), Visibility.DURABLE, this::note);

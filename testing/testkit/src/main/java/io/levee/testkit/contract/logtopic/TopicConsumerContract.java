@@ -23,7 +23,6 @@ import io.levee.store.topic.Settlement;
 import io.levee.store.topic.Topic;
 import io.levee.store.topic.TopicConsumer;
 import io.levee.store.topic.TopicOptions;
-import io.levee.testkit.Statement;
 import io.levee.testkit.contract.StoreContractCase;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -95,7 +94,6 @@ public abstract class TopicConsumerContract extends LogContractCase {
   }
 
   @Test
-  @Statement(72)
   void aHandlerIsGivenEachMessageAndSettlesItByWhatItAnswers() {
     append(events, "done", "later", "never");
     List<String> given = new CopyOnWriteArrayList<>();
@@ -145,7 +143,6 @@ public abstract class TopicConsumerContract extends LogContractCase {
   }
 
   @Test
-  @Statement(72)
   void messagesAreHandledAsTheyComeUntilTheConsumerIsClosed() {
     TopicConsumer consumer = start(1, TopicConsumerContract::send);
     append(events, "a");
@@ -337,7 +334,6 @@ public abstract class TopicConsumerContract extends LogContractCase {
   }
 
   @Test
-  @Statement({61, 96})
   void workersSideBySideHaveTheEffectOfEachMessageOnce() {
     int count = 500;
     events.append(
@@ -554,7 +550,6 @@ public abstract class TopicConsumerContract extends LogContractCase {
   }
 
   @Test
-  @Statement(86)
   void aHandlerIsToldWhatLapsed() {
     append(events, "a", "b", "c");
     events.removeBefore(3);
