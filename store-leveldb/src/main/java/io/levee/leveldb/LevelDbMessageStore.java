@@ -55,7 +55,7 @@ import java.util.OptionalLong;
 public final class LevelDbMessageStore implements MessageStore {
 
   private final StoreComponents parts;
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Optional<Path> home;
 
   private LevelDbMessageStore(StoreComponents parts) {
@@ -65,7 +65,7 @@ public final class LevelDbMessageStore implements MessageStore {
   private LevelDbMessageStore(StoreComponents parts, Path directory) {
     this.home = Optional.ofNullable(directory);
     this.parts = parts;
-    this.access = parts.access;
+    this.gateway = parts.gateway;
     parts.edits.acceptUnlessBrokers(new StoreEditor(this));
   }
 
@@ -150,18 +150,18 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public StoreTransaction begin() {
-    access.requireOpen();
+    gateway.requireOpen();
     return new BufferedTransaction(
-        access, parts.options.maxTransactionBytes(), parts.topics, parts.collections);
+        gateway, parts.options.maxTransactionBytes(), parts.topics, parts.collections);
   }
 
   @Override
   public ContentWriter newContent() {
-    access.requireOpen();
+    gateway.requireOpen();
     return StreamedBodies.track(
         this,
         new StreamingContentWriter(
-            access,
+            gateway,
             parts.image.takeContentId(),
             parts.options.chunkBytes(),
             parts.options.maxBodyBytes()));
@@ -169,7 +169,7 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public void discard(Content content) {
-    access.execute(new Intent.DiscardContent(content));
+    gateway.execute(new Intent.DiscardContent(content));
   }
 
   @Override
@@ -188,44 +188,44 @@ public final class LevelDbMessageStore implements MessageStore {
    * that cannot handle an unknown outcome.
    */
   public void makeWritesUninterruptible() {
-    access.makeUninterruptible();
+    gateway.makeUninterruptible();
   }
 
   @Override
   public void flush() {
-    access.execute(List.of(), CommitDurability.SYNC);
+    gateway.execute(List.of(), CommitDurability.SYNC);
   }
 
   // Reading.
 
   @Override
   public Page<StoredMessage> browse(Destination destination, PageRequest request) {
-    return access.reading(() -> parts.messages.page(parts.visible.require(destination), request));
+    return gateway.reading(() -> parts.messages.page(parts.visible.require(destination), request));
   }
 
   @Override
   public Optional<StoredMessage> read(Position position) {
-    return access.reading(() -> parts.messages.read(position));
+    return gateway.reading(() -> parts.messages.read(position));
   }
 
   @Override
   public Optional<Bytes> readChunk(Position position, long offset) {
-    return access.reading(() -> parts.bodies.chunk(position, offset));
+    return gateway.reading(() -> parts.bodies.chunk(position, offset));
   }
 
   @Override
   public Optional<InputStream> openBody(Position position) {
-    return access.reading(() -> parts.bodies.open(position));
+    return gateway.reading(() -> parts.bodies.open(position));
   }
 
   @Override
   public List<Position> locate(MessageIdentity identity) {
-    return access.reading(() -> parts.messages.locate(identity));
+    return gateway.reading(() -> parts.messages.locate(identity));
   }
 
   @Override
   public Optional<Position> locate(Destination destination, MessageIdentity identity) {
-    return access.reading(
+    return gateway.reading(
         () ->
             parts.visible.find(destination).flatMap(view -> parts.messages.locate(view, identity)));
   }
@@ -284,12 +284,12 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public List<Position> expired(long nowMillis, int limit) {
-    return access.reading(() -> parts.expiry.find(nowMillis, limit));
+    return gateway.reading(() -> parts.expiry.find(nowMillis, limit));
   }
 
   @Override
   public int expire(long nowMillis, int limit) {
-    return access.reading(() -> parts.expiry.expire(nowMillis, limit));
+    return gateway.reading(() -> parts.expiry.expire(nowMillis, limit));
   }
 
   /**
@@ -298,8 +298,8 @@ public final class LevelDbMessageStore implements MessageStore {
    * tests, or if {@link StoreOptions#housekeepingIntervalMillis} is 0.
    */
   public void runHousekeeping() {
-    access.requireMayWait();
-    access.reading(
+    gateway.requireMayWait();
+    gateway.reading(
         () -> {
           parts.housekeeper.runOnce();
           return null;
@@ -323,7 +323,7 @@ public final class LevelDbMessageStore implements MessageStore {
 
   @Override
   public void reclaimSpace() {
-    access.reading(
+    gateway.reading(
         () -> {
           parts.compactions.hurry();
           return null;
@@ -373,7 +373,7 @@ public final class LevelDbMessageStore implements MessageStore {
    */
   public void checkpointTo(Path directory) {
     Objects.requireNonNull(directory, "directory");
-    access.reading(
+    gateway.reading(
         () -> {
           parts.engine.checkpointTo(directory);
           return directory;
@@ -392,7 +392,7 @@ public final class LevelDbMessageStore implements MessageStore {
    * @param progress must not write to this store or close it
    */
   public BackupInfo backupTo(Path destination, ProgressListener progress) {
-    access.requireOpen();
+    gateway.requireOpen();
     return StoreBackup.create(parts, home, destination, progress);
   }
 

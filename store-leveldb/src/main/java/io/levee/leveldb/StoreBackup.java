@@ -104,7 +104,7 @@ public final class StoreBackup {
   static BackupInfo create(
       StoreComponents store, Optional<Path> home, Path destination, ProgressListener progress) {
     long floorBytes = store.options.engineOptions().floorBytes();
-    Snapshot snapshot = snapshotOf(store.unmeasured, floorBytes, store.access::requireOpen);
+    Snapshot snapshot = snapshotOf(store.unmeasured, floorBytes, store.gateway::requireOpen);
     BackupRun.Source source = new BackupRun.Source(snapshot, home, List.of());
     return translating(
         "Cannot back up to " + requireNonNull(destination, "destination"),

@@ -66,7 +66,7 @@ final class StoreComponents {
   final StoreOptions options;
   final Image image;
   final Visible visible = new Visible();
-  final StoreGateway access;
+  final StoreGateway gateway;
   final Housekeeper housekeeper;
   final DestinationCatalog destinations;
   final MessageReader messages;
@@ -110,19 +110,19 @@ final class StoreComponents {
             },
             options.commitSettings(),
             readOnly);
-    access = new StoreGateway(committer, this::replicationFormat);
-    destinations = new DestinationCatalog(access, engine, visible);
-    producers = new ProducerReader(access, engine);
+    gateway = new StoreGateway(committer, this::replicationFormat);
+    destinations = new DestinationCatalog(gateway, engine, visible);
+    producers = new ProducerReader(gateway, engine);
     DamagedMessages damaged = new DamagedMessages(options.skipDamagedMessages());
     messages = new MessageReader(engine, visible, options.inlineBytes(), damaged, image.outlines());
     bodies = new BodyReader(engine, messages);
-    delays = new DelayReader(access, engine, visible, messages);
-    delayedJobs = new DelayedJobs(access, visible, delays, options.clock(), image::takeContentId);
-    contentBatches = new ContentBatches(access, image::takeContentId, options.chunkBytes());
-    expiry = new ExpiryChore(access, engine, visible, watermark, options.clock());
-    deadLetters = new DeadLetterReader(access, engine, visible, messages);
-    subscriptions = new SubscriptionReader(access, visible, messages);
-    dtx = new Branches(access, engine, visible);
+    delays = new DelayReader(gateway, engine, visible, messages);
+    delayedJobs = new DelayedJobs(gateway, visible, delays, options.clock(), image::takeContentId);
+    contentBatches = new ContentBatches(gateway, image::takeContentId, options.chunkBytes());
+    expiry = new ExpiryChore(gateway, engine, visible, watermark, options.clock());
+    deadLetters = new DeadLetterReader(gateway, engine, visible, messages);
+    subscriptions = new SubscriptionReader(gateway, visible, messages);
+    dtx = new Branches(gateway, engine, visible);
     compactions =
         new CompactChore(
             engine,
@@ -133,29 +133,29 @@ final class StoreComponents {
     monitor =
         new Monitor(
             measures,
-            access,
+            gateway,
             committer,
             visible,
             new DiskUseReader(engine, visible, image.unfinished(), compactions),
             options.diskReserveBytes());
-    collections = new CollectionReader(access, engine, visible.collections(), damaged);
+    collections = new CollectionReader(gateway, engine, visible.collections(), damaged);
     TopicPages pages = new TopicPages(engine, visible.topics(), options.clock());
     LeaseTiming timing = LeaseTiming.of(options.clock());
-    topics = new StoredTopics(access, visible.topics(), pages, image::takeContentId, timing);
-    workQueues = new WorkQueues(access, visible, messages, options.clock(), timing, readOnly);
+    topics = new StoredTopics(gateway, visible.topics(), pages, image::takeContentId, timing);
+    workQueues = new WorkQueues(gateway, visible, messages, options.clock(), timing, readOnly);
     housekeeper =
         new Housekeeper(
             options.housekeepingIntervalMillis(),
             () -> committer.failure().isPresent(),
-            new LeftOverContentChore(access, engine, image.unfinishedContents()),
-            new DueJobsChore(access, visible, options.clock()),
+            new LeftOverContentChore(gateway, engine, image.unfinishedContents()),
+            new DueJobsChore(gateway, visible, options.clock()),
             expiry,
-            new WatermarkChore(access, engine, visible),
-            new SweepChore(access, engine, visible),
-            new EraseChore(access, engine, visible),
-            new EraseItemsChore(access, engine, visible.collections()),
-            new TopicChore(access, engine, topics),
-            new TopicCompactionChore(access, engine, visible.topics(), options.clock()),
+            new WatermarkChore(gateway, engine, visible),
+            new SweepChore(gateway, engine, visible),
+            new EraseChore(gateway, engine, visible),
+            new EraseItemsChore(gateway, engine, visible.collections()),
+            new TopicChore(gateway, engine, topics),
+            new TopicCompactionChore(gateway, engine, visible.topics(), options.clock()),
             compactions);
   }
 
@@ -169,8 +169,8 @@ final class StoreComponents {
   }
 
   void close() {
-    access.requireMayWait();
-    if (access.close()) {
+    gateway.requireMayWait();
+    if (gateway.close()) {
       edits.close();
       visible.topics().wake();
       boolean failedBefore = committer.failure().isPresent();

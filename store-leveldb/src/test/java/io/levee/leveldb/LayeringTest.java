@@ -228,7 +228,7 @@ class LayeringTest {
   }
 
   @Test
-  void noInterruptEndsAForce() {
+  void noInterruptEndsASync() {
     noClasses()
         .should()
         .callMethod(FileChannel.class, "force", boolean.class)

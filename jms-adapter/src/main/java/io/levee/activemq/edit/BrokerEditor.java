@@ -104,7 +104,7 @@ public final class BrokerEditor implements Editor {
   private static List<Object> kindAndPlace(Edit edit) {
     Subject subject = edit.subject();
     int id = subject instanceof Subject.Stored stored ? stored.position().destinationId() : 0;
-    return List.of(subject.getClass(), subject.place(), id);
+    return List.of(subject.getClass(), subject.location(), id);
   }
 
   private void applyAlike(List<Edit> edits, Client client) throws Exception {

@@ -73,11 +73,11 @@ final class JournalBlocker {
     }
     Path root = Files.createDirectories(directory.path()).toRealPath();
     Path notice = Files.createDirectories(root.resolve(NOTICE));
-    DurableFiles.force(Files.writeString(notice.resolve("README.txt"), README.formatted(target)));
-    DurableFiles.force(notice);
-    DurableFiles.force(root);
+    DurableFiles.sync(Files.writeString(notice.resolve("README.txt"), README.formatted(target)));
+    DurableFiles.sync(notice);
+    DurableFiles.sync(root);
     if (root.getParent() != null) {
-      DurableFiles.force(root.getParent());
+      DurableFiles.sync(root.getParent());
     }
     for (Path store : directory.stores()) {
       if (!store.equals(directory.path())) {
@@ -103,7 +103,7 @@ final class JournalBlocker {
       delete(journal);
       Files.move(marker, journal, ATOMIC_MOVE);
     }
-    DurableFiles.force(store);
+    DurableFiles.sync(store);
   }
 
   private static Path prepare(Path store, Path notice, List<Marker> markers) throws IOException {
@@ -115,7 +115,7 @@ final class JournalBlocker {
       }
       delete(unfinished);
     }
-    DurableFiles.force(Files.write(unfinished, FILE_CONTENT));
+    DurableFiles.sync(Files.write(unfinished, FILE_CONTENT));
     if (unfinished.toFile().setReadOnly() && stopsKahaDb(unfinished)) {
       return unfinished;
     }
@@ -139,7 +139,7 @@ final class JournalBlocker {
       }
     }
     Files.createDirectories(store.resolve("db-1.log"));
-    DurableFiles.force(store);
+    DurableFiles.sync(store);
   }
 
   /** Makes the calls that KahaDB makes. */

@@ -71,7 +71,7 @@ sealed interface EditWriter {
     @Override
     public long bytes(Change change, FoundMessage message) {
       int names =
-          change.operation().subject().place().length()
+          change.operation().subject().location().length()
               + change.operation().target().map(it -> it.name().length()).orElse(0)
               + message.id().orElse("").length();
       return Math.max(change.bytes(), message.body().size()) + (long) NAME_WEIGHT * names;

@@ -10,7 +10,7 @@ final class PublisherTail implements Flow.Subscription, Runnable {
   private final Thread thread;
   private long requested;
   private boolean cancelled;
-  private RuntimeException mistake;
+  private RuntimeException failure;
 
   PublisherTail(
       Topic topic,
@@ -28,7 +28,7 @@ final class PublisherTail implements Flow.Subscription, Runnable {
     try {
       return new TailCursor(topic, after, visibility);
     } catch (RuntimeException e) {
-      mistake = e; // a subscriber is told of everything by his own methods
+      failure = e; // a subscriber is told of everything by his own methods
       return null;
     }
   }
@@ -60,15 +60,15 @@ final class PublisherTail implements Flow.Subscription, Runnable {
 
   /** How many messages the subscriber is waiting for; 0 when he wants no more ever. */
   private synchronized long awaitDemand() {
-    while (requested == 0 && !cancelled && mistake == null) {
+    while (requested == 0 && !cancelled && failure == null) {
       try {
         wait();
       } catch (InterruptedException e) {
         // The subscriber left it when he was given a message, and may ask for more.
       }
     }
-    if (mistake != null) {
-      throw mistake;
+    if (failure != null) {
+      throw failure;
     }
     return cancelled ? 0 : requested;
   }
@@ -86,7 +86,7 @@ final class PublisherTail implements Flow.Subscription, Runnable {
   @Override
   public synchronized void request(long count) {
     if (count <= 0) {
-      mistake =
+      failure =
           new IllegalArgumentException(
               "A subscriber must request at least 1 message, not " + count);
     } else {

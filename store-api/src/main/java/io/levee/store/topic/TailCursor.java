@@ -16,34 +16,34 @@ final class TailCursor {
   private final Visibility visibility;
   private final long createdAtMillis;
   private Seek after;
-  private long given;
-  private Thread waiting;
+  private long lastReturned;
+  private Thread waiter;
   private boolean closed;
 
   /** Begins at {@code place}, as it is now. */
-  TailCursor(Topic topic, Seek place, Visibility visibility) {
+  TailCursor(Topic topic, Seek start, Visibility visibility) {
     this.topic = topic;
     this.visibility = visibility;
     this.createdAtMillis = topic.info().createdAtMillis();
-    this.after = place.from() == From.POSITION ? reached(place) : position(place);
+    this.after = start.from() == From.POSITION ? requireInRange(start) : resolve(start);
   }
 
   /** Who has had messages up to there is told what has lapsed since. */
-  private Seek reached(Seek place) {
+  private Seek requireInRange(Seek start) {
     long last = topic.info().last();
-    if (place.offset() > last) {
+    if (start.offset() > last) {
       throw new StoreException(
           Code.POSITION_OUT_OF_RANGE,
           ("Cannot read topic %s after position %d: its last position is %d. The topic"
                   + " was recreated or has lost messages, or the position is from another topic."
                   + " Start at an existing position.")
-              .formatted(topic.name(), place.offset(), last));
+              .formatted(topic.name(), start.offset(), last));
     }
-    return place;
+    return start;
   }
 
-  private Seek position(Seek place) {
-    TopicPage first = topic.read(place, 1);
+  private Seek resolve(Seek start) {
+    TopicPage first = topic.read(start, 1);
     return first.messages().isEmpty()
         ? first.next()
         : Seek.after(first.messages().get(0).position() - 1);
@@ -58,7 +58,7 @@ final class TailCursor {
   TopicPage next(long limit) {
     while (true) {
       try {
-        return nextUninterrupted(limit);
+        return awaitPage(limit);
       } catch (StoreException e) {
         if (e.code() != Code.INTERRUPTED || isClosed()) {
           throw e; // or it was meant for whoever was given the last page
@@ -71,7 +71,7 @@ final class TailCursor {
     return closed;
   }
 
-  private TopicPage nextUninterrupted(long limit) {
+  private TopicPage awaitPage(long limit) {
     beginWaiting();
     try {
       TopicPage page = read(limit);
@@ -86,15 +86,15 @@ final class TailCursor {
 
   private synchronized void beginWaiting() {
     Thread.interrupted(); // left by whoever was given the last page
-    waiting = Thread.currentThread();
+    waiter = Thread.currentThread();
     if (closed) {
-      waiting.interrupt();
+      waiter.interrupt();
     }
   }
 
   /** Whoever is given the page may do what he likes with it, and is not interrupted. */
   private synchronized void endWaiting() {
-    waiting = null;
+    waiter = null;
     if (closed) {
       Thread.interrupted();
     }
@@ -103,8 +103,8 @@ final class TailCursor {
   /** Ends the wait for a page, now and for ever. */
   synchronized void close() {
     closed = true;
-    if (waiting != null) {
-      waiting.interrupt();
+    if (waiter != null) {
+      waiter.interrupt();
     }
   }
 
@@ -119,23 +119,23 @@ final class TailCursor {
   }
 
   private TopicPage read(long limit) {
-    boolean there = topic.await(after.offset(), visibility, 0);
-    while (!there) { // it may rest for as long as it likes
-      requireSame();
-      there = topic.await(after.offset(), visibility, WAIT_MILLIS);
+    boolean available = topic.await(after.offset(), visibility, 0);
+    while (!available) { // it may rest for as long as it likes
+      requireSameTopic();
+      available = topic.await(after.offset(), visibility, WAIT_MILLIS);
     }
     TopicPage page = topic.read(after, (int) Math.min(limit, PAGE_MESSAGES));
-    requireSame();
-    TopicPage shown = visibility == Visibility.DURABLE ? durable(page) : page;
-    after = shown.next();
-    given = shown.messages().isEmpty() ? given : after.offset();
-    return shown;
+    requireSameTopic();
+    TopicPage visible = visibility == Visibility.DURABLE ? durablePart(page) : page;
+    after = visible.next();
+    lastReturned = visible.messages().isEmpty() ? lastReturned : after.offset();
+    return visible;
   }
 
   /** Whoever waited for the next position of another topic would miss all before it. */
-  private void requireSame() {
+  private void requireSameTopic() {
     TopicInfo now = topic.info();
-    if (now.createdAtMillis() != createdAtMillis || now.last() < given) {
+    if (now.createdAtMillis() != createdAtMillis || now.last() < lastReturned) {
       throw new StoreException(
           Code.NOT_A_TOPIC,
           "Topic %s was dropped and recreated while it was being read. Subscribe again."
@@ -143,16 +143,16 @@ final class TailCursor {
     }
   }
 
-  private static long before(StoredTopicMessage message) {
+  private static long positionBefore(StoredTopicMessage message) {
     return message.position() - 1;
   }
 
-  private TopicPage durable(TopicPage page) {
+  private TopicPage durablePart(TopicPage page) {
     long last = topic.info().durable();
-    List<StoredTopicMessage> safe =
+    List<StoredTopicMessage> synced =
         page.messages().stream().filter(message -> message.position() <= last).toList();
-    return safe.size() == page.messages().size()
+    return synced.size() == page.messages().size()
         ? page
-        : new TopicPage(safe, page.lapsed(), Seek.after(before(page.messages().get(safe.size()))));
+        : new TopicPage(synced, page.lapsed(), Seek.after(positionBefore(page.messages().get(synced.size()))));
   }
 }

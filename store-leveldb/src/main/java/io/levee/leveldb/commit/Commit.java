@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * @param intents the requested operations, in order
  * @param durability which failures it must survive once it completes
  * @param beforeVisible called after the write and before readers see it
- * @param answer completed with the receipt, or with the rejection
+ * @param future completed with the receipt, or with the rejection
  * @param grows whether it increases disk usage permanently
  * @param usesReserve whether that space may come from the disk reserve
  * @param weightBytes about how many bytes it adds to a batch
@@ -23,7 +23,7 @@ public record Commit(
     List<Intent> intents,
     CommitDurability durability,
     Consumer<Receipt> beforeVisible,
-    CommitFuture answer,
+    CommitFuture future,
     boolean grows,
     boolean usesReserve,
     long weightBytes,
@@ -57,7 +57,7 @@ public record Commit(
   /** The same commit, which the disk reserve admits like an acknowledgement. */
   public Commit withoutGrowth() {
     return new Commit(
-        intents, durability, beforeVisible, answer, false, usesReserve, weightBytes, begunNanos);
+        intents, durability, beforeVisible, future, false, usesReserve, weightBytes, begunNanos);
   }
 
   boolean isSync() {

@@ -122,7 +122,7 @@ final class CommitGroup {
         StoreException failure = failStop.stop(cause);
         awaitTurn();
         for (Commit commit : commits) {
-          commit.answer().completeExceptionally(failure);
+          commit.future().completeExceptionally(failure);
         }
         leavePipeline();
         return;

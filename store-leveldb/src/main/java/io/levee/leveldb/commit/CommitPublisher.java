@@ -44,9 +44,9 @@ final class CommitPublisher {
     if (!writtenKeys.isEmpty()) {
       outlines.batchVisible();
     }
-    List<Runnable> answers = new ArrayList<>(planned.size());
+    List<Runnable> completions = new ArrayList<>(planned.size());
     for (PlannedCommit each : planned) {
-      answers.add(callBeforeVisible(each, new Receipt(commitNumber, each.outcomes())));
+      completions.add(callBeforeVisible(each, new Receipt(commitNumber, each.outcomes())));
     }
     visible.listener().ifPresent(queues -> writtenKeys.forEach(queues::beforeVisible));
     visible.publish(group.update(), group.durable());
@@ -54,32 +54,32 @@ final class CommitPublisher {
     writtenKeys.forEach(observer);
     visible.listener().ifPresent(queues -> writtenKeys.forEach(queues::keyWritten));
     measure(planned);
-    answers.forEach(Runnable::run);
+    completions.forEach(Runnable::run);
   }
 
   private void measure(List<PlannedCommit> planned) {
     long now = System.nanoTime();
     for (PlannedCommit each : planned) {
       Commit commit = each.commit();
-      measures.answered(commit.begunNanos(), now, commit.grows(), each.refusal());
+      measures.completed(commit.begunNanos(), now, commit.grows(), each.refusal());
     }
   }
 
   private static Runnable callBeforeVisible(PlannedCommit planned, Receipt receipt) {
-    CompletableFuture<Receipt> answer = planned.commit().answer();
+    CompletableFuture<Receipt> future = planned.commit().future();
     if (planned.refusal() != null) {
-      return () -> answer.completeExceptionally(planned.refusal());
+      return () -> future.completeExceptionally(planned.refusal());
     }
     try {
       planned.commit().beforeVisible().accept(receipt);
-      return () -> answer.complete(receipt);
+      return () -> future.complete(receipt);
     } catch (RuntimeException | Error e) {
       IllegalStateException wrapped =
           new IllegalStateException(
               "beforeVisible threw; the transaction is committed: " + receipt, e);
       // The caller of an asynchronous commit may never look at its future.
       ConsumerLog.warn("A beforeVisible action threw " + e + ". The transaction is committed.", e);
-      return () -> answer.completeExceptionally(wrapped);
+      return () -> future.completeExceptionally(wrapped);
     }
   }
 }

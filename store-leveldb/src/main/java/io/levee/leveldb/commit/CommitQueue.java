@@ -134,7 +134,7 @@ final class CommitQueue {
   /**
    * Lets a caller bypass the queue if it is empty, no group is in progress, and no further commits
    * are expected. Callers that completed together tend to return together, and the first of them
-   * must not start a group alone. Commits that arrive during a bypass wait until {@link #answered}.
+   * must not start a group alone. Commits that arrive during a bypass wait until {@link #completed}.
    */
   boolean pass() {
     lock.lock();
@@ -156,7 +156,7 @@ final class CommitQueue {
    * @param size how many {@code SYNC} commits are likely to follow immediately
    * @param nanos how long the group took
    */
-  void answered(int size, long nanos) {
+  void completed(int size, long nanos) {
     lock.lock();
     try {
       expected = size;
@@ -191,7 +191,7 @@ final class CommitQueue {
       Commit next = waiting.remove();
       bytes += next.weightBytes();
       waitingSyncs -= next.isSync() ? 1 : 0;
-      if (next.answer().begin()) {
+      if (next.future().begin()) {
         group.add(next);
       }
     }

@@ -144,7 +144,7 @@ public final class Committer implements Runnable {
       if (!(interruptible ? pipeline.isEmpty() : pipeline.hasRoom()) || !queue.pass()) {
         return false;
       }
-      commit.answer().begin();
+      commit.future().begin();
       process(group);
     } finally {
       writerLock.unlock();
@@ -332,7 +332,7 @@ public final class Committer implements Runnable {
       planned.addAll(planner.plan(group.commits(), now));
       write(group, planned);
       boolean delayPays = !pipeline.overlaps() && !group.isLarge();
-      queue.answered(delayPays ? group.syncCount() : 0, System.nanoTime() - begin);
+      queue.completed(delayPays ? group.syncCount() : 0, System.nanoTime() - begin);
     } catch (RuntimeException | Error e) {
       group.fail(e);
     }

@@ -66,7 +66,7 @@ public final class StoreGateway {
     if (uninterruptible) {
       return commitThroughInterrupts(commit);
     }
-    return await(commitHere(commit, true) ? commit.answer() : submit(commit));
+    return await(commitHere(commit, true) ? commit.future() : submit(commit));
   }
 
   public void makeUninterruptible() {
@@ -92,8 +92,8 @@ public final class StoreGateway {
       if (!commitHere(commit, false)) {
         interrupted |= handOverThroughInterrupts(commit);
       }
-      commit.answer().awaitUninterruptibly();
-      return await(commit.answer());
+      commit.future().awaitUninterruptibly();
+      return await(commit.future());
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();
@@ -110,7 +110,7 @@ public final class StoreGateway {
         return interrupted;
       } catch (StoreException e) {
         if (e.code() != Code.INTERRUPTED) {
-          commit.answer().completeExceptionally(e);
+          commit.future().completeExceptionally(e);
           return interrupted;
         }
         interrupted |= Thread.interrupted();
@@ -130,9 +130,9 @@ public final class StoreGateway {
     try {
       handOver(commit);
     } catch (StoreException e) {
-      commit.answer().completeExceptionally(e);
+      commit.future().completeExceptionally(e);
     }
-    return commit.answer();
+    return commit.future();
   }
 
   /** Whether the calling thread can wait for a commit. */
@@ -149,9 +149,9 @@ public final class StoreGateway {
     }
   }
 
-  private static Receipt await(CompletableFuture<Receipt> answer) {
+  private static Receipt await(CompletableFuture<Receipt> future) {
     try {
-      return answer.get();
+      return future.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StoreException(

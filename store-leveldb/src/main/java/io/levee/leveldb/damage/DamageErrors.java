@@ -41,10 +41,10 @@ public final class DamageErrors {
 
   /** For a failure of a scan that has read everything before {@code from}. */
   public RuntimeException ofScan(RuntimeException failure, byte[] from) {
-    return isUnnamed(failure) ? named(place(failure, from), failure) : failure;
+    return isUnnamed(failure) ? named(location(failure, from), failure) : failure;
   }
 
-  String place(RuntimeException failure, byte[] from) {
+  String location(RuntimeException failure, byte[] from) {
     return keyOf(failure)
         .map(this::describe)
         .orElseGet(() -> "the records at or after " + describe(from));

@@ -21,7 +21,7 @@ public final class DamagedMessages {
   private static final int MAX_REMEMBERED = 10_000;
 
   private final boolean skipped;
-  private final Set<Bytes> told = ConcurrentHashMap.newKeySet();
+  private final Set<Bytes> logged = ConcurrentHashMap.newKeySet();
 
   public DamagedMessages(boolean skipped) {
     this.skipped = skipped;
@@ -37,12 +37,12 @@ public final class DamagedMessages {
   }
 
   /** Logs what a scan skips, after it has read everything before {@code from}. */
-  public void tell(byte[] from, RuntimeException failure, DamageErrors errors) {
-    Bytes place = Bytes.wrap(DamageErrors.keyOf(failure).orElse(from));
-    if (told.size() < MAX_REMEMBERED && told.add(place)) {
+  public void logSkipped(byte[] from, RuntimeException failure, DamageErrors errors) {
+    Bytes location = Bytes.wrap(DamageErrors.keyOf(failure).orElse(from));
+    if (logged.size() < MAX_REMEMBERED && logged.add(location)) {
       log.error(
           "Skipping unreadable data at {}. It remains in the store. Cause: {}",
-          errors.place(failure, from),
+          errors.location(failure, from),
           DamageErrors.reason(failure));
     }
   }

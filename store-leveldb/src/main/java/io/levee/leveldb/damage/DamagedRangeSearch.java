@@ -36,12 +36,12 @@ public final class DamagedRangeSearch {
 
   /** The first key of {@code range} at which a scan can begin; its end when there is none. */
   public static byte[] firstFrom(Engine engine, KeyRange range) {
-    return behindDamagedValue(engine, range)
+    return afterDamagedValue(engine, range)
         .orElseGet(() -> new DamagedRangeSearch(engine, range).search());
   }
 
   /** Empty also where the first record can be read: the damage is then somewhere behind it. */
-  private static Optional<byte[]> behindDamagedValue(Engine engine, KeyRange range) {
+  private static Optional<byte[]> afterDamagedValue(Engine engine, KeyRange range) {
     try {
       engine.scan(range, (key, value) -> false);
       return Optional.empty();

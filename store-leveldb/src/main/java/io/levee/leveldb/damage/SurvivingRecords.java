@@ -30,7 +30,7 @@ public final class SurvivingRecords {
      * @param behind the first key behind it, or null
      * @param reason what the engine says
      */
-    void gap(byte[] before, byte[] behind, String reason);
+    void gap(byte[] before, byte[] after, String reason);
 
     /**
      * Only the value of {@code key} cannot be read. Returns true if the listener has dealt with it,
@@ -57,7 +57,7 @@ public final class SurvivingRecords {
     scanAll(
         range,
         (key, value) -> !Seal.isIntact(key, value) || visitor.visit(key, value),
-        (before, behind, reason) -> {});
+        (before, after, reason) -> {});
   }
 
   /** Visits the keys of {@code range}, whatever their values. Returns false if some are lost. */
@@ -71,7 +71,7 @@ public final class SurvivingRecords {
         },
         new GapListener() {
           @Override
-          public void gap(byte[] before, byte[] behind, String reason) {
+          public void gap(byte[] before, byte[] after, String reason) {
             complete[0] = false;
           }
 
@@ -194,9 +194,9 @@ public final class SurvivingRecords {
       }
     }
 
-    private void endGap(byte[] behind) {
+    private void endGap(byte[] after) {
       if (gapReason != null) {
-        listener.gap(gapBefore, behind, gapReason);
+        listener.gap(gapBefore, after, gapReason);
         gapReason = null;
       }
     }

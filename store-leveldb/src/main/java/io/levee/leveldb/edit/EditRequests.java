@@ -118,6 +118,6 @@ public final class EditRequests {
           case ROLLBACK -> "roll back";
           case FORGET -> "forget";
         };
-    return verb + " " + subject.place() + operation.target().map(it -> " to " + it).orElse("");
+    return verb + " " + subject.location() + operation.target().map(it -> " to " + it).orElse("");
   }
 }

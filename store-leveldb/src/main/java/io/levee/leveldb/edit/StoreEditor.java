@@ -111,7 +111,7 @@ public final class StoreEditor implements Editor {
     } else {
       throw new IOException(
           "Only a broker can change %s while the store runs. Stop the application, and run the command without --online."
-              .formatted(subject.place()));
+              .formatted(subject.location()));
     }
   }
 

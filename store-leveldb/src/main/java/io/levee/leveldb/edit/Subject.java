@@ -15,13 +15,13 @@ import java.util.Optional;
 public sealed interface Subject {
 
   /** Where it is, for the log. */
-  String place();
+  String location();
 
   /** A stored message, for every reader or for one subscription. */
   record Stored(Destination source, Position position, Optional<Bytes> subscription)
       implements Subject {
     @Override
-    public String place() {
+    public String location() {
       return source + subscription.map(name -> " for " + name.toUtf8()).orElse("");
     }
   }
@@ -29,7 +29,7 @@ public sealed interface Subject {
   /** A message of a queue, for as long as it waits for a retry. */
   record Retry(Destination queue, Position position) implements Subject {
     @Override
-    public String place() {
+    public String location() {
       return queue.toString();
     }
   }
@@ -37,7 +37,7 @@ public sealed interface Subject {
   /** A delayed job of a queue. */
   record Job(Destination queue, DelayedJob.Key key) implements Subject {
     @Override
-    public String place() {
+    public String location() {
       return queue.toString();
     }
   }
@@ -45,7 +45,7 @@ public sealed interface Subject {
   /** A delayed message of a log topic. */
   record Append(DelayedAppend append) implements Subject {
     @Override
-    public String place() {
+    public String location() {
       return "log://" + append.topic();
     }
   }
@@ -53,7 +53,7 @@ public sealed interface Subject {
   /** A job of a broker's scheduler. Only its ID stays the same when it repeats. */
   record Scheduled(String scheduler, String id, long dueAtMillis, long number) implements Subject {
     @Override
-    public String place() {
+    public String location() {
       return "scheduler://" + scheduler;
     }
   }
@@ -61,7 +61,7 @@ public sealed interface Subject {
   /** All messages and delayed jobs of a destination. A later one of that name has another ID. */
   record Whole(Destination destination, int id) implements Subject {
     @Override
-    public String place() {
+    public String location() {
       return destination.toString();
     }
   }
@@ -69,7 +69,7 @@ public sealed interface Subject {
   /** All retained messages of a log topic. */
   record Log(String topic) implements Subject {
     @Override
-    public String place() {
+    public String location() {
       return "log://" + topic;
     }
   }
@@ -77,7 +77,7 @@ public sealed interface Subject {
   /** An XA branch. */
   record Branch(BranchId id) implements Subject {
     @Override
-    public String place() {
+    public String location() {
       return "XA branch " + id;
     }
   }

@@ -40,7 +40,7 @@ public final class ExpiryChore implements Housekeeper.Chore {
    */
   private static final int STRETCH_KEYS = 10_000;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Visible visible;
   private final ExpiryWatermark watermark;
@@ -51,12 +51,12 @@ public final class ExpiryChore implements Housekeeper.Chore {
   private Optional<byte[]> stoppedAt = Optional.empty();
 
   public ExpiryChore(
-      StoreGateway access,
+      StoreGateway gateway,
       Engine engine,
       Visible visible,
       ExpiryWatermark watermark,
       InstantSource clock) {
-    this.access = access;
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
     this.watermark = watermark;
@@ -71,7 +71,7 @@ public final class ExpiryChore implements Housekeeper.Chore {
   /** Removes at most {@code limit} expired messages; how many it removed. */
   public int expire(long nowMillis, int limit) {
     requirePositive(limit);
-    access.requireMayWait();
+    gateway.requireMayWait();
     return sweep(nowMillis, limit, () -> false);
   }
 
@@ -110,7 +110,7 @@ public final class ExpiryChore implements Housekeeper.Chore {
         rest = KeyRange.closedOpen(stoppedAt.get(), rest.end());
       }
       boolean last = false;
-      while (!last && removed < limit && !stopping.isAsked()) {
+      while (!last && removed < limit && !stopping.isRequested()) {
         Stretch stretch = scan(rest, nowMillis, Math.min(BATCH_MESSAGES, limit - removed));
         Removal removal = remove(stretch.live());
         removed += removal.count();
@@ -208,7 +208,7 @@ public final class ExpiryChore implements Housekeeper.Chore {
       return new Removal(0, true);
     }
     try {
-      return new Removal(access.execute(intents, CommitDurability.SYNC).appliedCount(), true);
+      return new Removal(gateway.execute(intents, CommitDurability.SYNC).appliedCount(), true);
     } catch (StoreException e) {
       return removeOneByOne(intents, e);
     }
@@ -223,7 +223,7 @@ public final class ExpiryChore implements Housekeeper.Chore {
     boolean complete = true;
     for (Intent intent : intents) {
       try {
-        removed += access.execute(intent).appliedCount();
+        removed += gateway.execute(intent).appliedCount();
       } catch (StoreException e) {
         if (!concernsOneMessage(e)) {
           throw e;
@@ -255,7 +255,7 @@ public final class ExpiryChore implements Housekeeper.Chore {
 
   private boolean declare(Destination channel) {
     try {
-      access.execute(new Intent.Declare(channel, DestinationOptions.DEFAULT, true));
+      gateway.execute(new Intent.Declare(channel, DestinationOptions.DEFAULT, true));
       return true;
     } catch (StoreException e) {
       if (e.category() != Category.REFUSED) {

@@ -156,7 +156,7 @@ public final class CompactChore implements Housekeeper.Chore {
 
   private void compactWhatIsDue(Stop stopping) {
     long enough = System.nanoTime() + MAX_WORK_NANOS;
-    while (!due.isEmpty() && !stopping.isAsked() && System.nanoTime() < enough) {
+    while (!due.isEmpty() && !stopping.isRequested() && System.nanoTime() < enough) {
       engine.compact(due.element().range());
       due.remove(); // not before: a full disk refuses it
     }

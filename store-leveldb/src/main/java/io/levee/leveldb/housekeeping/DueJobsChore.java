@@ -12,12 +12,12 @@ import java.util.List;
 /** Starts a batch for delayed jobs that are due, in a store without commits or receivers. */
 public final class DueJobsChore implements Housekeeper.Chore {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Visible visible;
   private final InstantSource clock;
 
-  public DueJobsChore(StoreGateway access, Visible visible, InstantSource clock) {
-    this.access = access;
+  public DueJobsChore(StoreGateway gateway, Visible visible, InstantSource clock) {
+    this.gateway = gateway;
     this.visible = visible;
     this.clock = clock;
   }
@@ -28,8 +28,8 @@ public final class DueJobsChore implements Housekeeper.Chore {
     for (DestinationView queue : visible.destinations()) {
       QueueSchedule schedule = queue.counters().schedule();
       boolean progress = true;
-      while (progress && schedule.keys().isDueAt(now) && !stopping.isAsked()) {
-        access.execute(List.of(), CommitDurability.BUFFERED);
+      while (progress && schedule.keys().isDueAt(now) && !stopping.isRequested()) {
+        gateway.execute(List.of(), CommitDurability.BUFFERED);
         QueueSchedule before = schedule;
         schedule = visible.find(queue.id()).map(view -> view.counters().schedule()).orElse(before);
         progress = !schedule.equals(before);

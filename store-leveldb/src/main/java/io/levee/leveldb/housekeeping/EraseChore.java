@@ -33,12 +33,12 @@ public final class EraseChore implements Housekeeper.Chore {
   private static final long BATCH_BYTES = 2L << 20;
   private static final long DELETED_CHUNK_BYTES = 64;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Visible visible;
 
-  public EraseChore(StoreGateway access, Engine engine, Visible visible) {
-    this.access = access;
+  public EraseChore(StoreGateway gateway, Engine engine, Visible visible) {
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
   }
@@ -61,7 +61,7 @@ public final class EraseChore implements Housekeeper.Chore {
     }
     failure.keep(() -> eraseDelayed(view.id(), view.counters().schedule(), stopping));
     failure.rethrow();
-    if (!stopping.isAsked() && view.counters().removed()) {
+    if (!stopping.isRequested() && view.counters().removed()) {
       forget(view.id());
     }
   }
@@ -77,14 +77,14 @@ public final class EraseChore implements Housekeeper.Chore {
     }
     UnreadableRecords unreadable =
         new UnreadableRecords(Keys.entry(new Position(destinationId, lane, from)));
-    while (from != 0 && !stopping.isAsked()) {
+    while (from != 0 && !stopping.isRequested()) {
       List<Erased> found = new ArrayList<>();
       boolean done = find(destinationId, lane, from, counters.low(), found, unreadable);
       long next = done ? 0 : found.get(found.size() - 1).position().sequence() + 1;
       boolean whole = unreadable.first().isEmpty();
       if (whole || !found.isEmpty()) {
         long nextFrom = unreadable.first().map(key -> sequence(key)).orElse(next);
-        access.execute(
+        gateway.execute(
             new Intent.Erase(destinationId, lane, found, nextFrom, done && whole, counters.low()));
       }
       from = next;
@@ -135,12 +135,12 @@ public final class EraseChore implements Housekeeper.Chore {
     KeyRange left = DelayedEntryKeys.purged(queueId, schedule.generation());
     UnreadableRecords unreadable = new UnreadableRecords(left.first());
     boolean more = true;
-    while (more && !stopping.isAsked()) {
+    while (more && !stopping.isRequested()) {
       List<DelayedEntry> found = new ArrayList<>();
       more = findDelayed(left, found, unreadable);
       boolean done = !more && unreadable.first().isEmpty();
       if (done || !found.isEmpty()) {
-        access.execute(new Intent.EraseDelayedEntries(queueId, schedule.generation(), found, done));
+        gateway.execute(new Intent.EraseDelayedEntries(queueId, schedule.generation(), found, done));
       }
       if (more) {
         left = KeyRange.closedOpen(found.get(found.size() - 1).key().toArray(), left.end());
@@ -182,6 +182,6 @@ public final class EraseChore implements Housekeeper.Chore {
             return true;
           });
     }
-    access.execute(new Intent.Forget(destinationId, leftOver));
+    gateway.execute(new Intent.Forget(destinationId, leftOver));
   }
 }

@@ -19,13 +19,13 @@ public final class EraseItemsChore implements Housekeeper.Chore {
 
   private static final int BATCH_ITEMS = 1_000;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final SurvivingRecords records;
   private final VisibleCollections collections;
   private final Map<Integer, Bytes> erasedThrough = new HashMap<>(); // of those that take longer
 
-  public EraseItemsChore(StoreGateway access, Engine engine, VisibleCollections collections) {
-    this.access = access;
+  public EraseItemsChore(StoreGateway gateway, Engine engine, VisibleCollections collections) {
+    this.gateway = gateway;
     this.records = new SurvivingRecords(engine);
     this.collections = collections;
   }
@@ -47,12 +47,12 @@ public final class EraseItemsChore implements Housekeeper.Chore {
     Bytes from = erasedThrough.getOrDefault(id, Bytes.EMPTY);
     UnreadableRecords unreadable = new UnreadableRecords(Keys.items(id, from, Bytes.EMPTY).first());
     boolean done = false;
-    while (!done && !stopping.isAsked()) {
+    while (!done && !stopping.isRequested()) {
       List<Bytes> keys = find(id, from, unreadable);
       done = keys.size() < BATCH_ITEMS;
       boolean whole = unreadable.first().isEmpty();
       if (whole || !keys.isEmpty()) {
-        access.execute(new Intent.EraseItems(id, keys, done && whole));
+        gateway.execute(new Intent.EraseItems(id, keys, done && whole));
       }
       from = keys.isEmpty() ? from : keys.get(keys.size() - 1);
       if (whole) {

@@ -27,7 +27,7 @@ public final class Housekeeper implements Runnable {
   /** Whether the store is being closed, or another chore has waited for long enough. */
   @FunctionalInterface
   public interface Stop {
-    boolean isAsked();
+    boolean isRequested();
   }
 
   /** After so long the next chore has its turn, and this one goes on at the next interval. */
@@ -41,7 +41,7 @@ public final class Housekeeper implements Runnable {
   private final Stop storeFailed;
   private final Chore[] chores;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition stopAsked = lock.newCondition();
+  private final Condition stopRequested = lock.newCondition();
   private final ReentrantLock working = new ReentrantLock();
   private final Thread thread;
   private volatile boolean stopping;
@@ -92,7 +92,7 @@ public final class Housekeeper implements Runnable {
     lock.lock();
     try {
       stopping = true;
-      stopAsked.signalAll();
+      stopRequested.signalAll();
     } finally {
       lock.unlock();
     }
@@ -152,7 +152,7 @@ public final class Housekeeper implements Runnable {
   }
 
   private boolean mustStop() {
-    return stopping || storeFailed.isAsked();
+    return stopping || storeFailed.isRequested();
   }
 
   private boolean waitForInterval() {
@@ -160,7 +160,7 @@ public final class Housekeeper implements Runnable {
     try {
       long left = TimeUnit.MILLISECONDS.toNanos(intervalMillis);
       while (!stopping && left > 0) {
-        left = stopAsked.awaitNanos(left);
+        left = stopRequested.awaitNanos(left);
       }
       return !mustStop();
     } catch (InterruptedException e) {

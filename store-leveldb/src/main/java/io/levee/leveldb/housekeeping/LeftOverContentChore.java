@@ -15,12 +15,12 @@ import java.util.Set;
 /** Erases streamed bodies that no message had taken when the store was last closed, or died. */
 public final class LeftOverContentChore implements Housekeeper.Chore {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Set<Long> contents;
 
-  public LeftOverContentChore(StoreGateway access, Engine engine, Collection<Long> contents) {
-    this.access = access;
+  public LeftOverContentChore(StoreGateway gateway, Engine engine, Collection<Long> contents) {
+    this.gateway = gateway;
     this.engine = engine;
     this.contents = new LinkedHashSet<>(contents);
   }
@@ -29,7 +29,7 @@ public final class LeftOverContentChore implements Housekeeper.Chore {
   public void run(Stop stopping) {
     FirstFailure failure = new FirstFailure();
     for (long contentId : List.copyOf(contents)) {
-      if (!stopping.isAsked()) {
+      if (!stopping.isRequested()) {
         failure.keep(() -> erase(contentId));
       }
     }
@@ -39,7 +39,7 @@ public final class LeftOverContentChore implements Housekeeper.Chore {
   /** What cannot be erased now stays, and comes up again. */
   private void erase(long contentId) {
     // No sync: a killed transaction may leave many bodies, and the next open repeats a lost erase.
-    access.execute(
+    gateway.execute(
         List.of(new Intent.AbandonContent(contentId, chunkCount(contentId))),
         CommitDurability.BUFFERED);
     contents.remove(contentId);

@@ -23,12 +23,12 @@ public final class SweepChore implements Housekeeper.Chore {
 
   private static final int BATCH_MESSAGES = 1_000;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Visible visible;
 
-  public SweepChore(StoreGateway access, Engine engine, Visible visible) {
-    this.access = access;
+  public SweepChore(StoreGateway gateway, Engine engine, Visible visible) {
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
   }
@@ -44,7 +44,7 @@ public final class SweepChore implements Housekeeper.Chore {
 
   private void sweep(int topicId, Stop stopping) {
     Optional<DestinationView> due = due(topicId);
-    while (due.isPresent() && !stopping.isAsked()) {
+    while (due.isPresent() && !stopping.isRequested()) {
       sweep(due.get());
       due = due(topicId);
     }
@@ -82,6 +82,6 @@ public final class SweepChore implements Housekeeper.Chore {
           });
     }
     long next = last[0] < lane.tail() ? last[0] + 1 : 0;
-    access.execute(new Intent.Sweep(topic.id(), candidates, next, topic.sweepGeneration()));
+    gateway.execute(new Intent.Sweep(topic.id(), candidates, next, topic.sweepGeneration()));
   }
 }

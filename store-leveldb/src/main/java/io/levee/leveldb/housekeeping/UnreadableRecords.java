@@ -23,7 +23,7 @@ final class UnreadableRecords implements GapListener {
   }
 
   @Override
-  public void gap(byte[] before, byte[] behind, String why) {
+  public void gap(byte[] before, byte[] after, String why) {
     add(before == null ? begin : Arrays.copyOf(before, before.length + 1), why);
   }
 

@@ -21,13 +21,13 @@ public final class WatermarkChore implements Housekeeper.Chore {
 
   private record LaneOf(int destinationId, int lane) {}
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Visible visible;
   private Map<LaneOf, Lane> before = new HashMap<>();
 
-  public WatermarkChore(StoreGateway access, Engine engine, Visible visible) {
-    this.access = access;
+  public WatermarkChore(StoreGateway gateway, Engine engine, Visible visible) {
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
   }
@@ -37,7 +37,7 @@ public final class WatermarkChore implements Housekeeper.Chore {
     Map<LaneOf, Lane> now = new HashMap<>();
     for (DestinationView view : visible.destinations()) {
       List<Lane> lanes = view.counters().lanes();
-      for (int number = 0; number < lanes.size() && !stopping.isAsked(); number++) {
+      for (int number = 0; number < lanes.size() && !stopping.isRequested(); number++) {
         LaneOf place = new LaneOf(view.id(), number);
         Lane lane = lanes.get(number);
         if (lane.count() > 0) {
@@ -67,7 +67,7 @@ public final class WatermarkChore implements Housekeeper.Chore {
           return false;
         });
     if (first[0] > lane.low()) {
-      access.execute(new Intent.RaiseLow(place.destinationId(), place.lane(), first[0]));
+      gateway.execute(new Intent.RaiseLow(place.destinationId(), place.lane(), first[0]));
     }
   }
 }

@@ -152,13 +152,13 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
   }
 
   /** Returns the acknowledgement for a transaction of the store behind {@code access}. */
-  public Intent.AcknowledgeLease acknowledgement(StoreGateway access) {
-    return new Intent.AcknowledgeLease(position(), () -> isValidIn(access), true);
+  public Intent.AcknowledgeLease acknowledgement(StoreGateway gateway) {
+    return new Intent.AcknowledgeLease(position(), () -> isValidIn(gateway), true);
   }
 
   /** Like {@link #acknowledgement}, but leaves the message to a later operation. */
-  public Intent.AcknowledgeLease check(StoreGateway access) {
-    return new Intent.AcknowledgeLease(position(), () -> isValidIn(access), false);
+  public Intent.AcknowledgeLease check(StoreGateway gateway) {
+    return new Intent.AcknowledgeLease(position(), () -> isValidIn(gateway), false);
   }
 
   /** Notes that an XA branch with the acknowledgement is being prepared. */
@@ -191,8 +191,8 @@ public final class Lease implements QueueDelivery, TrackedDelivery {
     return rolledBack ? "the transaction was rolled back" : "the lease expired";
   }
 
-  boolean isValidIn(StoreGateway access) {
-    return valid && source.belongsTo(access);
+  boolean isValidIn(StoreGateway gateway) {
+    return valid && source.belongsTo(gateway);
   }
 
   boolean isValid() {

@@ -47,7 +47,7 @@ final class LeaseTable {
   private static final long YIELD_NANOS = 50_000;
 
   private final int id;
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Visible visible;
   private final InstantSource clock;
   private final LeaseTiming timing;
@@ -58,13 +58,13 @@ final class LeaseTable {
 
   LeaseTable(
       DestinationView queue,
-      StoreGateway access,
+      StoreGateway gateway,
       Visible visible,
       MessageReader messages,
       InstantSource clock,
       LeaseTiming timing) {
     this.id = queue.id();
-    this.access = access;
+    this.gateway = gateway;
     this.visible = visible;
     this.clock = clock;
     this.timing = timing;
@@ -87,7 +87,7 @@ final class LeaseTable {
           now = clock.millis();
         }
         long claimedAt = now;
-        Optional<Claim> claim = access.reading(() -> claimNow(source, claimedAt));
+        Optional<Claim> claim = gateway.reading(() -> claimNow(source, claimedAt));
         long left = timeoutNanos - (System.nanoTime() - begin);
         if (claim.isEmpty() && (admitted || hasCandidates())) {
           yieldLock();
@@ -120,7 +120,7 @@ final class LeaseTable {
     Optional<QueueSchedule> before = schedule();
     lock.unlock();
     try {
-      access.executeThroughInterrupts(List.of(), CommitDurability.BUFFERED);
+      gateway.executeThroughInterrupts(List.of(), CommitDurability.BUFFERED);
     } finally {
       lock.lock();
     }

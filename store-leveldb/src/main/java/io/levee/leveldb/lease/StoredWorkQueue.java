@@ -31,7 +31,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
   private static final String CRASHED = "the process ended while no other queue job was running";
 
   private final MessageStore store;
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final WorkQueues tables;
   private final Destination queue;
   private final WorkQueueOptions options;
@@ -39,13 +39,13 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
 
   StoredWorkQueue(
       MessageStore store,
-      StoreGateway access,
+      StoreGateway gateway,
       WorkQueues tables,
       Destination queue,
       WorkQueueOptions options,
       LeaseTiming timing) {
     this.store = store;
-    this.access = access;
+    this.gateway = gateway;
     this.tables = tables;
     this.queue = queue;
     this.options = options;
@@ -54,7 +54,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
 
   @Override
   public StoredWorkQueue forConsumer() {
-    return new StoredWorkQueue(store, access, tables, queue, options, timing.forConsumer());
+    return new StoredWorkQueue(store, gateway, tables, queue, options, timing.forConsumer());
   }
 
   LeaseTiming timing() {
@@ -80,13 +80,13 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
   }
 
   boolean belongsTo(StoreGateway other) {
-    return access == other;
+    return gateway == other;
   }
 
   @Override
   public Optional<QueueDelivery> receive(long timeoutMillis) {
     requireNotNegative("timeoutMillis", timeoutMillis);
-    access.requireMayWait();
+    gateway.requireMayWait();
     LeaseTable table = tables.tableOf(queue);
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     long begin = System.nanoTime();
@@ -164,13 +164,13 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
       return false;
     }
     Intent mark = new Intent.SetDeliveryState(lease.position(), unfinished, 0);
-    access.executeThroughInterrupts(List.of(lease.check(access), mark), CommitDurability.BUFFERED);
+    gateway.executeThroughInterrupts(List.of(lease.check(gateway), mark), CommitDurability.BUFFERED);
     return true;
   }
 
   /** A mark that is stored must also be updated if the cluster's format has fallen since. */
   private boolean storesStateOf(Lease lease) {
-    return lease.hasMark() || access.storesDelays();
+    return lease.hasMark() || gateway.storesDelays();
   }
 
   @Override
@@ -180,7 +180,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
       return false;
     }
     try {
-      access.execute(lease.acknowledgement(access));
+      gateway.execute(lease.acknowledgement(gateway));
       return true;
     } catch (StoreException e) {
       if (e.code() != Code.DELIVERY_LAPSED && e.code() != Code.MESSAGE_HELD) {
@@ -215,13 +215,13 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
 
   /** Returns false if the store cannot take the write now. The delay is then kept in memory. */
   private boolean storeRelease(Lease lease, long delayMillis) {
-    if (!storesStateOf(lease) || !access.mayWait()) {
+    if (!storesStateOf(lease) || !gateway.mayWait()) {
       return false;
     }
     Intent state =
         new Intent.SetDeliveryState(lease.position(), lease.state().unfinished(), delayMillis);
     try {
-      access.executeThroughInterrupts(List.of(state), CommitDurability.BUFFERED);
+      gateway.executeThroughInterrupts(List.of(state), CommitDurability.BUFFERED);
       return true;
     } catch (StoreException e) {
       if (e.category() != StoreException.Category.RETRY) {
@@ -256,7 +256,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
 
   private boolean fail(Lease lease, Optional<String> channel, String reason, long delayMillis) {
     String stored = cut(Objects.requireNonNull(reason, "reason"));
-    access.requireMayWait();
+    gateway.requireMayWait();
     return isOwn(lease)
         && lease.table().revoke(lease)
         && recordFailure(lease, lease.attempt(), channel, stored, delayMillis, 0);
@@ -291,7 +291,7 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
         intents.add(new Intent.DeadLetter(position, channel.get(), reason));
       }
       receipt =
-          access.executeThroughInterrupts(
+          gateway.executeThroughInterrupts(
               intents, channel.isPresent() ? CommitDurability.SYNC : CommitDurability.BUFFERED);
     } catch (RuntimeException e) {
       boolean held = e instanceof StoreException refusal && refusal.code() == Code.MESSAGE_HELD;
@@ -326,13 +326,13 @@ final class StoredWorkQueue implements WorkQueue, LeaseSource {
 
   /** Whether the lease is valid in this store. Throws if the store is closed. */
   private boolean isOwn(Lease lease) {
-    access.requireOpen();
+    gateway.requireOpen();
     if (!lease.queue().equals(queue)) {
       throw new IllegalArgumentException(
           "Cannot settle a delivery of %s in %s. Use the work queue that received it."
               .formatted(lease.queue(), queue));
     }
-    return lease.isValidIn(access);
+    return lease.isValidIn(gateway);
   }
 
   private static String cut(String reason) {

@@ -32,7 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class WorkQueues implements QueueListener {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Visible visible;
   private final MessageReader messages;
   private final InstantSource clock;
@@ -42,13 +42,13 @@ public final class WorkQueues implements QueueListener {
   private final CrashIsolation isolation;
 
   public WorkQueues(
-      StoreGateway access,
+      StoreGateway gateway,
       Visible visible,
       MessageReader messages,
       InstantSource clock,
       LeaseTiming timing,
       boolean readOnly) {
-    this.access = access;
+    this.gateway = gateway;
     this.visible = visible;
     this.messages = messages;
     this.clock = clock;
@@ -60,7 +60,7 @@ public final class WorkQueues implements QueueListener {
   /** Implements {@link MessageStore#workQueue} for {@code store}. */
   public WorkQueue open(MessageStore store, Destination queue, WorkQueueOptions options) {
     Objects.requireNonNull(options, "options");
-    access.requireOpen();
+    gateway.requireOpen();
     if (queue.kind() != Destination.Kind.QUEUE) {
       throw new StoreException(
           Code.WRONG_KIND,
@@ -76,7 +76,7 @@ public final class WorkQueues implements QueueListener {
     }
     visible.require(queue);
     options.deadLetterChannel().ifPresent(this::declareChannel);
-    return new StoredWorkQueue(store, access, this, queue, options, timing);
+    return new StoredWorkQueue(store, gateway, this, queue, options, timing);
   }
 
   CrashIsolation isolation() {
@@ -86,21 +86,21 @@ public final class WorkQueues implements QueueListener {
   void declareChannel(String name) {
     Destination channel = Destination.deadLetterChannel(name);
     if (visible.find(channel).isEmpty()) {
-      access.executeThroughInterrupts(
+      gateway.executeThroughInterrupts(
           List.of(new Intent.Declare(channel, DestinationOptions.DEFAULT, true)),
           CommitDurability.SYNC);
     }
   }
 
   LeaseTable tableOf(Destination queue) {
-    access.requireOpen();
+    gateway.requireOpen();
     DestinationView view = visible.require(queue);
     return tables.computeIfAbsent(view.id(), id -> newTable(view));
   }
 
   private LeaseTable newTable(DestinationView queue) {
     visible.listen(this);
-    return new LeaseTable(queue, access, visible, messages, clock, timing);
+    return new LeaseTable(queue, gateway, visible, messages, clock, timing);
   }
 
   @Override

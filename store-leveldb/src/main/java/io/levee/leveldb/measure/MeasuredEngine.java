@@ -25,7 +25,7 @@ final class MeasuredEngine extends ForwardingEngine {
   static final long SLOW_WRITE_NANOS = 100_000_000;
 
   private final Engine engine;
-  private final ActivityTracker doing;
+  private final ActivityTracker tracker;
   private final StallRecorder slowWrites;
   private final LongSupplier nanoTime;
   private final LatencyRecorder syncs;
@@ -39,10 +39,10 @@ final class MeasuredEngine extends ForwardingEngine {
   private OptionalLong stalledUntil = OptionalLong.empty();
 
   MeasuredEngine(
-      Engine engine, ActivityTracker doing, StallRecorder slowWrites, LongSupplier nanoTime) {
+      Engine engine, ActivityTracker tracker, StallRecorder slowWrites, LongSupplier nanoTime) {
     super(engine);
     this.engine = engine;
-    this.doing = doing;
+    this.tracker = tracker;
     this.slowWrites = slowWrites;
     this.nanoTime = nanoTime;
     this.syncs = new LatencyRecorder(nanoTime);
@@ -75,7 +75,7 @@ final class MeasuredEngine extends ForwardingEngine {
 
   Compactions compactions() {
     return new Compactions(
-        doing.isCompacting(),
+        tracker.isCompacting(),
         compactions.sum(),
         TimeUnit.NANOSECONDS.toMillis(compactionNanos.sum()),
         compactedBytes.sum());
@@ -104,12 +104,12 @@ final class MeasuredEngine extends ForwardingEngine {
     Activity activity = sync ? Activity.SYNCING : Activity.WRITING;
     long begin = nanoTime.getAsLong();
     writeBegins(begin);
-    doing.committing(activity);
+    tracker.committing(activity);
     try {
       super.write(batch, durability);
     } finally {
       writeEnded(begin, sync);
-      doing.committing(Activity.PLANNING);
+      tracker.committing(Activity.PLANNING);
     }
   }
 
@@ -129,7 +129,7 @@ final class MeasuredEngine extends ForwardingEngine {
   private synchronized void slowWriteEnded(long begin, long now) {
     long nanos = Math.min(now - begin, now - stalledUntil.orElse(begin));
     if (nanos >= SLOW_WRITE_NANOS) {
-      slowWrites.add(doing.now(), nanos);
+      slowWrites.add(tracker.now(), nanos);
       stalledUntil = OptionalLong.of(now);
     }
   }
@@ -142,12 +142,12 @@ final class MeasuredEngine extends ForwardingEngine {
   @Override
   public void compact(KeyRange range) {
     compactedBytes.add(approximateSizeBytes(range));
-    doing.compactionBegins();
+    tracker.compactionBegins();
     long begin = nanoTime.getAsLong();
     try {
       super.compact(range);
     } finally {
-      doing.compactionEnded();
+      tracker.compactionEnded();
       compactionNanos.add(nanoTime.getAsLong() - begin);
       compactions.increment();
     }
@@ -164,24 +164,24 @@ final class MeasuredEngine extends ForwardingEngine {
     public PendingWrite begin(Batch batch, Durability durability) {
       long begin = nanoTime.getAsLong();
       writeBegins(begin);
-      doing.committing(Activity.WRITING);
+      tracker.committing(Activity.WRITING);
       try {
         PendingWrite pending = pipeline.begin(batch, durability);
         return () -> confirm(pending, begin, durability == Durability.SYNC);
       } finally {
         openWrites.getAndDecrement(); // a failed store does not confirm every write
-        doing.committing(Activity.PLANNING);
+        tracker.committing(Activity.PLANNING);
       }
     }
 
     private void confirm(PendingWrite pending, long begin, boolean sync) {
       writeBegins(begin);
-      doing.overlappingSyncBegins();
+      tracker.overlappingSyncBegins();
       try {
         pending.confirm();
       } finally {
         writeEnded(begin, sync);
-        doing.overlappingSyncEnded();
+        tracker.overlappingSyncEnded();
       }
     }
 

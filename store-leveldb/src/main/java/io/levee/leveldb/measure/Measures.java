@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * Everything that one opening of a store measures of itself. For any thread; but {@link #answered}
+ * Everything that one opening of a store measures of itself. For any thread; but {@link #completed}
  * is called by the publisher alone.
  */
 public final class Measures {
@@ -40,11 +40,11 @@ public final class Measures {
   public Measures(Engine engine, InstantSource clock, LongSupplier nanoTime) {
     this.commits = new LatencyRecorder(nanoTime);
     this.longest = new LongestStalls(clock);
-    ActivityTracker doing = new ActivityTracker();
-    this.queueFull = new StallRecorder(Cause.QUEUE_FULL, longest, doing, nanoTime);
-    this.slowWrites = new StallRecorder(Cause.SLOW_WRITE, longest, doing, nanoTime);
-    this.diskReserve = new StallRecorder(Cause.DISK_RESERVE, longest, doing, nanoTime);
-    this.engine = new MeasuredEngine(engine, doing, slowWrites, nanoTime);
+    ActivityTracker tracker = new ActivityTracker();
+    this.queueFull = new StallRecorder(Cause.QUEUE_FULL, longest, tracker, nanoTime);
+    this.slowWrites = new StallRecorder(Cause.SLOW_WRITE, longest, tracker, nanoTime);
+    this.diskReserve = new StallRecorder(Cause.DISK_RESERVE, longest, tracker, nanoTime);
+    this.engine = new MeasuredEngine(engine, tracker, slowWrites, nanoTime);
   }
 
   /** The engine, measured. */
@@ -64,7 +64,7 @@ public final class Measures {
    * @param grows whether it takes disk space for good
    * @param refusal why it is refused, or {@code null}
    */
-  public void answered(long begunNanos, long nowNanos, boolean grows, Throwable refusal) {
+  public void completed(long begunNanos, long nowNanos, boolean grows, Throwable refusal) {
     commits.record(nowNanos - begunNanos, nowNanos);
     (refusal == null ? transactions : refusals).increment();
     if (refusal instanceof StoreException e && e.code() == Code.DISK_RESERVE) {

@@ -14,7 +14,7 @@ public final class StallRecorder {
 
   private final Stall.Cause cause;
   private final LongestStalls longest;
-  private final ActivityTracker doing;
+  private final ActivityTracker tracker;
   private final LongSupplier nanoTime;
   private int waiting;
   private long beganNanos;
@@ -23,10 +23,10 @@ public final class StallRecorder {
   private long totalNanos;
 
   StallRecorder(
-      Stall.Cause cause, LongestStalls longest, ActivityTracker doing, LongSupplier nanoTime) {
+      Stall.Cause cause, LongestStalls longest, ActivityTracker tracker, LongSupplier nanoTime) {
     this.cause = cause;
     this.longest = longest;
-    this.doing = doing;
+    this.tracker = tracker;
     this.nanoTime = nanoTime;
   }
 
@@ -34,7 +34,7 @@ public final class StallRecorder {
   public synchronized void begin() {
     if (waiting++ == 0) {
       beganNanos = nanoTime.getAsLong();
-      during = doing.now();
+      during = tracker.now();
       count++;
     }
   }

@@ -19,7 +19,7 @@ public final class Monitor {
 
   private final Measures measures;
   private final Engine engine;
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Committer committer;
   private final Visible visible;
   private final DiskUseReader diskUse;
@@ -27,14 +27,14 @@ public final class Monitor {
 
   public Monitor(
       Measures measures,
-      StoreGateway access,
+      StoreGateway gateway,
       Committer committer,
       Visible visible,
       DiskUseReader diskUse,
       long reserveBytes) {
     this.measures = measures;
     this.engine = measures.engine();
-    this.access = access;
+    this.gateway = gateway;
     this.committer = committer;
     this.visible = visible;
     this.diskUse = diskUse;
@@ -56,13 +56,13 @@ public final class Monitor {
   }
 
   public DiskUse diskUse(int limit) {
-    return access.reading(() -> diskUse.read(limit));
+    return gateway.reading(() -> diskUse.read(limit));
   }
 
   private <T> T alsoWhenFailed(Supplier<T> figures) {
-    return committer.failure().isPresent() && !access.isClosed()
+    return committer.failure().isPresent() && !gateway.isClosed()
         ? figures.get()
-        : access.reading(figures);
+        : gateway.reading(figures);
   }
 
   private StoreStatus statusNow() {

@@ -26,15 +26,15 @@ import java.util.function.Function;
 /** Creates, removes and reads collections. */
 public final class CollectionReader implements Collections {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final VisibleCollections visible;
   private final DamagedMessages damaged;
   private final DamageErrors errors;
 
   public CollectionReader(
-      StoreGateway access, Engine engine, VisibleCollections visible, DamagedMessages damaged) {
-    this.access = access;
+      StoreGateway gateway, Engine engine, VisibleCollections visible, DamagedMessages damaged) {
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
     this.damaged = damaged;
@@ -48,7 +48,7 @@ public final class CollectionReader implements Collections {
       return declared.get();
     }
     CollectionInfo wanted = new CollectionInfo(name, 0, 0);
-    access.execute(new Intent.DeclareCollection(wanted.name()));
+    gateway.execute(new Intent.DeclareCollection(wanted.name()));
     return find(name)
         .orElseThrow(
             () ->
@@ -59,17 +59,17 @@ public final class CollectionReader implements Collections {
 
   @Override
   public boolean remove(String name) {
-    return access.execute(new Intent.RemoveCollection(nonNull(name))).appliedCount() == 1;
+    return gateway.execute(new Intent.RemoveCollection(nonNull(name))).appliedCount() == 1;
   }
 
   @Override
   public Optional<CollectionInfo> find(String name) {
-    return access.reading(() -> visible.find(nonNull(name)).map(CollectionReader::info));
+    return gateway.reading(() -> visible.find(nonNull(name)).map(CollectionReader::info));
   }
 
   @Override
   public List<CollectionInfo> list() {
-    access.requireOpen();
+    gateway.requireOpen();
     List<CollectionInfo> all = new ArrayList<>();
     for (View view : visible.all()) { // no stream: a broker asks before each send
       all.add(info(view));
@@ -109,7 +109,7 @@ public final class CollectionReader implements Collections {
    * both cases its items may have been partly erased.
    */
   private <T> T reading(String collection, Function<View, T> read) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           View view;
           T answer;

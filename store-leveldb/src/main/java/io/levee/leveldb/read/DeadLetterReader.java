@@ -26,14 +26,14 @@ import java.util.TreeSet;
  */
 public final class DeadLetterReader implements DeadLetters {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Visible visible;
   private final MessageReader messages;
 
   public DeadLetterReader(
-      StoreGateway access, Engine engine, Visible visible, MessageReader messages) {
-    this.access = access;
+      StoreGateway gateway, Engine engine, Visible visible, MessageReader messages) {
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
     this.messages = messages;
@@ -41,7 +41,7 @@ public final class DeadLetterReader implements DeadLetters {
 
   @Override
   public Page<DeadLetter> list(String channel, long afterSequence, int limit) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           DestinationView view = visible.require(Destination.deadLetterChannel(channel));
           PageRequest request = PageRequest.after(afterSequence, limit);
@@ -80,7 +80,7 @@ public final class DeadLetterReader implements DeadLetters {
   public Page<DeadLetter> listFrom(
       String channel, Destination origin, long afterSequence, int limit) {
     PageRequest request = PageRequest.after(afterSequence, limit);
-    return access.reading(
+    return gateway.reading(
         () -> {
           DestinationView view = visible.require(Destination.deadLetterChannel(channel));
           List<Noted> noted = new ArrayList<>();
@@ -148,7 +148,7 @@ public final class DeadLetterReader implements DeadLetters {
 
   @Override
   public List<Destination> origins(String channel) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           TreeSet<Destination> origins = new TreeSet<>();
           forEachOrigin(

@@ -37,14 +37,14 @@ public final class DelayReader implements Delays {
 
   private static final long PAGE_BYTES = 1 << 20;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Visible visible;
   private final MessageReader messages;
   private final BodyReader bodies;
 
-  public DelayReader(StoreGateway access, Engine engine, Visible visible, MessageReader messages) {
-    this.access = access;
+  public DelayReader(StoreGateway gateway, Engine engine, Visible visible, MessageReader messages) {
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
     this.messages = messages;
@@ -105,7 +105,7 @@ public final class DelayReader implements Delays {
       BiFunction<byte[], byte[], Optional<T>> decoder,
       ToLongFunction<T> size) {
     int most = PageRequest.first(limit).limit();
-    access.requireOpen();
+    gateway.requireOpen();
     DestinationView view = visible.require(queue);
     QueueSchedule schedule = view.counters().schedule();
     if (count.applyAsLong(schedule) == 0) {
@@ -134,7 +134,7 @@ public final class DelayReader implements Delays {
   }
 
   private boolean scan(KeyRange range, BiPredicate<byte[], byte[]> visitor) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           try {
             return engine.scan(range, visitor::test);
@@ -146,7 +146,7 @@ public final class DelayReader implements Delays {
 
   @Override
   public Optional<DelayedJob> findJob(Destination queue, MessageIdentity identity) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           DestinationView view = visible.require(queue);
           if (view.counters().schedule().jobs() == 0) {
@@ -162,7 +162,7 @@ public final class DelayReader implements Delays {
 
   @Override
   public Optional<InputStream> openBody(Destination queue, DelayedJob.Key job) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           byte[] key = key(visible.require(queue), Due.of(job));
           if (!DelayedEntryKeys.isJob(Due.of(job))) {
@@ -181,12 +181,12 @@ public final class DelayReader implements Delays {
 
   @Override
   public long retryCount(Destination queue) {
-    return access.reading(() -> visible.require(queue).counters().schedule().retries());
+    return gateway.reading(() -> visible.require(queue).counters().schedule().retries());
   }
 
   @Override
   public OptionalLong retryDueAt(Position position) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           // A purged message keeps its state until it is erased.
           long dueAtMillis = messages.isLive(position) ? messages.state(position).dueAtMillis() : 0;

@@ -22,19 +22,19 @@ public final class DelayedJobs {
 
   private static final int PAGE_JOBS = 1_000;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Visible visible;
   private final Delays delays;
   private final InstantSource clock;
   private final LongSupplier numbers;
 
   public DelayedJobs(
-      StoreGateway access,
+      StoreGateway gateway,
       Visible visible,
       Delays delays,
       InstantSource clock,
       LongSupplier numbers) {
-    this.access = access;
+    this.gateway = gateway;
     this.visible = visible;
     this.delays = delays;
     this.clock = clock;
@@ -46,13 +46,13 @@ public final class DelayedJobs {
    * that are due to their queues. Work queues must not be used afterwards.
    */
   public void pause() {
-    access.pauseDelayedJobs();
+    gateway.pauseDelayedJobs();
   }
 
   /** Like {@link #pause}, and keeps the delayed messages of log topics waiting too. */
   public void pauseAll() {
     pause();
-    access.pauseDelayedAppends();
+    gateway.pauseDelayedAppends();
   }
 
   /** Whether a delayed job of {@code queue} has this identity. */
@@ -79,7 +79,7 @@ public final class DelayedJobs {
               .filter(job -> job.key().number() > mark)
               .<Intent>map(job -> new Intent.RemoveDelayedEntry(queue, Due.of(job.key())))
               .toList();
-      removed += access.execute(removals, CommitDurability.BUFFERED).appliedCount();
+      removed += gateway.execute(removals, CommitDurability.BUFFERED).appliedCount();
       jobs = delays.jobsAfter(queue, jobs.get(jobs.size() - 1).key(), PAGE_JOBS).items();
     }
     return removed;
@@ -93,7 +93,7 @@ public final class DelayedJobs {
   /** Makes a queue's message wait, unless the time has passed. The commit is not synced. */
   public void setRetryAt(Position position, long atMillis) {
     if (atMillis > clock.millis()) {
-      access.execute(
+      gateway.execute(
           List.of(new Intent.SetDeliveryState(position, 0, /* delayMillis= */ 1, atMillis)),
           CommitDurability.BUFFERED);
     }

@@ -24,12 +24,12 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Declares, finds, purges and removes destinations, and reads their retained messages. */
 public final class DestinationCatalog {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Visible visible;
 
-  public DestinationCatalog(StoreGateway access, Engine engine, Visible visible) {
-    this.access = access;
+  public DestinationCatalog(StoreGateway gateway, Engine engine, Visible visible) {
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
   }
@@ -41,7 +41,7 @@ public final class DestinationCatalog {
     if (declared.filter(info -> info.options().equals(options)).isPresent()) {
       return declared.get();
     }
-    access.execute(List.of(new Intent.Declare(destination, options, false)), durability);
+    gateway.execute(List.of(new Intent.Declare(destination, options, false)), durability);
     return find(destination)
         .orElseThrow(
             () ->
@@ -51,25 +51,25 @@ public final class DestinationCatalog {
   }
 
   public boolean remove(Destination destination) {
-    return access.execute(new Intent.Remove(destination)).appliedCount() == 1;
+    return gateway.execute(new Intent.Remove(destination)).appliedCount() == 1;
   }
 
   public Optional<DestinationInfo> find(Destination destination) {
-    return access.reading(() -> visible.find(destination).map(visible::info));
+    return gateway.reading(() -> visible.find(destination).map(visible::info));
   }
 
   public List<DestinationInfo> list() {
-    return access.reading(() -> visible.destinations().stream().map(visible::info).toList());
+    return gateway.reading(() -> visible.destinations().stream().map(visible::info).toList());
   }
 
   public long purge(Destination destination) {
     AtomicLong count = new AtomicLong();
-    access.execute(new Intent.Purge(destination, count::set));
+    gateway.execute(new Intent.Purge(destination, count::set));
     return count.get();
   }
 
   public Optional<Message> retained(Destination destination) {
-    return access.reading(() -> visible.find(destination).flatMap(this::retained));
+    return gateway.reading(() -> visible.find(destination).flatMap(this::retained));
   }
 
   private Optional<Message> retained(DestinationView view) {
@@ -82,7 +82,7 @@ public final class DestinationCatalog {
   }
 
   public List<Destination> retainedDestinations() {
-    return access.reading(
+    return gateway.reading(
         () ->
             visible.destinations().stream()
                 .filter(view -> view.counters().retained())

@@ -104,7 +104,7 @@ final class EntryPage {
    */
   private long skipBlock(Engine engine, int destinationId, RuntimeException damage) {
     long first = reached + 1;
-    damaged.tell(Keys.entry(destinationId, request.lane(), first), damage, errors);
+    damaged.logSkipped(Keys.entry(destinationId, request.lane(), first), damage, errors);
     more = false;
     KeyRange rest = Keys.entries(destinationId, request.lane(), first, tail);
     byte[] readable = DamagedRangeSearch.firstFrom(engine, rest);
@@ -131,7 +131,7 @@ final class EntryPage {
       if (!damaged.skips(e)) {
         throw e;
       }
-      damaged.tell(key, e, errors);
+      damaged.logSkipped(key, e, errors);
       more = false;
       return sequence < tail;
     }

@@ -45,7 +45,7 @@ final class ItemPage {
         return new Page<>(items, !exhausted);
       } catch (StoreException | EngineException e) {
         if (damaged.skips(e)) {
-          damaged.tell(from, e, errors);
+          damaged.logSkipped(from, e, errors);
           from = DamagedRangeSearch.firstFrom(engine, KeyRange.closedOpen(from, range.end()));
         } else if (items.isEmpty() || !DamagedMessages.isDamage(e)) {
           throw errors.ofScan(e, from);
@@ -70,7 +70,7 @@ final class ItemPage {
       if (!damaged.skips(e)) {
         throw e;
       }
-      damaged.tell(key, e, errors);
+      damaged.logSkipped(key, e, errors);
       return true;
     }
     bytes += size;

@@ -192,7 +192,7 @@ public final class MessageReader {
       if (!DamagedMessages.isDamage(e)) {
         throw e;
       }
-      damaged.tell(Keys.redelivery(position), e, errors);
+      damaged.logSkipped(Keys.redelivery(position), e, errors);
       return new RedeliveryRecord(0, Long.MAX_VALUE, 0);
     }
   }

@@ -12,18 +12,18 @@ import java.util.OptionalLong;
 /** Reads the last sequence number stored for a producer of queue or JMS topic messages. */
 public final class ProducerReader {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
 
-  public ProducerReader(StoreGateway access, Engine engine) {
-    this.access = access;
+  public ProducerReader(StoreGateway gateway, Engine engine) {
+    this.gateway = gateway;
     this.engine = engine;
   }
 
   public OptionalLong lastSequence(Bytes producer) {
     byte[] key = Keys.producer(producer);
     OptionalLong last =
-        access.reading(
+        gateway.reading(
             () ->
                 engine
                     .get(key)
@@ -31,10 +31,10 @@ public final class ProducerReader {
                     .map(ProducerRecord::lastSequence)
                     .map(OptionalLong::of)
                     .orElse(OptionalLong.empty()));
-    if (access.mayWait()) {
+    if (gateway.mayWait()) {
       // A write can be readable while its sync is still running, and could yet be lost. Wait for
       // it.
-      access.execute(List.of(), CommitDurability.BUFFERED);
+      gateway.execute(List.of(), CommitDurability.BUFFERED);
     }
     return last;
   }

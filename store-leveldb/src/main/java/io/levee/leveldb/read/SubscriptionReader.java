@@ -23,12 +23,12 @@ public final class SubscriptionReader implements Subscriptions {
 
   private static final Page<StoredMessage> NOTHING = new Page<>(List.of(), false);
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Visible visible;
   private final MessageReader messages;
 
-  public SubscriptionReader(StoreGateway access, Visible visible, MessageReader messages) {
-    this.access = access;
+  public SubscriptionReader(StoreGateway gateway, Visible visible, MessageReader messages) {
+    this.gateway = gateway;
     this.visible = visible;
     this.messages = messages;
   }
@@ -45,7 +45,7 @@ public final class SubscriptionReader implements Subscriptions {
 
   private SubscriptionInfo make(Intent.Subscribe intent) {
     nonNull(intent.start());
-    access.execute(intent);
+    gateway.execute(intent);
     return find(intent.topic(), intent.name())
         .orElseThrow(
             () ->
@@ -56,13 +56,13 @@ public final class SubscriptionReader implements Subscriptions {
 
   @Override
   public boolean unsubscribe(Destination topic, Bytes name) {
-    Receipt receipt = access.execute(new Intent.Unsubscribe(nonNull(topic), nonNull(name)));
+    Receipt receipt = gateway.execute(new Intent.Unsubscribe(nonNull(topic), nonNull(name)));
     return receipt.appliedCount() == 1;
   }
 
   @Override
   public Optional<SubscriptionInfo> find(Destination topic, Bytes name) {
-    return access.reading(
+    return gateway.reading(
         () ->
             view(topic)
                 .flatMap(
@@ -79,7 +79,7 @@ public final class SubscriptionReader implements Subscriptions {
 
   @Override
   public List<SubscriptionInfo> list(Destination topic) {
-    return access.reading(
+    return gateway.reading(
         () ->
             view(topic)
                 .map(
@@ -92,7 +92,7 @@ public final class SubscriptionReader implements Subscriptions {
 
   @Override
   public Page<StoredMessage> browse(Destination topic, Bytes name, PageRequest request) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           Optional<DestinationView> view = view(topic);
           Optional<Visible.SubscriptionView> subscription =
@@ -110,7 +110,7 @@ public final class SubscriptionReader implements Subscriptions {
 
   @Override
   public boolean isPending(Destination topic, Bytes name, long sequence) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           Optional<DestinationView> view = view(topic);
           return sequence > 0

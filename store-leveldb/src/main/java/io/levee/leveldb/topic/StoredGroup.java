@@ -39,21 +39,21 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
   private final String topic;
   private final String name;
   private final StoredTopics topics;
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final LeaseTiming timing;
 
   StoredGroup(
-      String topic, String name, StoredTopics topics, StoreGateway access, LeaseTiming timing) {
+      String topic, String name, StoredTopics topics, StoreGateway gateway, LeaseTiming timing) {
     this.topic = topic;
     this.name = Objects.requireNonNull(name, "group");
     this.topics = topics;
-    this.access = access;
+    this.gateway = gateway;
     this.timing = timing;
   }
 
   @Override
   public StoredGroup forConsumer() {
-    return new StoredGroup(topic, name, topics, access, timing.forConsumer());
+    return new StoredGroup(topic, name, topics, gateway, timing.forConsumer());
   }
 
   @Override
@@ -150,7 +150,7 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
               return new Intent.Poll(
                   view.id(), name, limit, first, lapsed, timing.isMonotonic(), handedOut);
             });
-    access.executeThroughInterrupts(List.of(poll), CommitDurability.BUFFERED);
+    gateway.executeThroughInterrupts(List.of(poll), CommitDurability.BUFFERED);
     handedOut.logWarnings();
     return topics.reading(topic, view -> handedOut.read(require(poll, view), topics.pages()));
   }
@@ -215,7 +215,7 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
   @Override
   public void extendAll(List<Delivery> deliveries, long millis) {
     requireDelay(millis);
-    access.execute(
+    gateway.execute(
         deliveries.stream()
             .map(each -> settling(each, false, extension(), millis, count -> {}))
             .toList(),
@@ -265,13 +265,13 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
 
   private int settle(Request request) {
     AtomicInteger counted = new AtomicInteger();
-    access.execute(request.counting(counted::set));
+    gateway.execute(request.counting(counted::set));
     return counted.get();
   }
 
   @Override
   public void startAt(Seek place) {
-    access.execute(
+    gateway.execute(
         topics.reading(
             topic,
             view -> new Intent.PlaceGroup(view.id(), name, topics.pages().resolve(view, place))));
@@ -279,11 +279,11 @@ public final class StoredGroup implements ConsumerGroup, LeaseSource {
 
   @Override
   public void alter(GroupOptions options) {
-    access.execute(new Intent.AlterGroup(topic, name, Objects.requireNonNull(options)));
+    gateway.execute(new Intent.AlterGroup(topic, name, Objects.requireNonNull(options)));
   }
 
   @Override
   public boolean drop() {
-    return access.execute(new Intent.DropGroup(topic, name)).appliedCount() == 1;
+    return gateway.execute(new Intent.DropGroup(topic, name)).appliedCount() == 1;
   }
 }

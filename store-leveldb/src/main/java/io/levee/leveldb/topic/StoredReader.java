@@ -18,14 +18,14 @@ final class StoredReader implements NamedReader {
   private final String topic;
   private final String name;
   private final StoredTopics topics;
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final TopicPages pages;
 
-  StoredReader(String topic, String name, StoredTopics topics, StoreGateway access) {
+  StoredReader(String topic, String name, StoredTopics topics, StoreGateway gateway) {
     this.topic = topic;
     this.name = name;
     this.topics = topics;
-    this.access = access;
+    this.gateway = gateway;
     this.pages = topics.pages();
   }
 
@@ -50,7 +50,7 @@ final class StoredReader implements NamedReader {
       TopicPage page = new ReaderPositions(topics, moves::add).read(topic, name, limit);
       try {
         if (!moves.isEmpty()) {
-          access.executeThroughInterrupts(moves, CommitDurability.SYNC);
+          gateway.executeThroughInterrupts(moves, CommitDurability.SYNC);
         }
         return page;
       } catch (StoreException e) {
@@ -63,7 +63,7 @@ final class StoredReader implements NamedReader {
 
   @Override
   public void seek(Seek to) {
-    access.execute(
+    gateway.execute(
         topics.reading(
             topic,
             view ->
@@ -73,7 +73,7 @@ final class StoredReader implements NamedReader {
   @Override
   public boolean remove() {
     int topicId = topics.reading(topic, view -> view.id());
-    return access
+    return gateway
             .execute(new Intent.PlaceReader(topicId, name, OptionalLong.empty()))
             .appliedCount()
         == 1;

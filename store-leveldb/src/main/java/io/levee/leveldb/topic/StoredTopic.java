@@ -34,13 +34,13 @@ final class StoredTopic implements Topic {
 
   private final String name;
   private final StoredTopics topics;
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final TopicPages pages;
 
-  StoredTopic(String name, StoredTopics topics, StoreGateway access) {
+  StoredTopic(String name, StoredTopics topics, StoreGateway gateway) {
     this.name = name;
     this.topics = topics;
-    this.access = access;
+    this.gateway = gateway;
     this.pages = topics.pages();
   }
 
@@ -51,13 +51,13 @@ final class StoredTopic implements Topic {
 
   @Override
   public TopicInfo info() {
-    return access.reading(() -> StoredTopics.info(topics.visible().require(name)));
+    return gateway.reading(() -> StoredTopics.info(topics.visible().require(name)));
   }
 
   @Override
   public Appended append(List<TopicMessage> messages, CommitDurability durability) {
     PendingAppend appended = new PendingAppend();
-    access.commit(appended.commit(name, messages, durability));
+    gateway.commit(appended.commit(name, messages, durability));
     return appended;
   }
 
@@ -65,13 +65,13 @@ final class StoredTopic implements Topic {
   public CompletableFuture<Appended> appendAsync(
       List<TopicMessage> messages, CommitDurability durability) {
     PendingAppend appended = new PendingAppend();
-    return new AppendFuture(access.submit(appended.commit(name, messages, durability)), appended);
+    return new AppendFuture(gateway.submit(appended.commit(name, messages, durability)), appended);
   }
 
   @Override
   public DelayedAppend appendAt(TopicMessage message, long dueAtMillis) {
     DelayedMessage delayed = topics.delay(name, message, dueAtMillis);
-    access.execute(StoredTopics.delaying(delayed));
+    gateway.execute(StoredTopics.delaying(delayed));
     return delayed.append();
   }
 
@@ -80,7 +80,7 @@ final class StoredTopic implements Topic {
     if (!delayed.topic().equals(name)) {
       throw new IllegalArgumentException(delayed + " does not belong to topic " + name);
     }
-    return access.execute(StoredTopics.cancelling(delayed)).appliedCount() == 1;
+    return gateway.execute(StoredTopics.cancelling(delayed)).appliedCount() == 1;
   }
 
   @Override
@@ -155,13 +155,13 @@ final class StoredTopic implements Topic {
   }
 
   void skip(long through, boolean compacted) {
-    access.executeThroughInterrupts(
+    gateway.executeThroughInterrupts(
         List.of(new Intent.SkipPositions(name, through, compacted)), CommitDurability.BUFFERED);
   }
 
   @Override
   public NamedReader reader(String readerName) {
-    return new StoredReader(name, StoredTopics.requireName(readerName), topics, access);
+    return new StoredReader(name, StoredTopics.requireName(readerName), topics, gateway);
   }
 
   @Override
@@ -176,13 +176,13 @@ final class StoredTopic implements Topic {
 
   private ConsumerGroup createGroup(String group, GroupOptions options, boolean absent) {
     Objects.requireNonNull(options, "options");
-    access.execute(new Intent.CreateGroup(name, StoredTopics.requireName(group), options, absent));
+    gateway.execute(new Intent.CreateGroup(name, StoredTopics.requireName(group), options, absent));
     return group(group);
   }
 
   @Override
   public ConsumerGroup group(String group) {
-    StoredGroup found = new StoredGroup(name, group, topics, access, topics.timing());
+    StoredGroup found = new StoredGroup(name, group, topics, gateway, topics.timing());
     found.info();
     return found;
   }

@@ -48,7 +48,7 @@ public final class StoredTopics implements Topics {
 
   private static final long DUE_AGAIN_MILLIS = 50;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final VisibleTopics visible;
   private final TopicPages pages;
   private final LongSupplier numbers;
@@ -56,12 +56,12 @@ public final class StoredTopics implements Topics {
 
   /** {@code numbers} supplies a unique number for each delayed message. */
   public StoredTopics(
-      StoreGateway access,
+      StoreGateway gateway,
       VisibleTopics visible,
       TopicPages pages,
       LongSupplier numbers,
       LeaseTiming timing) {
-    this.access = access;
+    this.gateway = gateway;
     this.visible = visible;
     this.pages = pages;
     this.numbers = numbers;
@@ -80,7 +80,7 @@ public final class StoredTopics implements Topics {
 
   private Topic create(String name, TopicOptions options, boolean absent) {
     Objects.requireNonNull(options, "options");
-    access.execute(new Intent.CreateTopic(requireName(name), options, absent));
+    gateway.execute(new Intent.CreateTopic(requireName(name), options, absent));
     return get(name);
   }
 
@@ -107,7 +107,7 @@ public final class StoredTopics implements Topics {
     if (reading(name, view -> view.record().with(options).isCompacted())) {
       removing(name, view -> Stream.concat(trimming(view, options), Stream.of(alter)).toList());
     } else {
-      access.execute(alter);
+      gateway.execute(alter);
     }
   }
 
@@ -118,23 +118,23 @@ public final class StoredTopics implements Topics {
 
   @Override
   public boolean drop(String name) {
-    return access.execute(new Intent.DropTopic(name)).appliedCount() == 1;
+    return gateway.execute(new Intent.DropTopic(name)).appliedCount() == 1;
   }
 
   @Override
   public Topic get(String name) {
-    access.reading(() -> visible.require(name));
-    return new StoredTopic(name, this, access);
+    gateway.reading(() -> visible.require(name));
+    return new StoredTopic(name, this, gateway);
   }
 
   @Override
   public Optional<TopicInfo> find(String name) {
-    return access.reading(() -> visible.find(name).map(StoredTopics::info));
+    return gateway.reading(() -> visible.find(name).map(StoredTopics::info));
   }
 
   @Override
   public List<TopicInfo> list() {
-    return access.reading(() -> visible.all().stream().map(StoredTopics::info).toList());
+    return gateway.reading(() -> visible.all().stream().map(StoredTopics::info).toList());
   }
 
   static TopicInfo info(View view) {
@@ -222,14 +222,14 @@ public final class StoredTopics implements Topics {
     long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     try {
       while (true) {
-        View view = access.reading(() -> visible.require(name));
+        View view = gateway.reading(() -> visible.require(name));
         Changes.Next change = view.changes().next();
         long longest = question.millisUntilAnswered();
         long left = timeoutNanos - (System.nanoTime() - begin);
         if (longest == 0 || left <= 0) {
           return longest == 0;
         }
-        access.requireMayWait();
+        gateway.requireMayWait();
         longest = Math.min(longest, millisUntilDue(view));
         boolean replaced = visible.require(name).id() != view.id(); // the old view signals no more
         if (replaced || longest < NO_DEADLINE_MILLIS) {
@@ -265,11 +265,11 @@ public final class StoredTopics implements Topics {
    */
   public boolean appendDue(View view) {
     ScheduleRecord before = view.schedule().get();
-    if (!before.isDueAt(pages.nowMillis()) || !access.mayWait()) {
+    if (!before.isDueAt(pages.nowMillis()) || !gateway.mayWait()) {
       return false;
     }
     try {
-      access.execute(List.of(), CommitDurability.SYNC);
+      gateway.execute(List.of(), CommitDurability.SYNC);
     } catch (StoreException e) {
       if (e.category() == Category.FATAL) {
         throw e;
@@ -285,14 +285,14 @@ public final class StoredTopics implements Topics {
    * @param counted returns the intents to commit; none if there is nothing to remove
    */
   void removing(String name, Function<View, List<Intent>> counted) {
-    access.requireMayWait(); // before the lock, whose owner may be waiting for this thread
-    View seen = access.reading(() -> visible.require(name));
+    gateway.requireMayWait(); // before the lock, whose owner may be waiting for this thread
+    View seen = gateway.reading(() -> visible.require(name));
     seen.removing().lock();
     try {
       if (reading(name, View::id) == seen.id()) {
         List<Intent> wanted = reading(name, counted);
         if (!wanted.isEmpty()) {
-          access.execute(wanted, CommitDurability.SYNC);
+          gateway.execute(wanted, CommitDurability.SYNC);
         }
         return;
       }
@@ -308,7 +308,7 @@ public final class StoredTopics implements Topics {
    * this throws.
    */
   public <T> T reading(String name, Function<View, T> read) {
-    return access.reading(
+    return gateway.reading(
         () -> {
           View view = current(name);
           while (true) {

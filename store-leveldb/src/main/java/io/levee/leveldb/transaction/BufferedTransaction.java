@@ -49,7 +49,7 @@ public final class BufferedTransaction implements StoreTransaction {
   private record Acknowledged(
       String topic, String group, int groupId, long position, int deliveries) {}
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final long maxBytes;
   private final StoredTopics topics;
   private final Collections collections;
@@ -66,8 +66,8 @@ public final class BufferedTransaction implements StoreTransaction {
   private boolean ended;
 
   public BufferedTransaction(
-      StoreGateway access, long maxBytes, StoredTopics topics, Collections collections) {
-    this.access = access;
+      StoreGateway gateway, long maxBytes, StoredTopics topics, Collections collections) {
+    this.gateway = gateway;
     this.maxBytes = maxBytes;
     this.topics = topics;
     this.collections = collections;
@@ -91,7 +91,7 @@ public final class BufferedTransaction implements StoreTransaction {
 
   private void delay(Destination queue, Message message, long atMillis, long afterMillis) {
     requireOpen();
-    if (!access.storesDelays()) {
+    if (!gateway.storesDelays()) {
       throw new StoreException(
           Code.CLUSTER_NOT_UPGRADED,
           ("Cannot delay a job for %s: a member of the cluster runs a release without delayed jobs,"
@@ -160,7 +160,7 @@ public final class BufferedTransaction implements StoreTransaction {
     requireOpen();
     Lease lease = Lease.of(delivery);
     if (!leases.containsKey(lease)) {
-      add(lease.acknowledgement(access));
+      add(lease.acknowledgement(gateway));
       if (leases.isEmpty()) {
         leases = new HashMap<>();
       }
@@ -173,7 +173,7 @@ public final class BufferedTransaction implements StoreTransaction {
     leases.forEach(
         (lease, index) -> {
           if (lease.position().equals(position)) {
-            intents.set(index, lease.check(access));
+            intents.set(index, lease.check(gateway));
           }
         });
   }
@@ -354,13 +354,13 @@ public final class BufferedTransaction implements StoreTransaction {
 
   @Override
   public Receipt commit(CommitDurability durability) {
-    access.requireMayWait();
-    return access.commit(end(durability));
+    gateway.requireMayWait();
+    return gateway.commit(end(durability));
   }
 
   @Override
   public CompletableFuture<Receipt> commitAsync(CommitDurability durability) {
-    return access.submit(end(durability));
+    return gateway.submit(end(durability));
   }
 
   private Commit end(CommitDurability durability) {
@@ -390,7 +390,7 @@ public final class BufferedTransaction implements StoreTransaction {
 
   /** Ends the transaction and returns its intents, for {@code owner} to prepare as an XA branch. */
   public List<Intent> endForPrepare(StoreGateway owner) {
-    if (owner != access) {
+    if (owner != gateway) {
       throw new IllegalArgumentException("The transaction belongs to another store");
     }
     requireOpen();

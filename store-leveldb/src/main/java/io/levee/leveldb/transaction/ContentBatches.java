@@ -19,12 +19,12 @@ public final class ContentBatches {
   /** The number of keys after which a batch of deletes is written. */
   private static final int MAX_DELETES = 2_000;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final LongSupplier contentIds;
   private final int chunkBytes;
 
-  public ContentBatches(StoreGateway access, LongSupplier contentIds, int chunkBytes) {
-    this.access = access;
+  public ContentBatches(StoreGateway gateway, LongSupplier contentIds, int chunkBytes) {
+    this.gateway = gateway;
     this.contentIds = contentIds;
     this.chunkBytes = chunkBytes;
   }
@@ -37,7 +37,7 @@ public final class ContentBatches {
       contents.add(content);
       intents.add(new Intent.WriteContent(content, payload));
     }
-    access.executeThroughInterrupts(intents, CommitDurability.BUFFERED);
+    gateway.executeThroughInterrupts(intents, CommitDurability.BUFFERED);
     return contents;
   }
 
@@ -50,7 +50,7 @@ public final class ContentBatches {
         batch.add(new Intent.DiscardContent(content));
         deletes += 2 + content.size() / content.chunkBytes();
       }
-      access.execute(batch, CommitDurability.BUFFERED);
+      gateway.execute(batch, CommitDurability.BUFFERED);
     }
   }
 }

@@ -14,7 +14,7 @@ import java.util.Objects;
 /** Streams a body into the store, with one chunk in memory at a time. */
 public final class StreamingContentWriter implements ContentWriter {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final long contentId;
   private final long maxBytes;
   private final byte[] chunk;
@@ -25,8 +25,8 @@ public final class StreamingContentWriter implements ContentWriter {
   private boolean sending; // stays set after a failed write, which loses part of the body
 
   public StreamingContentWriter(
-      StoreGateway access, long contentId, int chunkBytes, long maxBytes) {
-    this.access = access;
+      StoreGateway gateway, long contentId, int chunkBytes, long maxBytes) {
+    this.gateway = gateway;
     this.contentId = contentId;
     this.maxBytes = maxBytes;
     this.chunk = new byte[chunkBytes];
@@ -60,7 +60,7 @@ public final class StreamingContentWriter implements ContentWriter {
    * Commits without a sync. The sync of the message that claims the body covers all earlier writes.
    */
   private void execute(Intent intent) {
-    access.execute(List.of(intent), CommitDurability.BUFFERED);
+    gateway.execute(List.of(intent), CommitDurability.BUFFERED);
   }
 
   private void send(boolean last) {
@@ -89,7 +89,7 @@ public final class StreamingContentWriter implements ContentWriter {
   }
 
   private void requireOpen() {
-    access.requireOpen();
+    gateway.requireOpen();
     if (ended || sending) {
       throw new StoreException(
           Code.CONTENT_NOT_READY,

@@ -22,7 +22,7 @@ public final class Changes {
   }
 
   /** Signals a change that is already visible. */
-  void tell() {
+  void signal() {
     next.getAndSet(new Next()).happen();
   }
 

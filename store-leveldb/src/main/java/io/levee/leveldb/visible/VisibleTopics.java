@@ -92,17 +92,17 @@ public final class VisibleTopics {
     notDurable.addAll(touched.keySet());
     if (durable) {
       notDurable.forEach(id -> byId.computeIfPresent(id, (same, view) -> named(view.asDurable())));
-      notDurable.forEach(this::tell);
+      notDurable.forEach(this::signal);
       notDurable.clear();
     } else {
-      touched.keySet().forEach(this::tell);
+      touched.keySet().forEach(this::signal);
     }
   }
 
-  private void tell(int id) {
+  private void signal(int id) {
     View view = byId.get(id);
     if (view != null) { // an erased topic has no waiters
-      view.changes().tell();
+      view.changes().signal();
     }
   }
 
@@ -169,6 +169,6 @@ public final class VisibleTopics {
 
   /** Wakes all waiters, so that they check their conditions again. */
   public void wake() {
-    byId.values().forEach(view -> view.changes().tell());
+    byId.values().forEach(view -> view.changes().signal());
   }
 }

@@ -42,12 +42,12 @@ import java.util.function.Consumer;
 /** Prepares, completes and lists XA branches. */
 public final class Branches implements DtxStore {
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final Visible visible;
 
-  public Branches(StoreGateway access, Engine engine, Visible visible) {
-    this.access = access;
+  public Branches(StoreGateway gateway, Engine engine, Visible visible) {
+    this.gateway = gateway;
     this.engine = engine;
     this.visible = visible;
   }
@@ -58,8 +58,8 @@ public final class Branches implements DtxStore {
     if (!(work instanceof BufferedTransaction transaction)) {
       throw new IllegalArgumentException("The transaction does not belong to this store: " + work);
     }
-    access.requireMayWait();
-    Receipt receipt = access.execute(new Intent.Prepare(branch, transaction.endForPrepare(access)));
+    gateway.requireMayWait();
+    Receipt receipt = gateway.execute(new Intent.Prepare(branch, transaction.endForPrepare(gateway)));
     return receipt.appliedCount() == 0 ? Vote.READ_ONLY : Vote.PREPARED;
   }
 
@@ -89,21 +89,21 @@ public final class Branches implements DtxStore {
 
   @Override
   public void rollback(BranchId branch) {
-    access.execute(new Intent.RollbackBranch(nonNull(branch), false));
+    gateway.execute(new Intent.RollbackBranch(nonNull(branch), false));
   }
 
   @Override
   public void forceRollback(BranchId branch) {
-    access.execute(new Intent.RollbackBranch(nonNull(branch), true));
+    gateway.execute(new Intent.RollbackBranch(nonNull(branch), true));
   }
 
   @Override
   public void forget(BranchId branch) {
-    access.execute(new Intent.ForgetBranch(nonNull(branch)));
+    gateway.execute(new Intent.ForgetBranch(nonNull(branch)));
   }
 
   private Receipt execute(Intent intent, Consumer<Receipt> beforeVisible) {
-    return access.commit(new Commit(List.of(intent), CommitDurability.SYNC, beforeVisible));
+    return gateway.commit(new Commit(List.of(intent), CommitDurability.SYNC, beforeVisible));
   }
 
   private static BranchId nonNull(BranchId branch) {
@@ -112,13 +112,13 @@ public final class Branches implements DtxStore {
 
   @Override
   public Optional<BranchInfo> find(BranchId branch) {
-    return access.reading(() -> visible.branch(nonNull(branch)).map(Branches::info));
+    return gateway.reading(() -> visible.branch(nonNull(branch)).map(Branches::info));
   }
 
   @Override
   public Page<BranchInfo> list(long afterNumber, int limit) {
     PageRequest request = PageRequest.after(afterNumber, limit);
-    return access.reading(
+    return gateway.reading(
         () -> {
           Iterator<BranchImage> behind = visible.branchesAfter(request.afterSequence()).iterator();
           List<BranchInfo> found = new ArrayList<>();
@@ -131,7 +131,7 @@ public final class Branches implements DtxStore {
 
   @Override
   public Optional<BranchInfo> needing(Destination destination) {
-    return access.reading(
+    return gateway.reading(
         () ->
             visible
                 .find(destination)
@@ -141,7 +141,7 @@ public final class Branches implements DtxStore {
 
   @Override
   public Optional<BranchInfo> needing(Destination topic, Bytes subscription) {
-    return access.reading(
+    return gateway.reading(
         () ->
             visible
                 .find(topic)
@@ -165,7 +165,7 @@ public final class Branches implements DtxStore {
   @Override
   public Optional<String> storeId() {
     byte[] key = Keys.store(FormatRecord.NAME);
-    return access.reading(
+    return gateway.reading(
         () ->
             engine
                 .get(key)
@@ -175,7 +175,7 @@ public final class Branches implements DtxStore {
   @Override
   public Page<BranchOperation> operations(BranchId branch, int afterOrdinal, int limit) {
     PageRequest request = PageRequest.after(afterOrdinal + 1L, limit);
-    return access.reading(
+    return gateway.reading(
         () ->
             visible
                 .branch(nonNull(branch))

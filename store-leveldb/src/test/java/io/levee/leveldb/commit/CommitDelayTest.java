@@ -25,7 +25,7 @@ final class CommitDelayTest {
   /** Two of eight callers return, so the next wait for all of them is skipped. */
   @BeforeEach
   void failTheWaitForAll() {
-    queue.answered(CALLERS, SHORT_NANOS);
+    queue.completed(CALLERS, SHORT_NANOS);
     add(CommitDurability.SYNC);
     add(CommitDurability.SYNC);
     assertThat(take()).hasSize(2);
@@ -33,7 +33,7 @@ final class CommitDelayTest {
 
   @Test
   void afterASharedFsyncALoneCommitWaitsForASecond() throws Exception {
-    queue.answered(CALLERS, HOUR_NANOS);
+    queue.completed(CALLERS, HOUR_NANOS);
     assertThat(queue.pass()).isFalse();
     Commit first = add(CommitDurability.SYNC);
     Future<List<Commit>> group = takeAndAwaitTheDelay();
@@ -45,7 +45,7 @@ final class CommitDelayTest {
 
   @Test
   void aBufferedCommitDoesNotCountAsTheSecond() throws Exception {
-    queue.answered(CALLERS, HOUR_NANOS);
+    queue.completed(CALLERS, HOUR_NANOS);
     Commit first = add(CommitDurability.SYNC);
     Commit buffered = add(CommitDurability.BUFFERED);
     Future<List<Commit>> group = takeAndAwaitTheDelay();
@@ -57,17 +57,17 @@ final class CommitDelayTest {
 
   @Test
   void aSingleCallerNeverWaits() {
-    queue.answered(1, HOUR_NANOS);
+    queue.completed(1, HOUR_NANOS);
     Commit alone = add(CommitDurability.SYNC);
 
     assertThat(take()).containsExactly(alone);
-    queue.answered(1, HOUR_NANOS);
+    queue.completed(1, HOUR_NANOS);
     assertThat(queue.pass()).isTrue();
   }
 
   @Test
   void aBufferedCommitHasNoFsyncToShare() {
-    queue.answered(CALLERS, HOUR_NANOS);
+    queue.completed(CALLERS, HOUR_NANOS);
     Commit buffered = add(CommitDurability.BUFFERED);
 
     assertThat(take()).containsExactly(buffered);
@@ -76,12 +76,12 @@ final class CommitDelayTest {
   @Test
   void aWaitThatNobodyEndedIsSkippedNextTime() {
     for (int group = 0; group < 3; group++) { // until both waits are being skipped
-      queue.answered(CALLERS, SHORT_NANOS);
+      queue.completed(CALLERS, SHORT_NANOS);
       add(CommitDurability.SYNC);
       assertThat(take()).hasSize(1);
     }
 
-    queue.answered(CALLERS, HOUR_NANOS);
+    queue.completed(CALLERS, HOUR_NANOS);
     Commit alone = add(CommitDurability.SYNC);
 
     assertThat(take()).containsExactly(alone);

@@ -55,7 +55,7 @@ class HousekeeperTest {
             () -> false,
             stopping -> {
               begun.countDown();
-              while (!stopping.isAsked()) {
+              while (!stopping.isRequested()) {
                 Thread.onSpinWait();
               }
               asked.complete(true);

@@ -15,20 +15,20 @@ import org.junit.jupiter.api.Test;
 class StallRecorderTest {
 
   private final AtomicLong nowMillis = new AtomicLong(1_000);
-  private final ActivityTracker doing = new ActivityTracker();
+  private final ActivityTracker tracker = new ActivityTracker();
   private final LongestStalls longest =
       new LongestStalls(() -> Instant.ofEpochMilli(nowMillis.get()));
   private final StallRecorder stalls =
       new StallRecorder(
-          Cause.QUEUE_FULL, longest, doing, () -> TimeUnit.MILLISECONDS.toNanos(nowMillis.get()));
+          Cause.QUEUE_FULL, longest, tracker, () -> TimeUnit.MILLISECONDS.toNanos(nowMillis.get()));
 
   @Test
   void timePassesOnceHoweverManyWait() {
-    doing.committing(Activity.SYNCING);
-    doing.compactionBegins();
+    tracker.committing(Activity.SYNCING);
+    tracker.compactionBegins();
     stalls.begin();
     nowMillis.addAndGet(10);
-    doing.committing(Activity.PLANNING);
+    tracker.committing(Activity.PLANNING);
     stalls.begin();
     nowMillis.addAndGet(10);
     stalls.end();

@@ -38,7 +38,7 @@ class ChangesTest {
   private void write() {
     for (int round = 1; round <= ROUNDS; round++) {
       value.set(round);
-      changes.tell();
+      changes.signal();
       seen.arriveAndAwaitAdvance();
     }
   }
@@ -64,7 +64,7 @@ class ChangesTest {
   @Test
   void aChangeWhileSomebodyLooksIsNotMissed() throws InterruptedException {
     Next next = changes.next();
-    changes.tell();
+    changes.signal();
 
     next.await(FOR_EVER);
 

@@ -18,15 +18,15 @@ public final class FileTrees {
   static void write(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     Files.write(temporary, content);
-    DurableFiles.force(temporary);
+    DurableFiles.sync(temporary);
     move(temporary, file);
   }
 
   static void move(Path from, Path to) throws IOException {
     Files.move(from, to, ATOMIC_MOVE);
-    DurableFiles.force(to.getParent());
+    DurableFiles.sync(to.getParent());
     if (!from.getParent().equals(to.getParent())) {
-      DurableFiles.force(from.getParent());
+      DurableFiles.sync(from.getParent());
     }
   }
 
@@ -34,7 +34,7 @@ public final class FileTrees {
   public static void delete(Path root) throws IOException {
     if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
       DurableFiles.deleteTree(root);
-      DurableFiles.force(root.getParent());
+      DurableFiles.sync(root.getParent());
     }
   }
 

@@ -51,7 +51,7 @@ public final class RaftFiles {
     writeMembers(state.members());
     writeState(state);
     for (Path directory : List.of(root, root.getParent(), root.getParent().getParent())) {
-      DurableFiles.force(directory);
+      DurableFiles.sync(directory);
     }
   }
 
@@ -193,9 +193,9 @@ public final class RaftFiles {
   public void sync() throws IOException {
     List<Segment> segments = segments();
     if (!segments.isEmpty()) {
-      DurableFiles.force(segments.get(segments.size() - 1).file());
+      DurableFiles.sync(segments.get(segments.size() - 1).file());
     }
-    DurableFiles.force(current);
+    DurableFiles.sync(current);
   }
 
   /** Deletes the segments that start before {@code index}, oldest first. */
@@ -205,7 +205,7 @@ public final class RaftFiles {
         Files.delete(segment.file());
       }
     }
-    DurableFiles.force(current);
+    DurableFiles.sync(current);
   }
 
   /** Adds the segments of another log, which keeps its own. */
@@ -215,8 +215,8 @@ public final class RaftFiles {
       if (segment.lastIndex().isEmpty() || !FileSystemSupport.tryHardLink(target, segment.file())) {
         Files.copy(segment.file(), target);
       }
-      DurableFiles.force(target);
+      DurableFiles.sync(target);
     }
-    DurableFiles.force(current);
+    DurableFiles.sync(current);
   }
 }

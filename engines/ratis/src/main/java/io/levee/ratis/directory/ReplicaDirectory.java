@@ -154,7 +154,7 @@ public final class ReplicaDirectory implements AutoCloseable {
   public void writeIdentity(Identity identity) throws IOException {
     FileTrees.write(root.resolve(IDENTITY), identity.toText().getBytes(ISO_8859_1));
     if (root.getParent() != null) {
-      DurableFiles.forceIfPossible(root.getParent());
+      DurableFiles.syncIfPossible(root.getParent());
     }
   }
 
@@ -196,7 +196,7 @@ public final class ReplicaDirectory implements AutoCloseable {
     if (setAside) {
       FileTrees.delete(setAside());
       Files.createDirectory(incoming().resolve(SET_ASIDE));
-      DurableFiles.force(incoming());
+      DurableFiles.sync(incoming());
     }
     FileTrees.move(incoming(), installed());
   }

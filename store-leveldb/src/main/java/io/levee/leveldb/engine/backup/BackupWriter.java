@@ -132,16 +132,16 @@ public final class BackupWriter implements AutoCloseable {
         throw new IOException(file + " was changed during the backup");
       }
     }
-    DurableFiles.force(files.pieces());
+    DurableFiles.sync(files.pieces());
     for (Path parent = files.directory().toAbsolutePath();
         parent != null;
         parent = parent.getParent()) {
-      DurableFiles.forceIfPossible(parent);
+      DurableFiles.syncIfPossible(parent);
     }
     install(manifest.encode(), files.manifestFile());
     target.keep();
     manifestInDoubt = true; // a power cut may still bring back either manifest
-    DurableFiles.force(files.directory());
+    DurableFiles.sync(files.directory());
     current = Optional.of(manifest);
     manifestInDoubt = false;
   }

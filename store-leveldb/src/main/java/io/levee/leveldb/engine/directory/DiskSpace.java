@@ -28,14 +28,14 @@ public final class DiskSpace {
   private static final Caching LOCAL = new Caching(8L << 30, 20_000_000);
   private static final Caching NETWORK = new Caching(2L << 30, 250_000_000);
 
-  private record Answer(long usableBytes, long atNanos) {}
+  private record Measurement(long usableBytes, long atNanos) {}
 
   private final Path directory;
   private final FileStore disk;
   private final long floorBytes;
   private final Caching caching;
   private final LongSupplier nanoTime;
-  private volatile Answer last;
+  private volatile Measurement last;
 
   public DiskSpace(Path directory, long floorBytes) throws IOException {
     this(
@@ -53,20 +53,20 @@ public final class DiskSpace {
     this.disk = disk;
     this.floorBytes = floorBytes;
     this.nanoTime = nanoTime;
-    this.last = new Answer(0, nanoTime.getAsLong());
+    this.last = new Measurement(0, nanoTime.getAsLong());
   }
 
   public long usableBytes() {
-    Answer known = last;
+    Measurement known = last;
     long now = nanoTime.getAsLong();
     if (known.usableBytes() < caching.plentyBytes() || now - known.atNanos() > caching.nanos()) {
-      known = new Answer(ask(), now);
+      known = new Measurement(measure(), now);
       last = known;
     }
     return known.usableBytes();
   }
 
-  private long ask() {
+  private long measure() {
     try {
       return disk.getUsableSpace();
     } catch (IOException e) {

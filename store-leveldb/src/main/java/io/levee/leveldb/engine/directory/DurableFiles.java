@@ -37,21 +37,21 @@ public final class DurableFiles {
   private DurableFiles() {}
 
   /** What every open of LevelDB has written anew: its manifest, and the name of it. */
-  public static void forceRoots(Path directory) throws IOException {
+  public static void syncRoots(Path directory) throws IOException {
     Path current = directory.resolve("CURRENT");
-    force(directory.resolve(Files.readString(current, ISO_8859_1).strip()));
-    force(current);
-    force(directory);
+    sync(directory.resolve(Files.readString(current, ISO_8859_1).strip()));
+    sync(current);
+    sync(directory);
   }
 
-  public static void force(Path path) throws IOException {
+  public static void sync(Path path) throws IOException {
     if (Files.isDirectory(path)) {
       FileSystemSupport.syncDirectory(path);
       return;
     }
     // Windows syncs no file that is open only for reading.
     try (AsynchronousFileChannel file =
-        openToForce(path, FileSystemSupport.WINDOWS ? WRITE : READ)) {
+        openToSync(path, FileSystemSupport.WINDOWS ? WRITE : READ)) {
       file.force(true);
     }
   }
@@ -60,15 +60,15 @@ public final class DurableFiles {
    * A channel whose force no interrupt ends. Another kind would be closed by one, also after the
    * disk has failed; and of that the system tells only who asks first.
    */
-  public static AsynchronousFileChannel openToForce(Path path, OpenOption option)
+  public static AsynchronousFileChannel openToSync(Path path, OpenOption option)
       throws IOException {
     return AsynchronousFileChannel.open(path, option);
   }
 
   /** Forces a directory that this process may not be allowed to read. */
-  public static boolean forceIfPossible(Path directory) {
+  public static boolean syncIfPossible(Path directory) {
     try {
-      force(directory);
+      sync(directory);
       return true;
     } catch (IOException e) {
       return false;

@@ -121,7 +121,7 @@ public final class Epoch {
         DurableFiles.deleteTree(other.getValue());
       }
     }
-    DurableFiles.force(directory);
+    DurableFiles.sync(directory);
   }
 
   private EngineException contended(IOException cause) {

@@ -51,13 +51,13 @@ public final class ImportMarker implements AutoCloseable {
   /** Creates the file durably. The caller must have the store open. */
   public void set() throws IOException {
     Files.write(directory.resolve(FILE), new byte[0]);
-    DurableFiles.force(directory);
+    DurableFiles.sync(directory);
   }
 
   /** Deletes the file durably. */
   public void clear() throws IOException {
     Files.deleteIfExists(directory.resolve(FILE));
-    DurableFiles.force(directory);
+    DurableFiles.sync(directory);
   }
 
   @Override

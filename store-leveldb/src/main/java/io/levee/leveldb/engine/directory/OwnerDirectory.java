@@ -67,9 +67,9 @@ final class OwnerDirectory {
     Path own = of(store, epoch);
     gather(store, epoch, own);
     moveAll(movable(store), own);
-    DurableFiles.force(store);
+    DurableFiles.sync(store);
     Files.write(own.resolve(COMPLETE), new byte[0]);
-    DurableFiles.force(own);
+    DurableFiles.sync(own);
     renewStaleLeases(own);
   }
 
@@ -130,10 +130,10 @@ final class OwnerDirectory {
     for (Path former : in(store).headMap(epoch, false).descendingMap().values()) {
       requireNoRival(store, former);
       if (Files.deleteIfExists(former.resolve(COMPLETE))) {
-        DurableFiles.forceIfPossible(former);
+        DurableFiles.syncIfPossible(former);
       }
       dissolve(former, target);
-      DurableFiles.force(store);
+      DurableFiles.sync(store);
     }
   }
 
@@ -198,7 +198,7 @@ final class OwnerDirectory {
     for (Path file : files) {
       moved |= move(file, target.resolve(file.getFileName()));
     }
-    DurableFiles.force(target); // fails if a later owner has removed it
+    DurableFiles.sync(target); // fails if a later owner has removed it
     return moved;
   }
 

@@ -89,7 +89,7 @@ public final class StagedTarget implements Closeable {
     staging = Files.createDirectory(createDirectories().resolve(marker));
     TargetChecks.requireEmpty(path, Set.of(marker)); // another command may have been faster
     installed.add(path.resolve("levee.native")); // a loaded library is not staged
-    DurableFiles.force(path);
+    DurableFiles.sync(path);
     return stagedStore();
   }
 
@@ -136,9 +136,9 @@ public final class StagedTarget implements Closeable {
       }
       installed.add(Files.move(file, destination));
     }
-    DurableFiles.force(path);
+    DurableFiles.sync(path);
     DurableFiles.deleteTree(staging);
-    DurableFiles.force(path);
+    DurableFiles.sync(path);
   }
 
   private static boolean isEmptyTree(Path root) throws IOException {
@@ -153,7 +153,7 @@ public final class StagedTarget implements Closeable {
   private void commitPartial() throws IOException {
     try (Stream<Path> files = Files.walk(staging)) {
       for (Path file : files.toList()) {
-        DurableFiles.force(file);
+        DurableFiles.sync(file);
       }
     }
     TargetChecks.requireReplaceable(path, Files.isDirectory(staging));
@@ -171,7 +171,7 @@ public final class StagedTarget implements Closeable {
       Files.delete(path);
     }
     installed.add(Files.move(staging, path));
-    DurableFiles.force(path.getParent());
+    DurableFiles.sync(path.getParent());
   }
 
   @Override
@@ -194,12 +194,12 @@ public final class StagedTarget implements Closeable {
       Files.move(path, staging);
     } else if (!installed.isEmpty()) {
       Files.createDirectories(staging);
-      DurableFiles.forceIfPossible(path);
+      DurableFiles.syncIfPossible(path);
     }
     for (Path file : installed) {
       DurableFiles.deleteTree(file);
     }
-    DurableFiles.forceIfPossible(staging.getParent());
+    DurableFiles.syncIfPossible(staging.getParent());
     DurableFiles.deleteTree(staging);
   }
 }

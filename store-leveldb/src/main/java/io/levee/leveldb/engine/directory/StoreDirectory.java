@@ -281,7 +281,7 @@ public final class StoreDirectory {
         }
       }
       if (Files.deleteIfExists(fencedPath.resolve(ROCKSDB))) {
-        DurableFiles.force(fencedPath);
+        DurableFiles.sync(fencedPath);
       }
     }
     mark(
@@ -292,8 +292,8 @@ public final class StoreDirectory {
   private static void mark(Path marker, String text) throws IOException {
     if (!Files.exists(marker)) {
       Files.writeString(marker, text);
-      DurableFiles.force(marker);
-      DurableFiles.force(marker.getParent());
+      DurableFiles.sync(marker);
+      DurableFiles.sync(marker.getParent());
     }
   }
 
@@ -308,16 +308,16 @@ public final class StoreDirectory {
   /** Notes, for good, that a store is being made. */
   public void beginCreation() throws IOException {
     Files.write(files().resolve(CREATING), new byte[0]);
-    DurableFiles.force(files());
+    DurableFiles.sync(files());
   }
 
   /** Notes, for good, that the store is made; its parents' entries are durable as well. */
   public void endCreation() throws IOException {
     for (Path parent = path.getParent(); parent != null; parent = parent.getParent()) {
-      DurableFiles.forceIfPossible(parent);
+      DurableFiles.syncIfPossible(parent);
     }
     Files.delete(files().resolve(CREATING));
-    DurableFiles.force(files());
+    DurableFiles.sync(files());
   }
 
   /** Whether a creation was begun here and never ended; one that has left data is refused. */

@@ -158,7 +158,7 @@ public final class CloseMarker {
   static void delete(Path directory) throws IOException {
     Files.deleteIfExists(directory.resolve(UNFINISHED_FILE));
     if (Files.deleteIfExists(directory.resolve(FILE))) {
-      DurableFiles.force(directory);
+      DurableFiles.sync(directory);
     }
   }
 
@@ -182,9 +182,9 @@ public final class CloseMarker {
     byte[] note = CloseMarkerContents.of(directory).toBytes();
     try {
       Files.write(unfinished, note);
-      DurableFiles.force(unfinished);
+      DurableFiles.sync(unfinished);
       Files.move(unfinished, directory.resolve(FILE), ATOMIC_MOVE);
-      DurableFiles.force(directory);
+      DurableFiles.sync(directory);
       return true;
     } catch (IOException e) {
       Files.deleteIfExists(unfinished); // a full disk, perhaps

@@ -52,7 +52,7 @@ public record CloseMarkerContents(String manifest, SortedMap<String, Long> lengt
     files.addAll(NumberedFiles.in(directory, NumberedFiles.VALUES).values());
     TreeMap<String, Long> lengths = new TreeMap<>();
     for (Path file : files) {
-      DurableFiles.force(file);
+      DurableFiles.sync(file);
       lengths.put(file.getFileName().toString(), Files.size(file));
     }
     return new CloseMarkerContents(current, lengths);

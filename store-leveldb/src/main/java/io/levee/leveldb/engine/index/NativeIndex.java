@@ -72,7 +72,7 @@ public final class NativeIndex implements Index {
     try {
       guard = type == IndexType.LEVELDB ? new ManifestGuard(epoch) : null;
       db = provider.open(names.file(type), settings, create);
-      DurableFiles.forceRoots(epoch.fencedPath());
+      DurableFiles.syncRoots(epoch.fencedPath());
       if (guard != null) {
         guard.start();
       }
@@ -119,7 +119,7 @@ public final class NativeIndex implements Index {
     try {
       db.write(batch);
       // LevelDB does not sync the name of a new log. This also fails after a takeover.
-      DurableFiles.force(epoch.fencedPath());
+      DurableFiles.sync(epoch.fencedPath());
       checkManifest();
     } catch (IOException e) {
       throw epoch.explain(writeFailure(e));

@@ -63,7 +63,7 @@ final class OpenFileFencing {
     for (Map.Entry<Long, Path> log : onDisk.descendingMap().entrySet()) {
       if (manifest.needsLog(log.getKey()) && !logs.containsKey(log.getKey())) {
         Files.delete(log.getValue());
-        DurableFiles.force(fencedPath);
+        DurableFiles.sync(fencedPath);
       }
     }
     for (Map.Entry<Long, WalPrefix> log : new TreeMap<>(logs).descendingMap().entrySet()) {
@@ -94,9 +94,9 @@ final class OpenFileFencing {
   }
 
   private static void install(Path copy, Path target) throws IOException {
-    DurableFiles.force(copy);
+    DurableFiles.sync(copy);
     Files.move(copy, target, ATOMIC_MOVE);
-    DurableFiles.force(target.getParent());
+    DurableFiles.sync(target.getParent());
   }
 
   private static void deleteUnnamed(Path fencedPath, Manifest manifest, Path manifestFile)

@@ -81,7 +81,7 @@ public final class RetainedFiles {
     for (String name : names) {
       all &= linked.contains(name) || link(name);
     }
-    DurableFiles.force(links);
+    DurableFiles.sync(links);
     return all;
   }
 
@@ -132,7 +132,7 @@ public final class RetainedFiles {
               : name.equals(current) || manifest.tables().containsKey(number(name));
       if (needed) {
         Files.createLink(store.resolve(name), links.resolve(name));
-        DurableFiles.force(store);
+        DurableFiles.sync(store);
         restored.add(name);
       }
     }
@@ -236,9 +236,9 @@ public final class RetainedFiles {
     }
     Path current = store.resolve(NEW_CURRENT);
     Files.writeString(current, manifest.getFileName() + "\n", ISO_8859_1);
-    DurableFiles.force(current);
-    DurableFiles.force(store);
+    DurableFiles.sync(current);
+    DurableFiles.sync(store);
     Files.move(current, store.resolve("CURRENT"), ATOMIC_MOVE);
-    DurableFiles.force(store);
+    DurableFiles.sync(store);
   }
 }

@@ -63,7 +63,7 @@ public final class StagedIndex implements Closeable {
     for (Path log : NumberedFiles.in(staging, NumberedFiles.LOG).values()) {
       Files.delete(log);
     }
-    DurableFiles.forceRoots(staging);
+    DurableFiles.syncRoots(staging);
     Manifest manifest = Manifest.read(staging);
     long lowest = manifest.tables().keySet().stream().reduce(manifest.logNumber(), Math::min);
     if (lowest <= highestOldNumber()) {
@@ -84,9 +84,9 @@ public final class StagedIndex implements Closeable {
       moveUp(tables.get(number));
     }
     moveUp(manifest.file());
-    DurableFiles.force(fencedPath);
+    DurableFiles.sync(fencedPath);
     moveUp(staging.resolve(CURRENT));
-    DurableFiles.force(fencedPath);
+    DurableFiles.sync(fencedPath);
     for (Path file : old) {
       Files.delete(file);
     }

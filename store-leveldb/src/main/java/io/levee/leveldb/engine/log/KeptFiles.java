@@ -80,8 +80,8 @@ public final class KeptFiles {
     for (Map.Entry<Path, Path> file : unlinked.entrySet()) {
       copy(file.getValue(), file.getKey());
     }
-    DurableFiles.force(directory);
-    DurableFiles.force(fencedPath);
+    DurableFiles.sync(directory);
+    DurableFiles.sync(fencedPath);
   }
 
   /** Whether an earlier opening has kept everything that a repair of {@code damage} can use. */
@@ -102,7 +102,7 @@ public final class KeptFiles {
   private static void copy(Path file, Path kept) throws IOException {
     Path unfinished = kept.resolveSibling("unfinished");
     Files.copy(file, unfinished, StandardCopyOption.REPLACE_EXISTING);
-    DurableFiles.force(unfinished);
+    DurableFiles.sync(unfinished);
     Files.move(unfinished, kept, StandardCopyOption.ATOMIC_MOVE);
   }
 }

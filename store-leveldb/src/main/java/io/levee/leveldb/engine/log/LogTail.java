@@ -56,7 +56,7 @@ record LogTail(long storeId, LogPosition written, long syncedOffset, boolean end
       file.sync();
     }
     Path tail = Files.move(unfinished, directory.resolve(StoreDirectory.TAIL), ATOMIC_MOVE);
-    DurableFiles.force(directory);
+    DurableFiles.sync(directory);
     return PositionalFile.open(tail, WRITE);
   }
 }

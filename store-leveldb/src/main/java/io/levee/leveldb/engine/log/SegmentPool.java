@@ -62,7 +62,7 @@ public final class SegmentPool {
       file.write(start.flip(), 0);
       file.sync();
       Files.move(unfinished, SegmentFiles.path(directory, header.number()), ATOMIC_MOVE);
-      DurableFiles.force(directory);
+      DurableFiles.sync(directory);
       return file;
     } catch (IOException e) {
       file.close();

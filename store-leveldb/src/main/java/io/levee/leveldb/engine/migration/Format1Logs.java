@@ -72,7 +72,7 @@ public final class Format1Logs {
   private static void deleteMirrors(Path fencedPath) throws IOException {
     for (Path mirror : NumberedFiles.in(fencedPath, NumberedFiles.MIRROR).values()) {
       Files.delete(mirror);
-      DurableFiles.force(fencedPath);
+      DurableFiles.sync(fencedPath);
     }
   }
 }

@@ -160,7 +160,7 @@ final class ValueMover {
     for (Path file : emptied) {
       Files.delete(file);
     }
-    DurableFiles.force(fencedPath);
+    DurableFiles.sync(fencedPath);
     emptied.clear();
     movedBytes = 0;
   }

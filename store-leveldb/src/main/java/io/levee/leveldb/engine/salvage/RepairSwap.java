@@ -1,5 +1,6 @@
 package io.levee.leveldb.engine.salvage;
 
+import static io.levee.leveldb.engine.directory.DurableFiles.sync;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import io.levee.leveldb.engine.directory.DirectoryLock;
@@ -156,9 +157,5 @@ public final class RepairSwap {
   private void move(Path from, Path to) throws IOException {
     steps.next();
     Files.move(from, to, ATOMIC_MOVE);
-  }
-
-  private static void sync(Path directory) throws IOException {
-    DurableFiles.force(directory);
   }
 }

@@ -56,7 +56,7 @@ final class SealCheck implements GapListener {
           any[0] = true;
           return false;
         },
-        (before, behind, reason) -> any[0] = true);
+        (before, after, reason) -> any[0] = true);
     return any[0];
   }
 
@@ -85,20 +85,20 @@ final class SealCheck implements GapListener {
   }
 
   @Override
-  public void gap(byte[] before, byte[] behind, String reason) {
+  public void gap(byte[] before, byte[] after, String reason) {
     findings.add(
         "the records between %s and %s are unreadable: %s",
         before == null ? "the beginning" : keyWithoutId(before),
-        behind == null ? "the end" : keyWithoutId(behind),
+        after == null ? "the end" : keyWithoutId(after),
         reason);
     Arrays.stream(KeyFamily.values())
-        .filter(family -> mayHold(before, behind, family))
+        .filter(family -> mayHold(before, after, family))
         .forEach(findings::noteDamaged);
   }
 
-  private static boolean mayHold(byte[] before, byte[] behind, KeyFamily family) {
+  private static boolean mayHold(byte[] before, byte[] after, KeyFamily family) {
     KeyRange keys = Keys.family(family);
     return (before == null || Arrays.compareUnsigned(before, keys.end()) < 0)
-        && (behind == null || Arrays.compareUnsigned(behind, keys.first()) > 0);
+        && (after == null || Arrays.compareUnsigned(after, keys.first()) > 0);
   }
 }

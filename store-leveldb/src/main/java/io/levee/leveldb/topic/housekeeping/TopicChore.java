@@ -42,14 +42,14 @@ public final class TopicChore implements Housekeeper.Chore {
 
   private static final int BATCH_WEIGHT = 512 << 10;
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final StoredTopics topics;
   private final TopicPages pages;
   private int done; // of all topics, when it was stopped: the next run goes on behind them
 
-  public TopicChore(StoreGateway access, Engine engine, StoredTopics topics) {
-    this.access = access;
+  public TopicChore(StoreGateway gateway, Engine engine, StoredTopics topics) {
+    this.gateway = gateway;
     this.engine = engine;
     this.topics = topics;
     this.pages = topics.pages();
@@ -60,7 +60,7 @@ public final class TopicChore implements Housekeeper.Chore {
     FirstFailure failure = new FirstFailure();
     List<View> all = new ArrayList<>(topics.visible().stored());
     Collections.rotate(all, -done);
-    for (int i = 0; i < all.size() && !stopping.isAsked(); i++) {
+    for (int i = 0; i < all.size() && !stopping.isRequested(); i++) {
       View view = all.get(i);
       failure.keep(() -> appendDue(view, stopping));
       failure.keep(() -> retire(view));
@@ -73,7 +73,7 @@ public final class TopicChore implements Housekeeper.Chore {
   /** For those who look at the topic without reading. */
   private void appendDue(View view, Stop stopping) {
     boolean more = true;
-    while (more && !stopping.isAsked()) {
+    while (more && !stopping.isRequested()) {
       more = topics.appendDue(view);
     }
   }
@@ -114,8 +114,8 @@ public final class TopicChore implements Housekeeper.Chore {
     if (topic.removed()) {
       eraseDelayed(view.id(), stopping);
     }
-    while (due && !stopping.isAsked()) {
-      Found found = new Found(view);
+    while (due && !stopping.isRequested()) {
+      EraseBatch found = new EraseBatch(view);
       found.search(engine, from);
       from = found.exhausted ? topic.first() : found.lastOr(from - 1) + 1;
       if (found.exhausted || !found.packs.isEmpty()) {
@@ -138,7 +138,7 @@ public final class TopicChore implements Housekeeper.Chore {
   /** Before the messages of a dropped topic: the last of those takes its last trace with it. */
   private void eraseDelayed(int topicId, Stop stopping) {
     Due from = Due.FIRST;
-    while (!from.equals(Due.NEVER) && !stopping.isAsked()) {
+    while (!from.equals(Due.NEVER) && !stopping.isRequested()) {
       Map<Due, Optional<String>> found = new HashMap<>();
       Due[] last = {Due.NEVER};
       boolean exhausted =
@@ -172,14 +172,14 @@ public final class TopicChore implements Housekeeper.Chore {
   }
 
   /** A batch of what a topic does not hold any more. */
-  private final class Found {
+  private final class EraseBatch {
     private final View view;
     private final List<ErasedPack> packs = new ArrayList<>();
     private int weight;
     private boolean exhausted;
     private boolean waits;
 
-    Found(View view) {
+    EraseBatch(View view) {
       this.view = view;
     }
 
@@ -205,7 +205,7 @@ public final class TopicChore implements Housekeeper.Chore {
               message.key().ifPresent(k -> addKey(k, stored.position(), keys));
               return true;
             });
-        waits = repetitions.entrySet().stream().anyMatch(this::keepsOut);
+        waits = repetitions.entrySet().stream().anyMatch(this::stillDeduplicates);
         if (waits) {
           return false;
         }
@@ -225,7 +225,7 @@ public final class TopicChore implements Housekeeper.Chore {
     /**
      * A message is known by what is erased with it, so it stays for as long as it keeps out others.
      */
-    private boolean keepsOut(Map.Entry<Bytes, Long> repeats) {
+    private boolean stillDeduplicates(Map.Entry<Bytes, Long> repeats) {
       long window = view.record().options().deduplicateMillis();
       if (view.record().removed() || window == 0) {
         return false;
@@ -246,6 +246,6 @@ public final class TopicChore implements Housekeeper.Chore {
 
   /** Done again when a power cut takes it. */
   private void execute(Intent intent) {
-    access.execute(List.of(intent), CommitDurability.BUFFERED);
+    gateway.execute(List.of(intent), CommitDurability.BUFFERED);
   }
 }

@@ -38,15 +38,15 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
   /** Then the other upkeep has its turn. */
   private static final long MAX_WORK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final StoreGateway access;
+  private final StoreGateway gateway;
   private final Engine engine;
   private final VisibleTopics topics;
   private final InstantSource clock;
   private int lastServed;
 
   public TopicCompactionChore(
-      StoreGateway access, Engine engine, VisibleTopics topics, InstantSource clock) {
-    this.access = access;
+      StoreGateway gateway, Engine engine, VisibleTopics topics, InstantSource clock) {
+    this.gateway = gateway;
     this.engine = engine;
     this.topics = topics;
     this.clock = clock;
@@ -59,7 +59,7 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     Deque<Integer> waiting = inTurn();
     long begin = System.nanoTime();
     while (!waiting.isEmpty()
-        && !stopping.isAsked()
+        && !stopping.isRequested()
         && System.nanoTime() - begin < MAX_WORK_NANOS) {
       int id = waiting.remove();
       lastServed = id;
@@ -94,7 +94,7 @@ public final class TopicCompactionChore implements Housekeeper.Chore {
     try {
       List<Intent> step = topics.find(seen.id()).map(this::nextStep).orElse(List.of());
       if (!step.isEmpty()) {
-        access.execute(step, CommitDurability.BUFFERED); // done again when a power cut takes it
+        gateway.execute(step, CommitDurability.BUFFERED); // done again when a power cut takes it
       }
       return !step.isEmpty();
     } finally {
